@@ -1,8 +1,5 @@
 //! Holds: open ones with their deadlines, and ended ones for as long as they are remembered.
 
-use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet};
-
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
@@ -10,6 +7,7 @@ use xxhash_rust::xxh3::xxh3_128;
 use super::Clock;
 use super::digest::{Bytes, Kind};
 pub use super::hold_lines::{HoldLine, HoldLines};
+use super::overdue::Overdue;
 use super::paged::Paged;
 use super::rows::RowNames;
 use super::slab::{Identified, Slab};
@@ -166,13 +164,8 @@ pub struct Turn {
 }
 
 impl Turn {
-    /// Before every other at a time.
-    const fn first_at(at: ClusterTime) -> Self {
-        Self { at, made_seq: 0, ix: 0 }
-    }
-
     /// After every other at a time.
-    const fn last_at(at: ClusterTime) -> Self {
+    pub const fn last_at(at: ClusterTime) -> Self {
         Self { at, made_seq: u64::MAX, ix: u32::MAX }
     }
 }
@@ -194,9 +187,7 @@ pub struct Holds {
     counted: Turn,
     /// Lines of open holds by row, as far as their deadline is at or before `listed_until`. Holds are rarely due and
     /// not swept, so this is made when somebody asks, and costs nothing before that.
-    due_by_row: BTreeSet<(u32, Turn)>,
-    /// What those lines reserve, by row.
-    due_units: BTreeMap<u32, u64>,
+    overdue: Overdue,
     listed_until: Option<ClusterTime>,
     ended: Sorted<Turn>,
     /// Ended holds that their orders keep.
@@ -258,8 +249,7 @@ impl Holds {
             self.due += u64::from(turn <= self.counted);
             if Some(deadline) <= self.listed_until {
                 for (row, qty) in hold.reserved_lines() {
-                    self.due_by_row.insert((row, turn));
-                    *self.due_units.entry(row).or_default() += qty;
+                    self.overdue.insert(row, turn, qty);
                 }
             }
         }
@@ -280,13 +270,7 @@ impl Holds {
             self.due -= u64::from(turn <= self.counted);
             if Some(deadline) <= self.listed_until {
                 for (row, qty) in hold.reserved_lines() {
-                    self.due_by_row.remove(&(row, turn));
-                    if let Entry::Occupied(mut units) = self.due_units.entry(row) {
-                        *units.get_mut() -= qty;
-                        if *units.get() == 0 {
-                            units.remove();
-                        }
-                    }
+                    self.overdue.remove(row, turn, qty);
                 }
             }
         }
@@ -317,14 +301,13 @@ impl Holds {
     /// Units of `row` that open holds whose deadline has come still reserve.
     pub fn due_on(&mut self, row: u32) -> u64 {
         self.list_due();
-        self.due_units.get(&row).copied().unwrap_or_default()
+        self.overdue.units(row)
     }
 
     /// The open hold on `row` whose deadline has come and whose turn is next.
     pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
         self.list_due();
-        let all = (row, Turn::first_at(ClusterTime(0)))..=(row, Turn::last_at(self.now));
-        self.due_by_row.range(all).next().map(|(_, turn)| turn.ix)
+        self.overdue.first(row).map(|turn| turn.ix)
     }
 
     /// Lists by row the open holds that have come due since the last time.
@@ -338,19 +321,10 @@ impl Holds {
         }
         let listed = self.listed_until.map_or(Turn::default(), Turn::last_at);
         let due = self.deadlines.after(listed).take_while(|turn| **turn <= Turn::last_at(now));
-        let units = &mut self.due_units;
-        let lines = due.flat_map(|&turn| {
-            self.holds.get(turn.ix).reserved_lines().map(move |(row, qty)| (row, qty, turn))
-        });
-        let lines = lines.map(|(row, qty, turn)| {
-            *units.entry(row).or_default() += qty;
-            (row, turn)
-        });
-        // A set that is made at once, from a million lines, takes a fraction of the time.
-        if self.due_by_row.is_empty() {
-            self.due_by_row = lines.collect();
-        } else {
-            self.due_by_row.extend(lines);
+        for &turn in due {
+            for (row, qty) in self.holds.get(turn.ix).reserved_lines() {
+                self.overdue.insert(row, turn, qty);
+            }
         }
         self.listed_until = Some(now);
     }
@@ -423,9 +397,12 @@ mod tests {
     fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
         holds.pass(ClusterTime(now));
         let units = holds.due_on(row);
-        let listed: Vec<u32> =
-            holds.due_by_row.iter().filter(|(other, _)| *other == row).map(|(_, turn)| turn.ix).collect();
-        assert_eq!(holds.next_due_on(row), listed.first().copied());
+        let mut listed = Vec::new();
+        while let Some(ix) = holds.next_due_on(row) {
+            holds.unlist(ix);
+            listed.push(ix);
+        }
+        listed.iter().for_each(|&ix| holds.list(ix));
         let reserved = listed.iter().flat_map(|&ix| holds.get(ix).reserved_lines());
         assert_eq!(units, reserved.filter(|&(other, _)| other == row).map(|(_, qty)| qty).sum::<u64>());
         listed.into_iter().map(|ix| holds.get(ix).made_seq).collect()

@@ -25,6 +25,7 @@ mod names;
 mod order_actions;
 mod order_audit;
 mod orders;
+mod overdue;
 mod paged;
 mod read;
 mod registry;
