@@ -17,7 +17,7 @@ use futures_util::FutureExt;
 use futures_util::stream::{StreamExt, unfold};
 use holdfast_tls::{ClientConfig, Tls};
 use parking_lot::Mutex;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot::{self, error::TryRecvError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -34,6 +34,9 @@ pub const MAX_FRAME_BYTES: usize = 256 << 20;
 
 /// How much is read, and allocated, in one step, in bytes.
 const READ_STEP_BYTES: usize = 1 << 20;
+
+/// What is read ahead on a connection, in bytes: an entry of some hundred commands.
+const SHORT_FRAME_BYTES: usize = 16 << 10;
 
 /// How long a new connection may take to send its preamble, and then to begin its first message: a peer connects when it
 /// has something to say.
@@ -76,7 +79,7 @@ impl Line {
         writer: impl AsyncWrite + Send + Unpin + 'static,
         secure: Option<Arc<ClientConfig>>,
     ) -> Self {
-        Self { writer: Box::new(writer), reader: passed_on(Box::new(reader)), secure }
+        Self { writer: Box::new(writer), reader: passed_on(Box::new(buffered(reader))), secure }
     }
 
     /// Whether no call was given up.
@@ -89,6 +92,12 @@ impl Line {
             Err(error) => error == TryRecvError::Empty,
         }
     }
+}
+
+/// Reads a short frame with one call of the kernel. Without a buffer it takes three: for its length, for the rest, and to learn that
+/// nothing follows.
+fn buffered<R: AsyncRead>(reader: R) -> BufReader<R> {
+    BufReader::with_capacity(SHORT_FRAME_BYTES, reader)
 }
 
 fn passed_on(reader: Reader) -> oneshot::Receiver<Reader> {
@@ -266,7 +275,8 @@ where
         return;
     }
     let at_once = if preamble.ends_with(&[Channel::Entries as u8]) { ENTRIES_AT_ONCE as usize } else { 1 };
-    let (mut reader, mut writer) = tokio::io::split(stream);
+    let (reader, mut writer) = tokio::io::split(stream);
+    let mut reader = buffered(reader);
     let Ok(first) = timeout(PREAMBLE_TIMEOUT, read_prefix(&mut reader)).await else { return };
     let requests = unfold((reader, Some(first), room), move |(mut reader, first, room)| async move {
         let prefix = match first {
