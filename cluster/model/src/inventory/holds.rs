@@ -173,6 +173,10 @@ impl Turn {
 /// Holds that are counted at most each time that time passes: to count a million takes 25 ms, and everybody waits meanwhile.
 const COUNTED_AT_ONCE: usize = 4096;
 
+/// Holds of a backlog that are listed by row each time that time passes, so that the first command which is short of stock finds
+/// little left to list. More due holds than this are a backlog.
+const LISTED_AT_ONCE: usize = 512;
+
 /// All holds, and the ways to find them.
 #[derive(Default)]
 pub struct Holds {
@@ -185,10 +189,10 @@ pub struct Holds {
     due: u64,
     /// Deadlines that have come are counted up to this one.
     counted: Turn,
-    /// Lines of open holds by row, as far as their deadline is at or before `listed_until`. Holds are rarely due and
-    /// not swept, so this is made when somebody asks, and costs nothing before that.
+    /// Lines of open holds by row, up to the turn `listed`. Holds are rarely due and not swept, so this is made when somebody
+    /// asks or there is a backlog, and costs nothing before that.
     overdue: Overdue,
-    listed_until: Option<ClusterTime>,
+    listed: Turn,
     ended: Sorted<Turn>,
     /// Ended holds that their orders keep.
     kept: u64,
@@ -247,7 +251,7 @@ impl Holds {
             let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.insert(turn);
             self.due += u64::from(turn <= self.counted);
-            if Some(deadline) <= self.listed_until {
+            if turn <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
                     self.overdue.insert(row, turn, qty);
                 }
@@ -268,7 +272,7 @@ impl Holds {
             let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.remove(&turn);
             self.due -= u64::from(turn <= self.counted);
-            if Some(deadline) <= self.listed_until {
+            if turn <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
                     self.overdue.remove(row, turn, qty);
                 }
@@ -291,6 +295,9 @@ impl Holds {
         if new < COUNTED_AT_ONCE {
             self.counted = last;
         }
+        if self.due > LISTED_AT_ONCE as u64 {
+            self.list_due(LISTED_AT_ONCE);
+        }
     }
 
     /// The open hold with the earliest deadline.
@@ -300,33 +307,28 @@ impl Holds {
 
     /// Units of `row` that open holds whose deadline has come still reserve.
     pub fn due_on(&mut self, row: u32) -> u64 {
-        self.list_due();
+        self.list_due(usize::MAX);
         self.overdue.units(row)
     }
 
     /// The open hold on `row` whose deadline has come and whose turn is next.
     pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
-        self.list_due();
+        self.list_due(usize::MAX);
         self.overdue.first(row).map(|turn| turn.ix)
     }
 
-    /// Lists by row the open holds that have come due since the last time.
-    fn list_due(&mut self) {
-        let now = self.now;
-        if self.next_due().is_none_or(|(deadline, _)| deadline > now) {
+    /// Lists by row the open holds that have come due since the last time, `at_most` so many.
+    fn list_due(&mut self, at_most: usize) {
+        if self.next_due().is_none_or(|(deadline, _)| deadline > self.now) {
             return;
         }
-        if self.listed_until.is_some_and(|until| until >= now) {
-            return;
-        }
-        let listed = self.listed_until.map_or(Turn::default(), Turn::last_at);
-        let due = self.deadlines.after(listed).take_while(|turn| **turn <= Turn::last_at(now));
-        for &turn in due {
+        let last = Turn::last_at(self.now);
+        for &turn in self.deadlines.after(self.listed).take_while(|turn| **turn <= last).take(at_most) {
             for (row, qty) in self.holds.get(turn.ix).reserved_lines() {
                 self.overdue.insert(row, turn, qty);
             }
+            self.listed = turn;
         }
-        self.listed_until = Some(now);
     }
 
     /// The hold that ended first, of those that no order keeps.
@@ -447,6 +449,23 @@ mod tests {
         }
         assert_eq!(holds.due_on(7) as usize, 2 * (all - part), "those that are not counted yet");
         assert_eq!([11, 11, 12].map(|now| counted(&mut holds, now)), [part, all - part, all - part]);
+    }
+
+    #[test]
+    fn a_backlog_is_listed_by_row_before_anybody_asks_and_changes_on_both_sides_count() {
+        let mut holds = Holds::default();
+        let (all, part) = (3 * LISTED_AT_ONCE as u64, LISTED_AT_ONCE as u64);
+        let places: Vec<u32> = (1..=all).map(|id| holds.insert(hold(id.into(), 10, &[7]))).collect();
+        let listed = [9, 10, 10].map(|now| {
+            holds.pass(ClusterTime(now));
+            holds.overdue.units(7) / 2
+        });
+        assert_eq!(listed, [0, part, 2 * part]);
+        // The last one that is listed, and the first one that is not.
+        for &ix in &places[2 * LISTED_AT_ONCE - 1..][..2] {
+            holds.change(ix, |hold| hold.ended_by = Some(EndedBy::Expiry));
+        }
+        assert!(due(&mut holds, 7, 10).into_iter().eq((1..2 * part).chain(2 * part + 2..=all)));
     }
 
     #[test]
