@@ -111,18 +111,28 @@ impl<'a, S> Case<'a, S> {
 /// # Errors
 /// The first failure of a case.
 pub async fn alternate<S>(rounds: usize, servers: &mut S, cases: &[Case<'_, S>]) -> Result<Vec<Series>> {
-    let mut all: Vec<Series> = cases.iter().map(|case| Series::new(case.name, case.unit)).collect();
+    let mut all = Vec::new();
     for round in 0..rounds {
-        for place in in_turn(round, cases.len()) {
-            let sample = (cases[place].work)(servers).await?;
-            tell(round, &all[place], &sample);
-            all[place].samples.push(sample);
-        }
+        merge(&mut all, one_round(round, servers, cases).await?);
     }
     Ok(all)
 }
 
-/// Adds what one more round came to, where each round has servers of its own.
+/// Measures every case once, in the direction of that round.
+///
+/// # Errors
+/// The first failure of a case.
+pub async fn one_round<S>(round: usize, servers: &mut S, cases: &[Case<'_, S>]) -> Result<Vec<Series>> {
+    let mut all: Vec<Series> = cases.iter().map(|case| Series::new(case.name, case.unit)).collect();
+    for place in in_turn(round, cases.len()) {
+        let sample = (cases[place].work)(servers).await?;
+        tell(round, &all[place], &sample);
+        all[place].samples.push(sample);
+    }
+    Ok(all)
+}
+
+/// Adds what one more round came to.
 pub fn merge(all: &mut Vec<Series>, round: Vec<Series>) {
     if all.is_empty() {
         *all = round;

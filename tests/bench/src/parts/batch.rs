@@ -9,7 +9,7 @@ use crate::holdfast::Holdfast;
 use crate::load::holdfast_bench;
 use crate::postgres::Postgres;
 use crate::room::Room;
-use crate::rounds::{Case, Sample, Series, alternate, merge, with_cpu};
+use crate::rounds::{Case, Sample, Series, merge, one_round, with_cpu};
 
 const SIZES: [u64; 2] = [1000, 8000];
 const CLIENTS: [u64; 2] = [1, 4];
@@ -51,7 +51,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         if round > 0 {
             servers.holdfast = Holdfast::start(&room, u8::from(round % 2 == 1), ROWS).await?;
         }
-        merge(&mut all, alternate(1, &mut servers, &cases).await?);
+        merge(&mut all, one_round(round, &mut servers, &cases).await?);
         check = servers.holdfast.check().await?;
     }
     let mut figures = Figures::new(Part::Batch, all, vec![check, servers.postgres.check()?]);
@@ -71,7 +71,7 @@ const NAMES: [[&str; 2]; 4] = [
 ];
 
 /// From the sdk.
-async fn compact(holdfast: &mut Holdfast, size: u64, clients: u64) -> Result<Sample> {
+pub async fn compact(holdfast: &mut Holdfast, size: u64, clients: u64) -> Result<Sample> {
     let (size, connections) = (size.to_string(), clients.to_string());
     let arguments = ["bench", "batch", "--size", &size, "--connections", &connections, "--seconds", "1"];
     let load = async { holdfast_bench(holdfast.command(&arguments)).await?.checked("batch") };

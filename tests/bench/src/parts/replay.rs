@@ -11,7 +11,7 @@ use crate::failure::Result;
 use crate::holdfast::Holdfast;
 use crate::load::{Ran, holdfast_bench, holdfast_replay};
 use crate::room::Room;
-use crate::rounds::{Case, Sample, Series, alternate, merge, with_cpu};
+use crate::rounds::{Case, Sample, Series, merge, one_round, with_cpu};
 
 /// A week of a grocery chain, in the checkout from which `scripts/bench` runs this.
 const BASKETS: &str = "tests/data/retail-week.csv.gz";
@@ -37,7 +37,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     for round in 0..room.rounds {
         // A replay needs a cluster that has none of its rows.
         let mut holdfast = Holdfast::start(room, u8::from(round % 2 == 1), ROWS).await?;
-        merge(&mut all, alternate(1, &mut holdfast, &cases).await?);
+        merge(&mut all, one_round(round, &mut holdfast, &cases).await?);
         check = holdfast.check().await?;
     }
     let baskets =
