@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_sdk::Client;
 use holdfast_sdk::api::BatchCommand;
-use holdfast_sdk::model::{Command, HoldId, ItemId, Line, Quantity, StoreId};
+use holdfast_sdk::model::{Command, HoldId, ItemId, Line, MAX_TOTAL, Quantity, Refusal, StoreId};
 use tokio::task::JoinSet;
 use uuid::Uuid;
 
@@ -34,6 +34,8 @@ const BEFORE: Duration = Duration::from_secs(4);
 const WARM_UP: Duration = Duration::from_secs(1);
 /// How long *while they are swept* is at least.
 const AT_LEAST: Duration = Duration::from_secs(1);
+/// When a reservation is refused for stock: all holds are due by then, and few of them are swept or listed by row.
+const REFUSED_AFTER: Duration = Duration::from_millis(200);
 /// How long a sweep may take.
 const PATIENCE: Duration = Duration::from_secs(120);
 /// Between two looks at whether it is over.
@@ -77,7 +79,9 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
     }
     tokio::time::sleep_until((due - BEFORE).into()).await;
     let load = OpenLoop::start(holdfast, ROWS, rate);
-    let swept = until_swept(holdfast, &last, due).await;
+    let client = holdfast.client()?;
+    let (swept, refused) =
+        tokio::join!(until_swept(holdfast, &last, due), refusal(&client, due + REFUSED_AFTER));
     // A sweep that is over at once is seen against as many reservations as are needed for a percentile.
     tokio::time::sleep_until((due + AT_LEAST).into()).await;
     let seen = load.end(holdfast).await?;
@@ -91,6 +95,7 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
         one("p99 while they are swept", "ms", seen.millis(due, until, 0.99)?),
         one("p50 before", "ms", seen.millis(normal, due, 0.5)?),
         one("p50 while they are swept", "ms", seen.millis(due, until, 0.5)?),
+        one("a refusal for stock meanwhile", "ms", refused?.as_secs_f64() * 1000.0),
         one("holds swept", "/s", count as f64 / (swept - due).as_secs_f64()),
         one("reservations meanwhile", "/s", rate),
         one("memory for an open hold", "bytes", each),
@@ -128,7 +133,7 @@ async fn make(client: &Client, count: u64, due: Instant) -> Result<HoldId> {
     let left = u64::try_from(due.saturating_duration_since(Instant::now()).as_millis()).unwrap_or(u64::MAX);
     let store = StoreId::new(STORE).during("a store")?;
     let ids: Vec<HoldId> = (0..count).map(|_| HoldId::from_uuid(Uuid::now_v7())).collect();
-    let commands = ids.iter().map(|&hold| hold_for(&store, hold, left)).collect::<Result<Vec<_>>>()?;
+    let commands = ids.iter().map(|&hold| hold_for(&store, hold, 1, left)).collect::<Result<Vec<_>>>()?;
     let replies = client.batch(commands).await.during("holds")?;
     if let Some(refusal) = replies.iter().find_map(|reply| reply.result.as_ref().err()) {
         return fail(format!("a hold was refused: {refusal:?}"));
@@ -136,12 +141,24 @@ async fn make(client: &Client, count: u64, due: Instant) -> Result<HoldId> {
     ids.last().copied().during("a hold")
 }
 
-fn hold_for(store: &StoreId, hold: HoldId, ttl_ms: u64) -> Result<BatchCommand> {
+fn hold_for(store: &StoreId, hold: HoldId, qty: u64, ttl_ms: u64) -> Result<BatchCommand> {
     let item = ItemId::new(format!("ITEM-{}", fastrand::u64(0..ROWS))).during("an item")?;
-    let line = Line { store: store.clone(), item, qty: Quantity::new(1).during("a unit")? };
+    let line = Line { store: store.clone(), item, qty: Quantity::new(qty).during("a quantity")? };
     let command =
         Command::Reserve { hold, lines: vec![line], ttl_ms: Some(ttl_ms), allow_partial: false, owner: None };
     Ok(BatchCommand { command, idempotency_key: None })
+}
+
+/// How long it takes to refuse more than there is. No refusal may rest on a hold that is over, so those of its row are looked for.
+async fn refusal(client: &Client, at: Instant) -> Result<Duration> {
+    let store = StoreId::new(STORE).during("a store")?;
+    let too_much = hold_for(&store, HoldId::from_uuid(Uuid::now_v7()), MAX_TOTAL, 1)?;
+    tokio::time::sleep_until(at.into()).await;
+    let replies = client.batch(vec![too_much]).await.during("a refusal")?;
+    match &replies[0].result {
+        Err(Refusal::InsufficientStock { .. }) => Ok(at.elapsed()),
+        other => fail(format!("more than there is was answered with {other:?}")),
+    }
 }
 
 /// Waits until the last hold of each batch has expired: what is due is swept oldest first, and a batch is due at once.
