@@ -179,7 +179,7 @@ fn of_holdfast_bench(output: &str) -> Result<Ran> {
 
 /// What a program printed, and the processor time that it took in microseconds. It must end with one of `codes`, and is
 /// killed when nobody waits any more.
-async fn output(mut command: Command, codes: &[i32]) -> Result<(String, u64)> {
+pub async fn output(mut command: Command, codes: &[i32]) -> Result<(String, u64)> {
     let program = command.as_std().get_program().to_string_lossy().into_owned();
     let before = reaped_micros();
     let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);

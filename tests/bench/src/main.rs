@@ -14,6 +14,7 @@ mod open_loop;
 mod parts;
 mod postgres;
 mod process;
+mod profiler;
 mod report;
 mod room;
 mod rounds;

@@ -14,12 +14,13 @@ mod hot;
 mod latency;
 mod order;
 mod peers;
+mod profile;
 mod read;
 mod replay;
 mod reserve;
 
 use clap::ValueEnum;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::failure::Result;
 use crate::room::Room;
@@ -65,10 +66,12 @@ pub enum Part {
     Delay,
     /// What a reservation costs along its way
     Budget,
+    /// The same stage by stage, by a profiler
+    Profile,
 }
 
 /// How two series compare, round by round.
-#[derive(Debug, Clone, PartialEq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Ratio {
     /// What is compared.
     pub name: String,
@@ -79,7 +82,7 @@ pub struct Ratio {
 }
 
 /// What a figure is to be.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Goal {
     /// This or more.
@@ -149,13 +152,13 @@ impl Part {
         match self {
             Self::Hot => 2 * ROUNDS,
             Self::Delay => 1,
-            Self::Replay
-            | Self::Order
+            Self::Order
             | Self::Handover
             | Self::Growth
             | Self::Expiry
             | Self::Backup
-            | Self::Budget => 3,
+            | Self::Budget
+            | Self::Profile => 3,
             _ => ROUNDS,
         }
     }
@@ -182,6 +185,7 @@ impl Part {
             Self::Disk => disk::measure(room).await,
             Self::Delay => delay::measure(room).await,
             Self::Budget => budget::measure(room).await,
+            Self::Profile => profile::measure(room).await,
         }
     }
 }

@@ -37,7 +37,7 @@ pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::LARGE_GROWTH;
+    use super::super::{GOALS, LARGE_GROWTH};
     use super::*;
 
     #[test]
@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn there_is_room_for_every_part() {
-        let others = [LARGE_GROWTH];
+        let others = [LARGE_GROWTH, GOALS];
         for mut page in [empty_page(&others), include_str!("../../../../docs/PERFORMANCE.md").to_owned()] {
             for name in Part::all().into_iter().map(Part::name).chain(others) {
                 page = replace(&page, name, "x").unwrap();

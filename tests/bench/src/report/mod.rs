@@ -1,5 +1,6 @@
 //! What a run came to: figures as JSON, tables between the marks of a page, and plots.
 
+mod goals;
 mod marks;
 mod sizing;
 mod svg;
@@ -21,6 +22,8 @@ const PAGE: &str = "PERFORMANCE.md";
 /// The page about larger machines, and the block in it.
 const SIZING_PAGE: &str = "SIZING.md";
 const SIZING: &str = "sizing";
+/// The block with the goals of all parts.
+const GOALS: &str = "goals";
 /// The block of `growth` with at least so many rows. It takes many minutes, and a run with fewer leaves it as it is.
 const LARGE_GROWTH: &str = "growth-large";
 const LARGE_ROWS: u64 = 10_000_000;
@@ -82,7 +85,8 @@ impl Report {
         let beside = out.join(DIRECTORY);
         fs::create_dir_all(&beside).during(beside.display())?;
         let page_file = out.join(PAGE);
-        let mut page = fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page(&[LARGE_GROWTH]));
+        let mut page =
+            fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page(&[LARGE_GROWTH, GOALS]));
         for figures in &self.parts {
             let name = self.block_name(figures);
             let text = serde_json::to_string_pretty(&self.one(figures)).expect("figures have plain keys");
@@ -93,6 +97,7 @@ impl Report {
             }
             page = marks::replace(&page, name, &self.block(figures))?;
         }
+        page = marks::replace(&page, GOALS, &goals::block(&beside)?)?;
         save(&page_file, &page)?;
         write_sizing(out)?;
         eprintln!("written: {} and {}", page_file.display(), beside.display());
@@ -184,6 +189,7 @@ impl Part {
             Self::Disk => "disk",
             Self::Delay => "delay",
             Self::Budget => "budget",
+            Self::Profile => "profile",
         }
     }
 }

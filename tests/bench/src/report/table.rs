@@ -1,7 +1,8 @@
 //! Figures as tables, which read as well on a terminal as in a page.
 
-use crate::parts::{Figures, Goal};
-use crate::rounds::Series;
+use crate::parts::{Figures, Goal, Part, Ratio};
+use crate::profiler;
+use crate::rounds::{Sample, Series};
 
 /// What is seen beside a figure: its name, and the heading of its column.
 const BESIDE: [(&str, &str); 7] = [
@@ -17,18 +18,18 @@ const BESIDE: [(&str, &str); 7] = [
 /// The comparisons of a part, and what was measured.
 pub fn all(figures: &Figures) -> String {
     let series = series(figures);
-    if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(figures)) }
+    if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
 }
 
 /// The comparisons of a part, or what was measured where nothing is compared.
 pub fn compared(figures: &Figures) -> String {
-    if figures.ratios.is_empty() { series(figures) } else { ratios(figures) }
+    if figures.ratios.is_empty() { series(figures) } else { ratios(&figures.ratios) }
 }
 
-/// The comparisons of a part.
-fn ratios(figures: &Figures) -> String {
+/// Comparisons, each with its goal.
+pub fn ratios(ratios: &[Ratio]) -> String {
     let header = ["compared", "least", "median", "most", "to reach", ""].map(str::to_owned).to_vec();
-    let rows = figures.ratios.iter().map(|ratio| {
+    let rows = ratios.iter().map(|ratio| {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
         let (goal, verdict) = match ratio.goal {
             None => (String::new(), ""),
@@ -43,6 +44,9 @@ fn ratios(figures: &Figures) -> String {
 
 /// What was measured in a part, with the medians of what was seen beside it.
 fn series(figures: &Figures) -> String {
+    if figures.part == Part::Profile {
+        return stages(&figures.series);
+    }
     let is_seen = |name: &str| figures.series.iter().any(|series| series.spread_of(name).is_some());
     let beside: Vec<(&str, &str)> = BESIDE.into_iter().filter(|(name, _)| is_seen(name)).collect();
     let mut header = ["measured", "unit", "least", "median", "most"].map(str::to_owned).to_vec();
@@ -56,6 +60,20 @@ fn series(figures: &Figures) -> String {
         Some(cells)
     };
     table(header, figures.series.iter().filter_map(row).collect())
+}
+
+/// A row for each stage and a column for each series. Means, since medians would not add up.
+fn stages(all: &[Series]) -> String {
+    let row = |name: &str, of: &dyn Fn(&Sample) -> f64| {
+        let mean = |series: &Series| series.samples.iter().map(of).sum::<f64>() / series.samples.len() as f64;
+        std::iter::once(name.to_owned()).chain(all.iter().map(mean).map(figure)).collect()
+    };
+    let stage = |stage| row(stage, &|sample| sample.beside.get(stage).copied().unwrap_or_default());
+    let mut rows: Vec<Vec<String>> = profiler::stages().map(stage).collect();
+    rows.push(row("**sum of the stages**", &|sample| sample.beside.values().sum()));
+    rows.push(row("**accounted by the kernel**", &|sample| sample.value));
+    let names = all.iter().map(|series| series.name.clone());
+    table(std::iter::once("µs for a reservation".to_owned()).chain(names).collect(), rows)
 }
 
 fn words(goal: Goal) -> String {
@@ -104,8 +122,6 @@ pub fn table(header: Vec<String>, rows: Vec<Vec<String>>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parts::Part;
-    use crate::rounds::Sample;
 
     fn figures() -> Figures {
         let mut fast = Sample::of(12_000.0);
@@ -122,7 +138,7 @@ mod tests {
 
     #[test]
     fn ratios_tell_what_was_to_be_reached() {
-        let text = ratios(&figures());
+        let text = ratios(&figures().ratios);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines.len(), 4);
         assert_eq!(lines[2], "| fast / slow |  4.00 |   4.00 | 4.00 |   ≥ 5.00 | **not reached** |");

@@ -1,0 +1,144 @@
+//! Where the time of processes goes: `perf` samples them, and each sample is put down to a stage of a command's way. In the kernel
+//! that goes by the call which led there, elsewhere by the function that ran, with all that the compiler has made part of it.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::process::Stdio;
+
+use tokio::io::AsyncReadExt;
+use tokio::process::Command;
+
+use crate::failure::{During, Result, fail};
+use crate::load;
+
+/// Processor time that a sample stands for, in microseconds; no divisor of the period of any timer.
+const PERIOD_MICROS: u32 = 499;
+
+/// Stages, each with pieces of the names of its functions. The first that fits counts; the last fits all.
+type Stages = [(&'static str, &'static [&'static str])];
+
+const IN_KERNEL: &Stages = &[
+    ("kernel: new memory", &["page_fault", "sys_madvise", "sys_mmap", "sys_munmap"]),
+    ("kernel: sockets, receiving", &["sys_recv"]),
+    ("kernel: sockets, sending", &["sys_send", "writev"]),
+    ("kernel: waiting and waking", &["epoll", "futex", "eventfd", "schedule"]),
+    ("kernel: files", &["sys_write", "sys_pwrite", "sys_fdatasync", "sys_fsync"]),
+    ("kernel: entering, leaving, other", &[""]),
+];
+
+const IN_PROGRAM: &Stages = &[
+    ("JSON", &["serde_json", "holdfast_api"]),
+    ("HTTP and handlers", &["http", "hyper", "axum", "tower", "holdfast_serve", "holdfast_node"]),
+    ("encoding and decoding", &["bincode", "::codec"]),
+    ("log", &["holdfast_replica::log", "file_disk", "crc32"]),
+    ("ledger", &["holdfast_replica::ledger", "sled", "lz4"]),
+    ("digest and other hashes", &["xxhash", "digest"]),
+    ("apply", &["holdfast_model", "holdfast_replica::state"]),
+    ("queue, consensus and peers", &["openraft", "quorum_set", "holdfast_replica"]),
+    ("tasks, timers and clocks", &["tokio", "mio::", "futures_", "clock_gettime", "::time::"]),
+    ("allocating and copying", &["mi_", "alloc", "memmove", "memcpy", "memset", "drop_in_place", "bytes::"]),
+    ("C library and the rest", &[""]),
+];
+
+/// The names of all stages.
+pub fn stages() -> impl Iterator<Item = &'static str> {
+    IN_KERNEL.iter().chain(IN_PROGRAM).map(|(name, _)| *name)
+}
+
+/// Samples by process and stage.
+#[derive(Debug, Default)]
+pub struct Profile(BTreeMap<(u32, &'static str), u32>);
+
+impl Profile {
+    /// Reads what [`record`] has written.
+    ///
+    /// # Errors
+    /// When perf fails, or may not look into the kernel.
+    pub async fn read(file: &Path) -> Result<Self> {
+        let mut perf = Command::new("perf");
+        perf.args(["script", "--no-inline", "-F", "pid,ip,sym", "-i"]).arg(file);
+        let (text, _) = load::output(perf, &[0]).await?;
+        if !text.contains("sys_send") {
+            return fail("perf sees nothing of the kernel: it needs root, or kernel.perf_event_paranoid=1");
+        }
+        Self::of_script(&text)
+    }
+
+    /// A paragraph for each sample: its process, then address and name of each function, the innermost first.
+    fn of_script(text: &str) -> Result<Self> {
+        let mut profile = Self::default();
+        for sample in text.split("\n\n").map(str::trim).filter(|sample| !sample.is_empty()) {
+            let mut lines = sample.lines().map(str::trim);
+            let pid = lines.next().and_then(|pid| pid.parse().ok()).during("the process of a sample")?;
+            *profile.0.entry((pid, stage_of(&lines.collect::<Vec<_>>()))).or_default() += 1;
+        }
+        Ok(profile)
+    }
+
+    /// Microseconds that a process has spent in a stage.
+    pub fn micros(&self, pid: u32, stage: &'static str) -> f64 {
+        f64::from(self.0.get(&(pid, stage)).copied().unwrap_or_default()) * f64::from(PERIOD_MICROS)
+    }
+}
+
+fn stage_of(frames: &[&str]) -> &'static str {
+    let is_kernel = |frame: &&&str| frame.starts_with("ffff") && frame.find(' ') == Some(16);
+    let (stages, telling) = match frames.iter().take_while(is_kernel).count() {
+        0 => (IN_PROGRAM, frames.first().copied().unwrap_or_default().to_owned()),
+        depth => (IN_KERNEL, frames[..depth].join("\n")),
+    };
+    let found = stages.iter().find(|(_, pieces)| pieces.iter().any(|piece| telling.contains(piece)));
+    found.expect("the last stage fits all").0
+}
+
+/// Samples processes into `file` from before a load begins until it has ended.
+///
+/// # Errors
+/// When perf or the load fails.
+pub async fn record<T>(pids: &[u32], file: &Path, load: impl Future<Output = Result<T>>) -> Result<T> {
+    let pids: Vec<String> = pids.iter().map(u32::to_string).collect();
+    let mut perf = Command::new("perf");
+    perf.args([
+        "record",
+        "-q",
+        "-g",
+        "--no-buildid",
+        "--no-buildid-cache",
+        "--no-bpf-event",
+        "-e",
+        "cpu-clock",
+    ]);
+    perf.args(["-c", &(PERIOD_MICROS * 1000).to_string(), "-p", &pids.join(","), "-o"]).arg(file);
+    // perf samples while its command runs. This one says that it has begun, and ends with its input.
+    perf.args(["--", "sh", "-c", "echo; exec cat"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut perf = perf.kill_on_drop(true).spawn().during("perf (Debian's linux-perf)")?;
+    perf.stdout.as_mut().during("perf")?.read_u8().await.during("perf did not begin")?;
+    let ran = load.await;
+    // To wait closes its input.
+    let status = perf.wait().await.during("perf")?;
+    if status.success() { ran } else { fail(format!("perf: {status}")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_kernel_goes_by_its_call_and_the_program_by_its_innermost_function() {
+        let text = "7 \n\tffffffff821e37a9 tcp_ack\n\tffffffff82219e58 __x64_sys_sendto\n\t 10aba4 __send\n\n\
+                    7 \n\tffffffff823dd7a4 do_syscall_64\n\t 10a974 epoll_wait\n\n\
+                    8 \n\t ffff21 sled::tree::Tree::insert\n\t 7e61db http::header::map::find\n\n\
+                    8 \n\t f37721 lz4_flex::block::compress\n\n\
+                    8 \n\n";
+        let profile = Profile::of_script(text).unwrap();
+        let expected = [
+            ((7, "kernel: sockets, sending"), 1),
+            ((7, "kernel: entering, leaving, other"), 1),
+            ((8, "ledger"), 2),
+            ((8, "C library and the rest"), 1),
+        ];
+        assert_eq!(profile.0, expected.into());
+        assert_eq!([7, 8].map(|pid| profile.micros(pid, "ledger")), [0.0, 998.0]);
+        assert!(Profile::of_script("something else").is_err());
+    }
+}

@@ -1,0 +1,49 @@
+//! Every goal in one table, from the figures of all parts that were ever written to a directory.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::{LARGE_GROWTH, table};
+use crate::failure::{During, Result};
+use crate::parts::{Part, Ratio};
+
+/// The table.
+///
+/// # Errors
+/// When figures are there and cannot be read.
+pub fn block(directory: &Path) -> Result<String> {
+    let mut goals = Vec::new();
+    for part in Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH]) {
+        let file = directory.join(format!("{part}.json"));
+        if file.exists() {
+            let text = fs::read_to_string(&file).during(file.display())?;
+            goals.extend(of_part(part, &text).during(file.display())?);
+        }
+    }
+    Ok(table::ratios(&goals))
+}
+
+fn of_part(part: &str, text: &str) -> serde_json::Result<Vec<Ratio>> {
+    let told: Value = serde_json::from_str(text)?;
+    let ratios: Vec<Ratio> = serde_json::from_value(told["figures"]["ratios"].clone())?;
+    let goals = ratios.into_iter().filter(|ratio| ratio.goal.is_some());
+    Ok(goals.map(|ratio| Ratio { name: format!("{part}: {}", ratio.name), ..ratio }).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_has_a_goal_is_told_and_a_miss_stays_one() {
+        let text = r#"{"figures": {"ratios": [
+            {"name": "a / b", "spread": {"min": 1, "median": 2, "max": 4}, "goal": {"atLeast": 3}},
+            {"name": "b / a", "spread": {"min": 1, "median": 1, "max": 1}, "goal": null}]}}"#;
+        let table = table::ratios(&of_part("hot", text).unwrap());
+        let rows: Vec<&str> = table.lines().skip(2).collect();
+        assert_eq!(rows, ["| hot: a / b |  1.00 |   2.00 | 4.00 |   ≥ 3.00 | **not reached** |"]);
+        assert!(of_part("hot", "{}").is_err());
+    }
+}
