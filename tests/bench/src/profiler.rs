@@ -58,7 +58,7 @@ impl Profile {
         let mut perf = Command::new("perf");
         perf.args(["script", "--no-inline", "-F", "pid,ip,sym", "-i"]).arg(file);
         let (text, _) = load::output(perf, &[0]).await?;
-        if !text.contains("sys_send") {
+        if !text.contains("_sys_") {
             return fail("perf sees nothing of the kernel: it needs root, or kernel.perf_event_paranoid=1");
         }
         Self::of_script(&text)
