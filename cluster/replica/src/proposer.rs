@@ -1,7 +1,7 @@
 //! Makes log entries of waiting commands, on the leader: everything that has gathered becomes one entry, so that many
 //! commands share one record, one sync and one message to each peer. The next entry does not wait until the last one is
-//! committed, which takes long where members are far apart. It also lets time pass when a hold is due and nothing else is
-//! going on.
+//! committed, which takes long where members are far apart. It also lets time pass when a hold is due, or a great many are
+//! about to be, and nothing else is going on.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -177,14 +177,14 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    fn next_deadline(&self) -> Option<ClusterTime> {
-        self.state.look(|at| at.inventory.next_deadline())
+    fn next_tick(&self) -> Option<ClusterTime> {
+        self.state.look(|at| at.inventory.next_tick())
     }
 
     /// Whether time must pass, and no entry is under way that lets it pass.
     fn tick_is_due(&self) -> bool {
         self.raft.is_leader()
-            && self.next_deadline().is_some_and(|deadline| deadline <= self.clock.now())
+            && self.next_tick().is_some_and(|at| at <= self.clock.now())
             && self.places.taken() <= 1
     }
 
@@ -196,8 +196,7 @@ impl<H: Host> Proposer<H> {
 
     fn until_tick(&self) -> Duration {
         let least = Duration::from_millis(1);
-        self.next_deadline()
-            .map_or(LOOK_AGAIN, |deadline| self.clock.until(deadline).clamp(least, LOOK_AGAIN))
+        self.next_tick().map_or(LOOK_AGAIN, |at| self.clock.until(at).clamp(least, LOOK_AGAIN))
     }
 
     /// Proposes one entry; its callers are told of its fate when that is known. False when the consensus library has stopped.

@@ -6,8 +6,8 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::Clock;
 use super::digest::{Bytes, Kind};
+use super::expiring::Expiring;
 pub use super::hold_lines::{HoldLine, HoldLines};
-use super::overdue::Overdue;
 use super::paged::Paged;
 use super::rows::RowNames;
 use super::slab::{Identified, Slab};
@@ -173,9 +173,20 @@ impl Turn {
 /// Holds that are counted at most each time that time passes: to count a million takes 25 ms, and everybody waits meanwhile.
 const COUNTED_AT_ONCE: usize = 4096;
 
-/// Holds of a backlog that are listed by row each time that time passes, so that the first command which is short of stock finds
-/// little left to list. More due holds than this are a backlog.
-const LISTED_AT_ONCE: usize = 512;
+/// So many holds may come due without being listed by row: the first command that is short of stock lists them in no time. More
+/// are a crowd, which is listed beforehand, since to list a million at once takes as long as an election timeout.
+const FEW: usize = 512;
+
+/// Lines of a crowd that are listed for each millisecond that passes, beyond as many as the last entry added. It goes by time, so
+/// that a node which applies many entries spends no more on it.
+const LISTED_PER_MS: usize = 60;
+
+/// A crowd is listed a millisecond earlier for so many open lines, 20 s for a million: a fifth more than all of them would take.
+const LINES_PER_LEAD_MS: usize = 50;
+
+/// How often time is to pass while a crowd is listed, and the most of it that one entry makes up for.
+const LISTING_TICK_MS: u64 = 10;
+const LONGEST_STEP_MS: u64 = 50;
 
 /// All holds, and the ways to find them.
 #[derive(Default)]
@@ -183,15 +194,18 @@ pub struct Holds {
     holds: Slab<Hold>,
     /// Open holds that have a deadline.
     deadlines: Sorted<Turn>,
+    /// How many lines they have, and how many they had when time passed last.
+    lines: usize,
+    lines_before: usize,
     /// Up to when time has passed.
     now: ClusterTime,
     /// How many of them there are up to `counted`.
     due: u64,
     /// Deadlines that have come are counted up to this one.
     counted: Turn,
-    /// Lines of open holds by row, up to the turn `listed`. Holds are rarely due and not swept, so this is made when somebody
-    /// asks or there is a backlog, and costs nothing before that.
-    overdue: Overdue,
+    /// Lines of open holds by row, up to the turn `listed`, which decides no outcome. Most holds end long before they are due,
+    /// and never come here.
+    expiring: Expiring,
     listed: Turn,
     ended: Sorted<Turn>,
     /// Ended holds that their orders keep.
@@ -250,10 +264,11 @@ impl Holds {
         } else if let Some(deadline) = hold.deadline() {
             let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.insert(turn);
+            self.lines += hold.lines.len();
             self.due += u64::from(turn <= self.counted);
             if turn <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
-                    self.overdue.insert(row, turn, qty);
+                    self.expiring.insert(row, turn, qty);
                 }
             }
         }
@@ -271,10 +286,11 @@ impl Holds {
         } else if let Some(deadline) = hold.deadline() {
             let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.remove(&turn);
+            self.lines -= hold.lines.len();
             self.due -= u64::from(turn <= self.counted);
             if turn <= self.listed {
                 for (row, qty) in hold.reserved_lines() {
-                    self.overdue.remove(row, turn, qty);
+                    self.expiring.remove(row, turn, qty);
                 }
             }
         }
@@ -282,6 +298,7 @@ impl Holds {
 
     /// Lets time pass up to `now`, which is not before what it was.
     pub fn pass(&mut self, now: ClusterTime) {
+        let step_ms = now.since(self.now).min(LONGEST_STEP_MS);
         self.now = now;
         let (mut new, last) = (0, Turn::last_at(now));
         if self.next_due().is_some_and(|(deadline, _)| deadline <= now) {
@@ -295,9 +312,27 @@ impl Holds {
         if new < COUNTED_AT_ONCE {
             self.counted = last;
         }
-        if self.due > LISTED_AT_ONCE as u64 {
-            self.list_due(LISTED_AT_ONCE);
+        let added = self.lines.saturating_sub(self.lines_before);
+        self.lines_before = self.lines;
+        if self.crowded_from().is_some_and(|at| at <= now) {
+            self.list_by_row(now.plus(self.lead_ms()), step_ms as usize * LISTED_PER_MS + added);
         }
+    }
+
+    /// How long before its deadline a crowd is listed.
+    fn lead_ms(&self) -> u64 {
+        (self.lines / LINES_PER_LEAD_MS) as u64
+    }
+
+    /// When time is to pass next for a crowd to be listed.
+    pub fn next_listing(&self) -> Option<ClusterTime> {
+        Some(self.crowded_from()?.max(self.now.plus(LISTING_TICK_MS)))
+    }
+
+    /// From when on there is a crowd to list.
+    fn crowded_from(&self) -> Option<ClusterTime> {
+        let crowd = self.deadlines.after(self.listed).nth(FEW)?.at;
+        Some(ClusterTime(crowd.0.saturating_sub(self.lead_ms())))
     }
 
     /// The open hold with the earliest deadline.
@@ -307,27 +342,31 @@ impl Holds {
 
     /// Units of `row` that open holds whose deadline has come still reserve.
     pub fn due_on(&mut self, row: u32) -> u64 {
-        self.list_due(usize::MAX);
-        self.overdue.units(row)
+        self.list_by_row(self.now, usize::MAX);
+        self.expiring.units_due(row, self.now)
     }
 
     /// The open hold on `row` whose deadline has come and whose turn is next.
     pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
-        self.list_due(usize::MAX);
-        self.overdue.first(row).map(|turn| turn.ix)
+        self.list_by_row(self.now, usize::MAX);
+        self.expiring.first(row).filter(|turn| *turn <= Turn::last_at(self.now)).map(|turn| turn.ix)
     }
 
-    /// Lists by row the open holds that have come due since the last time, `at_most` so many.
-    fn list_due(&mut self, at_most: usize) {
-        if self.next_due().is_none_or(|(deadline, _)| deadline > self.now) {
+    /// Lists by row the open holds that are due by `until`, and stops early after so many `lines`.
+    fn list_by_row(&mut self, until: ClusterTime, mut lines: usize) {
+        if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
         }
-        let last = Turn::last_at(self.now);
-        for &turn in self.deadlines.after(self.listed).take_while(|turn| **turn <= last).take(at_most) {
-            for (row, qty) in self.holds.get(turn.ix).reserved_lines() {
-                self.overdue.insert(row, turn, qty);
+        for &turn in self.deadlines.after(self.listed) {
+            if lines == 0 || turn > Turn::last_at(until) {
+                return;
+            }
+            let hold = self.holds.get(turn.ix);
+            for (row, qty) in hold.reserved_lines() {
+                self.expiring.insert(row, turn, qty);
             }
             self.listed = turn;
+            lines = lines.saturating_sub(hold.lines.len());
         }
     }
 
@@ -451,21 +490,49 @@ mod tests {
         assert_eq!([11, 11, 12].map(|now| counted(&mut holds, now)), [part, all - part, all - part]);
     }
 
-    #[test]
-    fn a_backlog_is_listed_by_row_before_anybody_asks_and_changes_on_both_sides_count() {
+    /// 2,000 holds of two lines that are due at 1000: their lead is 80 ms.
+    fn crowd() -> Holds {
         let mut holds = Holds::default();
-        let (all, part) = (3 * LISTED_AT_ONCE as u64, LISTED_AT_ONCE as u64);
-        let places: Vec<u32> = (1..=all).map(|id| holds.insert(hold(id.into(), 10, &[7]))).collect();
-        let listed = [9, 10, 10].map(|now| {
-            holds.pass(ClusterTime(now));
-            holds.overdue.units(7) / 2
-        });
-        assert_eq!(listed, [0, part, 2 * part]);
-        // The last one that is listed, and the first one that is not.
-        for &ix in &places[2 * LISTED_AT_ONCE - 1..][..2] {
-            holds.change(ix, |hold| hold.ended_by = Some(EndedBy::Expiry));
+        for id in 1..=2000 {
+            holds.insert(hold(id, 1000, &[7, 8]));
         }
-        assert!(due(&mut holds, 7, 10).into_iter().eq((1..2 * part).chain(2 * part + 2..=all)));
+        holds
+    }
+
+    /// How many of the crowd are listed when time has passed.
+    fn listed(holds: &mut Holds, now: u64) -> u64 {
+        holds.pass(ClusterTime(now));
+        holds.listed.made_seq
+    }
+
+    #[test]
+    fn a_crowd_is_listed_by_and_by_before_it_is_due_and_counts_only_from_then() {
+        let mut holds = crowd();
+        assert_eq!(holds.next_listing(), Some(ClusterTime(920)));
+        assert_eq!([919, 920, 920, 930].map(|now| listed(&mut holds, now)), [0, 30, 30, 330]);
+        assert_eq!(holds.next_listing(), Some(ClusterTime(940)));
+        assert_eq!([990, 991].map(|now| listed(&mut holds, now)), [1830, 1830]);
+        assert_eq!(holds.next_listing(), None, "few are left");
+        assert_eq!(due(&mut holds, 7, 999), [0_u64; 0]);
+        assert!(due(&mut holds, 7, 1000).into_iter().eq(1..=2000));
+    }
+
+    #[test]
+    fn a_crowd_that_comes_late_is_listed_as_fast_as_it_came() {
+        assert_eq!(listed(&mut crowd(), 990), 2000);
+    }
+
+    #[test]
+    fn changes_count_whether_a_hold_is_listed_or_not() {
+        let mut holds = crowd();
+        assert_eq!([919, 920].map(|now| listed(&mut holds, now)), [0, 30]);
+        for id in [30, 31] {
+            let ix = holds.find(HoldId::from_uuid(Uuid::from_u128(id))).unwrap();
+            holds.change(ix, |hold| hold.ended_by = Some(EndedBy::Release));
+        }
+        holds.insert(hold(2001, 970, &[7]));
+        assert_eq!(due(&mut holds, 7, 970), [2001]);
+        assert!(due(&mut holds, 8, 1000).into_iter().eq((1..30).chain(32..=2000)));
     }
 
     #[test]

@@ -244,6 +244,13 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
+    /// From when on an entry has work to do even without commands: to expire a hold, or to prepare for a great many that are
+    /// about to be due. The latter changes no outcome, and may differ between members.
+    #[must_use]
+    pub fn next_tick(&self) -> Option<ClusterTime> {
+        self.next_deadline().into_iter().chain(self.holds.next_listing()).min()
+    }
+
     /// How much there is of everything.
     #[must_use]
     pub fn stats(&self) -> Stats {

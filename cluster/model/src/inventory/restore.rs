@@ -211,7 +211,7 @@ impl Loading {
         Ok(())
     }
 
-    fn finish(self, header: &Header) -> Result<Inventory, RestoreError> {
+    fn finish(mut self, header: &Header) -> Result<Inventory, RestoreError> {
         if self.counts != header.counts {
             return Err(broken("it has fewer or more records than its header says"));
         }
@@ -219,6 +219,8 @@ impl Loading {
         if frozen.recomputed() != header.sums || frozen.digest().config != header.config_digest {
             return Err(broken("its records do not give its digest"));
         }
+        // A crowd of holds that is about to be due is listed here, where nobody waits for it.
+        self.inventory.holds.pass(self.inventory.clock.now);
         Ok(self.inventory)
     }
 }

@@ -1,4 +1,4 @@
-//! A sorted set for what is mostly added at the end.
+//! A sorted set for what is mostly added at the end and taken from the front.
 
 use std::collections::VecDeque;
 
@@ -11,7 +11,7 @@ const MOST: usize = 100;
 #[derive(Debug, Clone)]
 pub struct Sorted<T> {
     /// None is empty, and two neighbours have more than half a list together.
-    lists: VecDeque<Vec<T>>,
+    lists: VecDeque<VecDeque<T>>,
     len: usize,
 }
 
@@ -29,7 +29,7 @@ impl<T: Copy + Ord> Sorted<T> {
 
     /// The least element.
     pub fn first(&self) -> Option<&T> {
-        self.lists.front()?.first()
+        self.lists.front()?.front()
     }
 
     /// All elements in order.
@@ -39,8 +39,9 @@ impl<T: Copy + Ord> Sorted<T> {
 
     /// The elements above `least`, in order.
     pub fn after(&self, least: T) -> impl Iterator<Item = &T> {
-        let lists = self.lists.range(self.list_of(&least)..);
-        lists.flatten().skip_while(move |element| **element <= least)
+        let mut lists = self.lists.range(self.list_of(&least)..);
+        let first = lists.next().map(|list| list.range(list.partition_point(|element| *element <= least)..));
+        first.unwrap_or_default().chain(lists.flatten())
     }
 
     /// The list in which an element is, if it is here.
@@ -54,7 +55,7 @@ impl<T: Copy + Ord> Sorted<T> {
     #[inline(always)]
     pub fn insert(&mut self, element: T) {
         match self.lists.back_mut() {
-            Some(last) if last.last() < Some(&element) && last.len() < MOST => last.push(element),
+            Some(last) if last.back() < Some(&element) && last.len() < MOST => last.push_back(element),
             _ => self.insert_elsewhere(element),
         }
         self.len += 1;
@@ -62,14 +63,18 @@ impl<T: Copy + Ord> Sorted<T> {
 
     #[inline(never)]
     fn insert_elsewhere(&mut self, element: T) {
-        if self.lists.back().is_none_or(|last| last.last() < Some(&element)) {
-            self.lists.push_back(list_with(&[element]));
+        let Some(last) = self.lists.back() else {
+            // Many sets stay small.
+            self.lists = [[element].into()].into();
+            return;
+        };
+        if last.back() < Some(&element) {
+            self.lists.push_back(list_with([element]));
             return;
         }
         let mut at = self.list_of(&element);
         if self.lists[at].len() == MOST {
-            let upper = list_with(&self.lists[at][MOST / 2..]);
-            self.lists[at].truncate(MOST / 2);
+            let upper = list_with(self.lists[at].drain(MOST / 2..));
             let is_upper = upper[0] < element;
             self.lists.insert(at + 1, upper);
             at += usize::from(is_upper);
@@ -80,9 +85,8 @@ impl<T: Copy + Ord> Sorted<T> {
 
     /// Takes an element away, when it is here.
     pub fn remove(&mut self, element: &T) {
-        let at = self.list_of(element);
-        let Some(list) = self.lists.get_mut(at) else { return };
-        let Ok(place) = list.binary_search(element) else { return };
+        let Some((at, place)) = self.find(element) else { return };
+        let list = &mut self.lists[at];
         list.remove(place);
         self.len -= 1;
         if list.is_empty() {
@@ -93,9 +97,18 @@ impl<T: Copy + Ord> Sorted<T> {
         }
     }
 
+    /// The list of an element and its place there. A sweep always asks for the first.
+    fn find(&self, element: &T) -> Option<(usize, usize)> {
+        if self.first()? == element {
+            return Some((0, 0));
+        }
+        let at = self.list_of(element);
+        Some((at, self.lists[at].binary_search(element).ok()?))
+    }
+
     /// Makes one list of two that follow each other, when they have little together.
     fn join(&mut self, at: usize) {
-        let len = |at: usize| self.lists.get(at).map(Vec::len);
+        let len = |at: usize| self.lists.get(at).map(VecDeque::len);
         if let (Some(one), Some(next)) = (len(at), len(at.wrapping_add(1)))
             && one + next <= MOST / 2
             && let Some(next) = self.lists.remove(at + 1)
@@ -106,9 +119,9 @@ impl<T: Copy + Ord> Sorted<T> {
 }
 
 /// A list of some elements, with room for as many as there may be.
-fn list_with<T: Copy>(elements: &[T]) -> Vec<T> {
-    let mut list = Vec::with_capacity(MOST);
-    list.extend_from_slice(elements);
+fn list_with<T>(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
+    let mut list = VecDeque::with_capacity(MOST);
+    list.extend(elements);
     list
 }
 
@@ -135,7 +148,7 @@ mod tests {
             if step % 97 == 0 {
                 assert!(sorted.iter().eq(&tree));
                 assert!(sorted.after(number).eq(tree.range(number + 1..)), "{number}");
-                let lens: Vec<usize> = sorted.lists.iter().map(Vec::len).collect();
+                let lens: Vec<usize> = sorted.lists.iter().map(VecDeque::len).collect();
                 assert!(lens.iter().all(|len| (1..=MOST).contains(len)), "{lens:?}");
                 assert!(lens.windows(2).all(|two| two[0] + two[1] > MOST / 2), "{lens:?}");
             }

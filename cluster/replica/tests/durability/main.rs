@@ -3,6 +3,7 @@
 
 mod digests;
 mod distance;
+mod expiry;
 mod identity;
 mod member;
 #[path = "../log/memory_disk.rs"]

@@ -28,16 +28,18 @@ const MARGIN: f64 = 3.0;
 const LOOKS: usize = 3;
 /// How long holds last that are not to expire.
 const LONG: Duration = Duration::from_secs(3600);
-/// How long reservations go on before the holds are due: what is normal.
+/// How long reservations go on before the nodes begin to list the holds by row: what is normal.
 const BEFORE: Duration = Duration::from_secs(4);
+/// Nodes begin with that a second before holds are due for so many that are open.
+const HOLDS_PER_LEAD_SECOND: f64 = 50_000.0;
 /// What is left out at the beginning of that: connections are made.
 const WARM_UP: Duration = Duration::from_secs(1);
 /// How long *while they are swept* is at least.
 const AT_LEAST: Duration = Duration::from_secs(1);
-/// When a reservation is refused for stock: all holds are due by then, and few of them are swept or listed by row.
+/// When a reservation is refused for stock: all holds are due by then, and few of them are swept.
 const REFUSED_AFTER: Duration = Duration::from_millis(200);
 /// How long a sweep may take.
-const PATIENCE: Duration = Duration::from_secs(120);
+const PATIENCE: Duration = Duration::from_secs(300);
 /// Between two looks at whether it is over.
 const LOOK_AGAIN: Duration = Duration::from_millis(5);
 
@@ -57,6 +59,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     let checks = vec![format!("{} holds due at once, in each round", room.due_holds), check];
     let mut figures = Figures::new(Part::Expiry, all, checks);
     figures.compare("p99 while they are swept", "p99 before", Some(Goal::AtMost(3.0)));
+    figures.compare("p99 while they are listed", "p99 before", Some(Goal::AtMost(3.0)));
     figures.hold("memory for an open hold", Goal::AtMost(250.0));
     Ok(figures)
 }
@@ -68,16 +71,18 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
     let began = Instant::now();
     make(&holdfast.client()?, BATCH, began + LONG).await?;
     let making = began.elapsed().mul_f64(MARGIN * (1.0 + count as f64 / BATCH as f64));
-    let due = Instant::now() + BEFORE + making;
+    let open = (count + holdfast.acknowledged) as f64 + rate * (BEFORE + WARM_UP).as_secs_f64();
+    let listing = Instant::now() + making + BEFORE;
+    let due = listing + Duration::from_secs_f64(open / HOLDS_PER_LEAD_SECOND);
     let mut last = make_holds(&holdfast.client()?, count / 2, due).await?;
     // The caches of the log and the ledger are full by now, and what a hold takes is seen by itself.
     let before = memory()?;
     last.extend(make_holds(&holdfast.client()?, count - count / 2, due).await?);
     let each = memory()?.saturating_sub(before) as f64 / (count - count / 2) as f64;
-    if Instant::now() + BEFORE > due {
+    if Instant::now() + BEFORE > listing {
         return fail(format!("{count} holds were not made in time"));
     }
-    tokio::time::sleep_until((due - BEFORE).into()).await;
+    tokio::time::sleep_until((listing - BEFORE).into()).await;
     let load = OpenLoop::start(holdfast, ROWS, rate);
     let client = holdfast.client()?;
     let (swept, refused) =
@@ -87,13 +92,14 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
     let seen = load.end(holdfast).await?;
     let swept = swept?;
     let until = swept.max(due + AT_LEAST);
-    let normal = due - BEFORE + WARM_UP;
+    let normal = listing - BEFORE + WARM_UP;
     let one =
         |name: &str, unit, value| Series { samples: vec![Sample::of(value)], ..Series::new(name, unit) };
     Ok(vec![
-        one("p99 before", "ms", seen.millis(normal, due, 0.99)?),
+        one("p99 before", "ms", seen.millis(normal, listing, 0.99)?),
+        one("p99 while they are listed", "ms", seen.millis(listing, due, 0.99)?),
         one("p99 while they are swept", "ms", seen.millis(due, until, 0.99)?),
-        one("p50 before", "ms", seen.millis(normal, due, 0.5)?),
+        one("p50 before", "ms", seen.millis(normal, listing, 0.5)?),
         one("p50 while they are swept", "ms", seen.millis(due, until, 0.5)?),
         one("a refusal for stock meanwhile", "ms", refused?.as_secs_f64() * 1000.0),
         one("holds swept", "/s", count as f64 / (swept - due).as_secs_f64()),

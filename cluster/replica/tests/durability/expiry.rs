@@ -1,0 +1,49 @@
+//! A cluster that nobody asks anything gets ready for a crowd of holds before it is due.
+
+use std::time::Duration;
+
+use holdfast_model::{Command, HoldId, Inventory, ItemId, Line, Quantity, Request, StoreId};
+use tokio::time::sleep;
+use uuid::Uuid;
+
+use super::create;
+use super::wired::{Exchange, PATIENCE, Three, live, until};
+
+/// So many are listed by row from 160 ms before they are due.
+const HOLDS: u64 = 8000;
+const TTL_MS: u64 = 5000;
+
+fn reserve(number: u64) -> Request {
+    let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new(format!("ITEM-{HOLDS}")).unwrap());
+    let command = Command::Reserve {
+        hold: HoldId::from_uuid(Uuid::from_u128(number.into())),
+        lines: vec![Line { store, item, qty: Quantity::new(1).unwrap() }],
+        ttl_ms: Some(TTL_MS),
+        allow_partial: false,
+        owner: None,
+    };
+    Request { command, key: None, actor: None }
+}
+
+fn is_ready(inventory: &Inventory) -> bool {
+    inventory.next_tick() == inventory.next_deadline()
+}
+
+#[test]
+fn idle_and_restored_members_have_listed_a_crowd_before_it_is_due() {
+    live(async {
+        let three = Three::start(&Default::default(), 0, Exchange::default()).await;
+        let leader = &three.members[three.leader().await];
+        let mut requests = [create(HOLDS)].into_iter().chain((1..=HOLDS).map(reserve)).collect();
+        leader.submit(&mut requests, PATIENCE).await.unwrap();
+        assert!(!leader.read(is_ready));
+
+        sleep(Duration::from_millis(TTL_MS - 20)).await;
+        for member in &three.members {
+            assert!(member.read(|inventory| Some(inventory.now()) < inventory.next_deadline()));
+            assert!(member.read(is_ready));
+        }
+        assert!(is_ready(&Inventory::restore(leader.read(Inventory::freeze).chunks()).unwrap()));
+        until("all have expired", || leader.read(Inventory::next_tick).is_none()).await;
+    });
+}
