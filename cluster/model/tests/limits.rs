@@ -285,3 +285,28 @@ fn the_end_of_time_is_a_time() {
     let refusal = only(&apply(&mut inventory, 6, [confirm])).result.clone();
     assert_eq!(refusal, Err(Refusal::HoldExpired { hold: hold(1) }));
 }
+
+#[test]
+fn an_open_hold_takes_at_most_250_bytes_also_when_it_is_listed_by_row() {
+    const HOLDS: u64 = 500_000;
+    const TTL_MS: u64 = 60_000;
+    let entry = |stamp, commands: &mut dyn Iterator<Item = Command>| Entry {
+        stamp: ClusterTime(stamp),
+        utc_offset_ms: None,
+        requests: commands.map(|command| Request { command, key: None, actor: None }).collect(),
+    };
+    for rows in [1, 10_000, HOLDS] {
+        let mut inventory = Inventory::new();
+        inventory.apply(&entry(0, &mut (0..rows).map(|row| create(1, row, HOLDS))));
+        let taken = allocation_counter::measure(|| {
+            let hold = |id| reserve(id, vec![line(1, id * 7919 % rows, 1)], Some(TTL_MS));
+            inventory.apply(&entry(0, &mut (1..=HOLDS).map(hold)));
+            while let Some(tick) = inventory.next_tick().filter(|tick| tick.0 < TTL_MS) {
+                inventory.apply(&entry(tick.0, &mut std::iter::empty()));
+            }
+        });
+        assert_eq!(inventory.stats().holds_open, HOLDS);
+        let each = taken.bytes_current.unsigned_abs() / HOLDS;
+        assert!(each <= 250, "{each} bytes on {rows} rows");
+    }
+}

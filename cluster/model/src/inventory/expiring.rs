@@ -2,68 +2,114 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::hint::black_box;
 
 use super::holds::Turn;
 use super::sorted::Sorted;
 use crate::ClusterTime;
 
-/// Lines of holds by row. A tree, since a hash table stands still while it grows.
-#[derive(Default)]
-pub struct Expiring(BTreeMap<u32, OnRow>);
+/// Lists that the rows share. A list takes as much as five lines, so one for each row would outweigh the holds where these are
+/// spread over many rows. Of so many, one is short enough to be changed in its middle.
+const LISTS: usize = 1 << 14;
 
-/// The lines on one row: at least one.
+/// Lines that a list takes room for at a time: 1 KiB.
+const AT_A_TIME: usize = 32;
+
+/// So many lines are added together.
+const TOGETHER: usize = 64;
+
+/// Lines of holds by row.
 #[derive(Default)]
-struct OnRow {
-    lines: Sorted<Line>,
-    /// What the lines up to `summed` reserve. Each is added once, however often a row that is sold out is asked for.
-    units: u64,
-    summed: Turn,
+pub struct Expiring {
+    lists: Vec<Sorted<Line, AT_A_TIME>>,
+    /// Of rows that were asked for and have something due. Each line is added once, however often a row that is sold out is
+    /// asked for.
+    sums: BTreeMap<u32, Sum>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[repr(Rust, packed(4))]
 struct Line {
+    row: u32,
     turn: Turn,
     qty: u64,
+}
+
+/// What the lines on a row reserve up to a turn.
+#[derive(Clone, Copy, Default)]
+struct Sum {
+    units: u64,
+    upto: Turn,
 }
 
 impl Expiring {
     /// What the lines on a row reserve that are due by `now`, which is not before what it was.
     pub fn units_due(&mut self, row: u32, now: ClusterTime) -> u64 {
-        let Some(on) = self.0.get_mut(&row) else { return 0 };
-        let last = Turn::last_at(now);
-        let new = on.lines.after(Line { turn: on.summed, qty: u64::MAX });
-        on.units += new.take_while(|line| line.turn <= last).map(|line| line.qty).sum::<u64>();
-        on.summed = last;
-        on.units
+        let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), Turn::last_at(now));
+        let new = self.after(row, known.upto).take_while(|line| line.turn <= upto);
+        let units = known.units + new.map(|line| line.qty).sum::<u64>();
+        if units > 0 {
+            self.sums.insert(row, Sum { units, upto });
+        }
+        units
     }
 
     /// The first turn on a row, due or not.
     pub fn first(&self, row: u32) -> Option<Turn> {
-        self.0.get(&row)?.lines.first().map(|line| line.turn)
+        self.after(row, Turn::default()).next().map(|line| line.turn)
     }
 
     /// Adds a line that is not here.
     pub fn insert(&mut self, row: u32, turn: Turn, qty: u64) {
-        let on = self.0.entry(row).or_default();
-        on.lines.insert(Line { turn, qty });
-        if turn <= on.summed {
-            on.units += qty;
+        let list = list_of(row);
+        if self.lists.len() <= list {
+            self.lists.resize_with(list + 1, Sorted::default);
+        }
+        self.lists[list].insert(Line { row, turn, qty });
+        if let Some(sum) = self.sums.get_mut(&row).filter(|sum| turn <= sum.upto) {
+            sum.units += qty;
+        }
+    }
+
+    /// Adds lines that are not here, each with its row, turn and quantity. The memory of their lists is waited for together.
+    pub fn extend(&mut self, mut lines: impl Iterator<Item = (u32, Turn, u64)>) {
+        let mut next = Vec::new();
+        loop {
+            next.extend(lines.by_ref().take(TOGETHER));
+            if next.is_empty() {
+                return;
+            }
+            for &(row, ..) in &next {
+                black_box(self.lists.get(list_of(row)).and_then(Sorted::last).map(|line| line.row));
+            }
+            for (row, turn, qty) in next.drain(..) {
+                self.insert(row, turn, qty);
+            }
         }
     }
 
     /// Takes away a line that was added.
     pub fn remove(&mut self, row: u32, turn: Turn, qty: u64) {
-        let Entry::Occupied(mut entry) = self.0.entry(row) else { return };
-        let on = entry.get_mut();
-        on.lines.remove(&Line { turn, qty });
-        if turn <= on.summed {
-            on.units -= qty;
-        }
-        if on.lines.first().is_none() {
-            entry.remove();
+        self.lists[list_of(row)].remove(&Line { row, turn, qty });
+        if let Entry::Occupied(mut sum) = self.sums.entry(row)
+            && turn <= sum.get().upto
+        {
+            sum.get_mut().units -= qty;
+            if sum.get().units == 0 {
+                sum.remove();
+            }
         }
     }
+
+    /// The lines on a row after a turn, in order.
+    fn after(&self, row: u32, turn: Turn) -> impl Iterator<Item = &Line> {
+        let list = self.lists.get(list_of(row)).into_iter();
+        let lines = list.flat_map(move |list| list.after(Line { row, turn, qty: u64::MAX }));
+        lines.take_while(move |line| line.row == row)
+    }
+}
+
+fn list_of(row: u32) -> usize {
+    row as usize % LISTS
 }
 
 #[cfg(test)]
@@ -76,10 +122,12 @@ mod tests {
     fn it_tells_what_a_tree_tells_whatever_comes_and_goes_while_time_passes() {
         let (mut expiring, mut tree) = (Expiring::default(), BTreeMap::new());
         for step in 0..30_000_u32 {
-            let (random, row, now) =
+            let (random, kind, now) =
                 (xxh3_64(&step.to_le_bytes()), step % 10, ClusterTime((step / 50).into()));
+            // Three or four rows share a list.
+            let row = kind % 3 + kind / 3 * LISTS as u32;
             // Rows with few turns are often empty; the others have lines on both sides of now.
-            let turn = Turn::last_at(ClusterTime(random % (1 << row)));
+            let turn = Turn::last_at(ClusterTime(random % (1 << kind)));
             if let Some(qty) = tree.remove(&(row, turn)) {
                 expiring.remove(row, turn, qty);
             } else {
@@ -96,6 +144,6 @@ mod tests {
         for ((row, turn), qty) in tree.into_iter().rev() {
             expiring.remove(row, turn, qty);
         }
-        assert!(expiring.0.is_empty());
+        assert!(expiring.sums.is_empty() && expiring.lists.iter().all(|list| list.len() == 0));
     }
 }

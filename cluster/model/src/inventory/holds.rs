@@ -357,17 +357,16 @@ impl Holds {
         if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
         }
-        for &turn in self.deadlines.after(self.listed) {
+        let holds = self.deadlines.after(self.listed).map_while(|&turn| {
             if lines == 0 || turn > Turn::last_at(until) {
-                return;
+                return None;
             }
             let hold = self.holds.get(turn.ix);
-            for (row, qty) in hold.reserved_lines() {
-                self.expiring.insert(row, turn, qty);
-            }
             self.listed = turn;
             lines = lines.saturating_sub(hold.lines.len());
-        }
+            Some(hold.reserved_lines().map(move |(row, qty)| (row, turn, qty)))
+        });
+        self.expiring.extend(holds.flatten());
     }
 
     /// The hold that ended first, of those that no order keeps.

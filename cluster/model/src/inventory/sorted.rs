@@ -2,26 +2,23 @@
 
 use std::collections::VecDeque;
 
-/// Elements in a list at most: so many turns of holds take 2 KB.
-const MOST: usize = 100;
-
 /// Elements in order, in short lists that follow each other. Of holds with the same time to live each is due after the one
 /// before: on its way to the end of a tree it would be compared with nearly all that it meets, and leave behind nodes that are half
-/// empty.
+/// empty. A list has `MOST` elements at most; a hundred turns of holds take 2 KB.
 #[derive(Debug, Clone)]
-pub struct Sorted<T> {
+pub struct Sorted<T, const MOST: usize = 100> {
     /// None is empty, and two neighbours have more than half a list together.
     lists: VecDeque<VecDeque<T>>,
     len: usize,
 }
 
-impl<T> Default for Sorted<T> {
+impl<T, const MOST: usize> Default for Sorted<T, MOST> {
     fn default() -> Self {
         Self { lists: VecDeque::new(), len: 0 }
     }
 }
 
-impl<T: Copy + Ord> Sorted<T> {
+impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
     /// How many elements there are.
     pub fn len(&self) -> usize {
         self.len
@@ -30,6 +27,11 @@ impl<T: Copy + Ord> Sorted<T> {
     /// The least element.
     pub fn first(&self) -> Option<&T> {
         self.lists.front()?.front()
+    }
+
+    /// The greatest element.
+    pub fn last(&self) -> Option<&T> {
+        self.lists.back()?.back()
     }
 
     /// All elements in order.
@@ -69,12 +71,12 @@ impl<T: Copy + Ord> Sorted<T> {
             return;
         };
         if last.back() < Some(&element) {
-            self.lists.push_back(list_with([element]));
+            self.lists.push_back(Self::list_with([element]));
             return;
         }
         let mut at = self.list_of(&element);
         if self.lists[at].len() == MOST {
-            let upper = list_with(self.lists[at].drain(MOST / 2..));
+            let upper = Self::list_with(self.lists[at].drain(MOST / 2..));
             let is_upper = upper[0] < element;
             self.lists.insert(at + 1, upper);
             at += usize::from(is_upper);
@@ -116,13 +118,13 @@ impl<T: Copy + Ord> Sorted<T> {
             self.lists[at].extend(next);
         }
     }
-}
 
-/// A list of some elements, with room for as many as there may be.
-fn list_with<T>(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
-    let mut list = VecDeque::with_capacity(MOST);
-    list.extend(elements);
-    list
+    /// A list of some elements, with room for as many as there may be.
+    fn list_with(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
+        let mut list = VecDeque::with_capacity(MOST);
+        list.extend(elements);
+        list
+    }
 }
 
 #[cfg(test)]
@@ -133,9 +135,11 @@ mod tests {
 
     use super::*;
 
+    const MOST: usize = 100;
+
     /// Makes both sets do the same, and compares them.
     fn check(changes: impl Iterator<Item = u64>) {
-        let (mut sorted, mut tree) = (Sorted::default(), BTreeSet::new());
+        let (mut sorted, mut tree) = (Sorted::<_, MOST>::default(), BTreeSet::new());
         for (step, number) in changes.enumerate() {
             if tree.remove(&number) {
                 sorted.remove(&number);
@@ -144,7 +148,10 @@ mod tests {
                 tree.insert(number);
                 sorted.insert(number);
             }
-            assert_eq!((sorted.len(), sorted.first()), (tree.len(), tree.first()));
+            assert_eq!(
+                (sorted.len(), sorted.first(), sorted.last()),
+                (tree.len(), tree.first(), tree.last())
+            );
             if step % 97 == 0 {
                 assert!(sorted.iter().eq(&tree));
                 assert!(sorted.after(number).eq(tree.range(number + 1..)), "{number}");
