@@ -1,8 +1,8 @@
 //! Reservations at fixed times, whatever becomes of those before them: what clients see while something goes on in the
 //! cluster, told by when each was to start. Requests go straight onto connections, so that they cost little.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -23,7 +23,9 @@ const MAX_ANSWER_BYTES: usize = 64 << 10;
 /// A load that goes on until it is told to end.
 pub struct OpenLoop {
     shared: Arc<Shared>,
-    tasks: JoinSet<Vec<Answered>>,
+    tasks: JoinSet<()>,
+    /// Nothing is copied while it grows. Lists of the connections would all double at one moment, and stop the load for 20 ms and more.
+    answered: mpsc::Receiver<Answered>,
 }
 
 struct Shared {
@@ -59,11 +61,11 @@ impl OpenLoop {
             failed: AtomicU64::new(0),
             has_ended: AtomicBool::new(false),
         });
-        let mut tasks = JoinSet::new();
+        let (mut tasks, (seen, answered)) = (JoinSet::new(), mpsc::channel());
         for _ in 0..CONNECTIONS {
-            tasks.spawn(shared.clone().connection());
+            tasks.spawn(shared.clone().connection(seen.clone()));
         }
-        Self { shared, tasks }
+        Self { shared, tasks, answered }
     }
 
     /// Ends it, and counts what it did.
@@ -72,10 +74,10 @@ impl OpenLoop {
     /// When too many failed.
     pub async fn end(mut self, holdfast: &mut Holdfast) -> Result<Timeline> {
         self.shared.has_ended.store(true, Ordering::Relaxed);
-        let mut all = Vec::new();
-        while let Some(of_one) = self.tasks.join_next().await {
-            all.extend(of_one.during("a connection")?);
+        while let Some(ended) = self.tasks.join_next().await {
+            ended.during("a connection")?;
         }
+        let all: Vec<Answered> = self.answered.try_iter().collect();
         let failed = self.shared.failed.load(Ordering::Relaxed);
         holdfast.acknowledged += all.len() as u64;
         holdfast.unanswered += failed;
@@ -87,17 +89,18 @@ impl OpenLoop {
 }
 
 impl Shared {
-    async fn connection(self: Arc<Self>) -> Vec<Answered> {
-        let (mut seen, mut stream) = (Vec::new(), None);
+    async fn connection(self: Arc<Self>, seen: mpsc::Sender<Answered>) {
+        let mut stream = None;
         loop {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
             let due = self.started + self.gap.mul_f64(number as f64);
             sleep_until(due.into()).await;
             if self.has_ended.load(Ordering::Relaxed) {
-                return seen;
+                return;
             }
             if self.reserve(&mut stream).await.is_ok() {
-                seen.push(Answered { due, latency: due.elapsed() });
+                // Nobody wants it when the run was broken off.
+                let _ = seen.send(Answered { due, latency: due.elapsed() });
             } else {
                 stream = None;
                 self.failed.fetch_add(1, Ordering::Relaxed);
