@@ -1,13 +1,18 @@
 //! The clock of expiry: a great many holds are due at once and are swept while reservations go on.
 
+use std::iter::repeat_with;
 use std::time::{Duration, Instant};
 
 use holdfast_sdk::Client;
 use holdfast_sdk::api::BatchCommand;
-use holdfast_sdk::model::{Command, HoldId, ItemId, Line, MAX_TOTAL, Quantity, Refusal, StoreId};
+use holdfast_sdk::model::{
+    Command, HoldId, ItemId, Line, MAX_TOTAL, Quantity, Reason, Refusal, Reply, StoreId,
+};
 use tokio::task::JoinSet;
+use tokio::time::sleep_until;
 use uuid::Uuid;
 
+use super::growth::one;
 use super::peers::{ROWS, reserve};
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
@@ -15,15 +20,20 @@ use crate::holdfast::{Holdfast, STORE};
 use crate::open_loop::OpenLoop;
 use crate::process::resident_bytes;
 use crate::room::Room;
-use crate::rounds::{Sample, Series, merge, tell};
+use crate::rounds::{Series, merge, tell};
 use crate::stats::Spread;
 
 /// Holds in a batch: few, since they are due as much too late as the batch takes until it is an entry.
 const BATCH: u64 = 2000;
 /// Batches under way at once.
 const MAKERS: usize = 2;
-/// Making all of them is given so many times as long as a batch by itself says, so that all are there before they are due.
-const MARGIN: f64 = 3.0;
+/// Holds that are made first, to see how long that takes.
+const TRIAL: u64 = 20 * BATCH;
+/// Making all of them is given so many times as long as the trial says, so that all are there before they are due.
+const MARGIN: f64 = 2.5;
+/// Corrections with the longest reason that fill the ledger's cache of 64 MiB, and its length in bytes.
+const CORRECTIONS: u64 = 300_000;
+const REASON_BYTES: usize = 256;
 /// Loads that say what is possible.
 const LOOKS: usize = 3;
 /// How long holds last that are not to expire.
@@ -41,7 +51,7 @@ const REFUSED_AFTER: Duration = Duration::from_millis(200);
 /// How long a sweep may take.
 const PATIENCE: Duration = Duration::from_secs(300);
 /// Between two looks at whether it is over.
-const LOOK_AGAIN: Duration = Duration::from_millis(5);
+const LOOK_AGAIN: Duration = Duration::from_millis(25);
 
 /// Measures it.
 pub async fn measure(room: &Room) -> Result<Figures> {
@@ -61,40 +71,43 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     figures.compare("p99 while they are swept", "p99 before", Some(Goal::AtMost(3.0)));
     figures.compare("p99 while they are listed", "p99 before", Some(Goal::AtMost(3.0)));
     figures.hold("memory for an open hold", Goal::AtMost(250.0));
+    figures.hold("memory for a listed hold", Goal::AtMost(250.0));
     Ok(figures)
 }
 
 async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
+    let (client, leader) = (holdfast.client()?, holdfast.pid(holdfast.leader).during("a leader")?);
+    let memory = || resident_bytes(leader) as f64;
     let rate = possible(holdfast).await? / 2.0;
-    holdfast.acknowledged += BATCH;
-    let memory = || holdfast.pid(holdfast.leader).map(resident_bytes).during("a leader");
+    fill_caches(&client).await?;
     let began = Instant::now();
-    make(&holdfast.client()?, BATCH, began + LONG).await?;
-    let making = began.elapsed().mul_f64(MARGIN * (1.0 + count as f64 / BATCH as f64));
+    make_holds(&client, TRIAL, began + LONG).await?;
+    holdfast.acknowledged += TRIAL;
+    let making = began.elapsed().mul_f64(MARGIN * (1.0 + count as f64 / TRIAL as f64));
     let open = (count + holdfast.acknowledged) as f64 + rate * (BEFORE + WARM_UP).as_secs_f64();
     let listing = Instant::now() + making + BEFORE;
     let due = listing + Duration::from_secs_f64(open / HOLDS_PER_LEAD_SECOND);
-    let mut last = make_holds(&holdfast.client()?, count / 2, due).await?;
-    // The caches of the log and the ledger are full by now, and what a hold takes is seen by itself.
-    let before = memory()?;
-    last.extend(make_holds(&holdfast.client()?, count - count / 2, due).await?);
-    let each = memory()?.saturating_sub(before) as f64 / (count - count / 2) as f64;
+    let before = memory();
+    let last = make_holds(&client, count, due).await?;
+    let each = (memory() - before) / count as f64;
     if Instant::now() + BEFORE > listing {
         return fail(format!("{count} holds were not made in time"));
     }
-    tokio::time::sleep_until((listing - BEFORE).into()).await;
+    sleep_until((listing - BEFORE).into()).await;
     let load = OpenLoop::start(holdfast, ROWS, rate);
-    let client = holdfast.client()?;
+    sleep_until(listing.into()).await;
+    let unlisted = memory();
+    sleep_until(due.into()).await;
+    // Reservations have gone on meanwhile.
+    let lists = memory() - unlisted - each * rate * (due - listing).as_secs_f64();
     let (swept, refused) =
         tokio::join!(until_swept(holdfast, &last, due), refusal(&client, due + REFUSED_AFTER));
     // A sweep that is over at once is seen against as many reservations as are needed for a percentile.
-    tokio::time::sleep_until((due + AT_LEAST).into()).await;
+    sleep_until((due + AT_LEAST).into()).await;
     let seen = load.end(holdfast).await?;
     let swept = swept?;
     let until = swept.max(due + AT_LEAST);
     let normal = listing - BEFORE + WARM_UP;
-    let one =
-        |name: &str, unit, value| Series { samples: vec![Sample::of(value)], ..Series::new(name, unit) };
     Ok(vec![
         one("p99 before", "ms", seen.millis(normal, listing, 0.99)?),
         one("p99 while they are listed", "ms", seen.millis(listing, due, 0.99)?),
@@ -105,7 +118,26 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
         one("holds swept", "/s", count as f64 / (swept - due).as_secs_f64()),
         one("reservations meanwhile", "/s", rate),
         one("memory for an open hold", "bytes", each),
+        one("memory for a listed hold", "bytes", each + lists / count as f64),
     ])
+}
+
+/// Fills the caches of the log and the ledger with what leaves nothing else in memory: then what a hold takes is seen by itself.
+async fn fill_caches(client: &Client) -> Result<()> {
+    let correction = |_| {
+        // One that cannot be compressed.
+        let reason: String = repeat_with(fastrand::alphanumeric).take(REASON_BYTES).collect();
+        let reason = Reason::new(reason).during("a reason")?;
+        let (store, item) = any_row()?;
+        let command =
+            Command::Adjust { store, item, delta: 1, reason, reference: None, expected_version: None };
+        Ok(BatchCommand { command, idempotency_key: None })
+    };
+    for _ in 0..CORRECTIONS / BATCH {
+        let commands = (0..BATCH).map(correction).collect::<Result<Vec<_>>>()?;
+        granted(&client.batch_as_is(&commands).await.during("corrections")?)?;
+    }
+    Ok(())
 }
 
 /// What is possible, as for latency; more than one look, since what is asked for all along hangs on it.
@@ -137,19 +169,25 @@ async fn make_holds(client: &Client, count: u64, due: Instant) -> Result<Vec<Hol
 /// Makes a batch of holds; returns the last of them.
 async fn make(client: &Client, count: u64, due: Instant) -> Result<HoldId> {
     let left = u64::try_from(due.saturating_duration_since(Instant::now()).as_millis()).unwrap_or(u64::MAX);
-    let store = StoreId::new(STORE).during("a store")?;
     let ids: Vec<HoldId> = (0..count).map(|_| HoldId::from_uuid(Uuid::now_v7())).collect();
-    let commands = ids.iter().map(|&hold| hold_for(&store, hold, 1, left)).collect::<Result<Vec<_>>>()?;
-    let replies = client.batch(commands).await.during("holds")?;
-    if let Some(refusal) = replies.iter().find_map(|reply| reply.result.as_ref().err()) {
-        return fail(format!("a hold was refused: {refusal:?}"));
-    }
+    let commands = ids.iter().map(|&hold| hold_for(hold, 1, left)).collect::<Result<Vec<_>>>()?;
+    granted(&client.batch(commands).await.during("holds")?)?;
     ids.last().copied().during("a hold")
 }
 
-fn hold_for(store: &StoreId, hold: HoldId, qty: u64, ttl_ms: u64) -> Result<BatchCommand> {
+fn granted(replies: &[Reply]) -> Result<()> {
+    let refusal = replies.iter().find_map(|reply| reply.result.as_ref().err());
+    refusal.map_or(Ok(()), |refusal| fail(format!("a command was refused: {refusal:?}")))
+}
+
+fn any_row() -> Result<(StoreId, ItemId)> {
     let item = ItemId::new(format!("ITEM-{}", fastrand::u64(0..ROWS))).during("an item")?;
-    let line = Line { store: store.clone(), item, qty: Quantity::new(qty).during("a quantity")? };
+    Ok((StoreId::new(STORE).during("a store")?, item))
+}
+
+fn hold_for(hold: HoldId, qty: u64, ttl_ms: u64) -> Result<BatchCommand> {
+    let (store, item) = any_row()?;
+    let line = Line { store, item, qty: Quantity::new(qty).during("a quantity")? };
     let command =
         Command::Reserve { hold, lines: vec![line], ttl_ms: Some(ttl_ms), allow_partial: false, owner: None };
     Ok(BatchCommand { command, idempotency_key: None })
@@ -157,9 +195,8 @@ fn hold_for(store: &StoreId, hold: HoldId, qty: u64, ttl_ms: u64) -> Result<Batc
 
 /// How long it takes to refuse more than there is. No refusal may rest on a hold that is over, so those of its row are looked for.
 async fn refusal(client: &Client, at: Instant) -> Result<Duration> {
-    let store = StoreId::new(STORE).during("a store")?;
-    let too_much = hold_for(&store, HoldId::from_uuid(Uuid::now_v7()), MAX_TOTAL, 1)?;
-    tokio::time::sleep_until(at.into()).await;
+    let too_much = hold_for(HoldId::from_uuid(Uuid::now_v7()), MAX_TOTAL, 1)?;
+    sleep_until(at.into()).await;
     let replies = client.batch(vec![too_much]).await.during("a refusal")?;
     match &replies[0].result {
         Err(Refusal::InsufficientStock { .. }) => Ok(at.elapsed()),
@@ -169,7 +206,6 @@ async fn refusal(client: &Client, at: Instant) -> Result<Duration> {
 
 /// Waits until the last hold of each batch has expired: what is due is swept oldest first, and a batch is due at once.
 async fn until_swept(holdfast: &Holdfast, last: &[HoldId], due: Instant) -> Result<Instant> {
-    tokio::time::sleep_until(due.into()).await;
     for hold in last {
         let path = format!("/holds/{hold}?consistency=local");
         while holdfast.look(holdfast.leader, &path).await?["status"] != "EXPIRED" {
