@@ -49,7 +49,7 @@ struct Cli {
     /// Fewer and shorter measurements
     #[arg(long)]
     quick: bool,
-    /// Rounds of each part [default: 10, 5, 3 or 1, and 1 with --quick]
+    /// Rounds of each part [default: 5, 10 for hot, and 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
     /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
@@ -164,7 +164,7 @@ mod tests {
         assert_eq!(cli.room().rounds, 1);
         let full = Cli::try_parse_from(["holdfast-bench", "--dir", "d", "--bin", "b", "--out", "o"]).unwrap();
         assert_eq!(full.room().rounds, 5);
-        assert_eq!([Part::Reserve, Part::Delay].map(|part| full.rounds(part.rounds())), [5, 1]);
+        assert_eq!([Part::Hot, Part::Delay].map(|part| full.rounds(part.rounds())), [10, 5]);
         assert!(Cli::try_parse_from([&line[..], &["--rounds", "0"]].concat()).is_err());
     }
 }

@@ -34,19 +34,12 @@ const DELAYS: [(u64, u64); 13] = [
 /// Those of a quick run.
 const QUICK: [(u64, u64); 4] = [(0, 0), (5000, 0), (0, 5000), (30_000, 10_000)];
 /// How long a delay is there before something is measured: what was under way has gone.
-const SETTLE: Duration = Duration::from_millis(500);
-
-/// How long a measurement of a full run is: at the beginning a thousand connections are made, and the first answers come late.
-const SECONDS: u64 = 2;
+const SETTLE: Duration = Duration::from_millis(200);
 
 /// Measures it.
 pub async fn measure(room: &Room) -> Result<Figures> {
-    let (delays, connections, seconds) = if room.is_quick {
-        (&QUICK[..], QUICK_CONNECTIONS, room.seconds)
-    } else {
-        (&DELAYS[..], CONNECTIONS, SECONDS)
-    };
-    let room = &Room { seconds, ..room.clone() };
+    let (delays, connections) =
+        if room.is_quick { (&QUICK[..], QUICK_CONNECTIONS) } else { (&DELAYS[..], CONNECTIONS) };
     let (mut all, mut checks) = (Vec::new(), Vec::new());
     for (number, members) in (0..).zip(SIZES) {
         let mut holdfast = Holdfast::start_delayed(room, number, ROWS, members).await?;

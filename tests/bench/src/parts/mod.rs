@@ -27,7 +27,7 @@ use crate::room::Room;
 use crate::rounds::Series;
 use crate::stats::Spread;
 
-/// Rounds of the parts in which others are measured beside Holdfast.
+/// Rounds of a part at least, unless it is told.
 pub const ROUNDS: u16 = 5;
 
 /// A part by its name.
@@ -146,21 +146,9 @@ impl Part {
         Self::value_variants().to_vec()
     }
 
-    /// Its rounds unless it is told: fewer where Holdfast is measured by itself, and one where that takes two minutes; more
-    /// where what is compared hardly differs.
+    /// Its rounds unless it is told: more where what is compared hardly differs.
     pub fn rounds(self) -> u16 {
-        match self {
-            Self::Hot => 2 * ROUNDS,
-            Self::Delay => 1,
-            Self::Order
-            | Self::Handover
-            | Self::Growth
-            | Self::Expiry
-            | Self::Backup
-            | Self::Budget
-            | Self::Profile => 3,
-            _ => ROUNDS,
-        }
+        if self == Self::Hot { 2 * ROUNDS } else { ROUNDS }
     }
 
     /// Measures it.

@@ -130,7 +130,7 @@ impl Report {
         let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
         format!(
             "{}\n\n{picture}\n\n{}\nChecked after it:\n\n{}",
-            // Parts that take long have fewer of them.
+            // Some parts have more samples than rounds.
             self.condition(figures.rounds().min(self.settings.rounds)),
             table::all(figures),
             checks.concat()
