@@ -112,8 +112,12 @@ impl Replay {
     /// The place of a row that the ledger tells of.
     pub(super) fn place(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         let (store, item) = (self.stores.find(store.as_str())?, self.items.find(item.as_str())?);
-        self.places
-            .find(rows::spread(store, item.into()), |place| self.rows.get(place).names() == (store, item))
+        self.places.find(self.row_hash((store, item)), |place| self.rows.get(place).names() == (store, item))
+    }
+
+    /// The hash that a row is found by.
+    fn row_hash(&self, (store, item): (u32, u32)) -> u64 {
+        rows::spread(store, self.items.hash(item))
     }
 
     /// What is open of each hold, by the place of the row.
@@ -246,7 +250,7 @@ impl Replay {
         let mut told = ToldRow::new((store, item), Number::default());
         told.row.removed = true;
         let place = self.rows.push(told);
-        self.places.insert(rows::spread(store, item.into()), place);
+        self.places.insert(self.row_hash((store, item)), place);
         place
     }
 
@@ -390,5 +394,28 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         | MovementKind::Expired
         | MovementKind::Extended
         | MovementKind::Shortfall => Some(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Command, Inventory, Request};
+
+    /// Else an audit takes as many times longer as there are stores.
+    #[test]
+    fn rows_of_stores_that_have_the_same_items_do_not_share_hashes() {
+        let create = |number: u32| {
+            let store = StoreId::new(format!("S{}", number / 100)).unwrap();
+            let item = ItemId::new(format!("I{}", number % 100)).unwrap();
+            Request { command: Command::CreateSku { store, item, opening: 1 }, key: None, actor: None }
+        };
+        let entry = crate::Entry { requests: (0..10_000).map(create).collect(), ..crate::Entry::default() };
+        let mut replay = Replay::default();
+        for record in Inventory::new().apply(&entry).records {
+            replay.apply(&record).unwrap();
+        }
+        let hashes: BTreeSet<u64> = replay.rows().map(|told| replay.row_hash(told.names())).collect();
+        assert_eq!(hashes.len(), 10_000);
     }
 }
