@@ -34,6 +34,8 @@ const MARGIN: f64 = 2.5;
 /// Corrections with the longest reason that fill the ledger's cache of 64 MiB, and its length in bytes.
 const CORRECTIONS: u64 = 300_000;
 const REASON_BYTES: usize = 256;
+/// Fewer holds than these lie so much in memory which was freed before that its growth says nothing about them.
+const ENOUGH_TO_WEIGH: u64 = 1_000_000;
 /// Loads that say what is possible.
 const LOOKS: usize = 3;
 /// How long holds last that are not to expire.
@@ -70,8 +72,10 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     let mut figures = Figures::new(Part::Expiry, all, checks);
     figures.compare("p99 while they are swept", "p99 before", Some(Goal::AtMost(3.0)));
     figures.compare("p99 while they are listed", "p99 before", Some(Goal::AtMost(3.0)));
-    figures.hold("memory for an open hold", Goal::AtMost(250.0));
-    figures.hold("memory for a listed hold", Goal::AtMost(250.0));
+    if room.due_holds >= ENOUGH_TO_WEIGH {
+        figures.hold("memory for an open hold", Goal::AtMost(250.0));
+        figures.hold("memory for a listed hold", Goal::AtMost(250.0));
+    }
     Ok(figures)
 }
 
@@ -108,7 +112,7 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
     let swept = swept?;
     let until = swept.max(due + AT_LEAST);
     let normal = listing - BEFORE + WARM_UP;
-    Ok(vec![
+    let mut series = vec![
         one("p99 before", "ms", seen.millis(normal, listing, 0.99)?),
         one("p99 while they are listed", "ms", seen.millis(listing, due, 0.99)?),
         one("p99 while they are swept", "ms", seen.millis(due, until, 0.99)?),
@@ -117,9 +121,12 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
         one("a refusal for stock meanwhile", "ms", refused?.as_secs_f64() * 1000.0),
         one("holds swept", "/s", count as f64 / (swept - due).as_secs_f64()),
         one("reservations meanwhile", "/s", rate),
-        one("memory for an open hold", "bytes", each),
-        one("memory for a listed hold", "bytes", each + lists / count as f64),
-    ])
+    ];
+    if count >= ENOUGH_TO_WEIGH {
+        series.push(one("memory for an open hold", "bytes", each));
+        series.push(one("memory for a listed hold", "bytes", each + lists / count as f64));
+    }
+    Ok(series)
 }
 
 /// Fills the caches of the log and the ledger with what leaves nothing else in memory: then what a hold takes is seen by itself.
