@@ -83,6 +83,12 @@ impl Cluster {
         self.nodes.iter().map(Node::listing).collect::<Vec<_>>().join(",")
     }
 
+    /// The HTTP addresses of all nodes.
+    #[must_use]
+    pub fn endpoints(&self) -> Vec<String> {
+        self.nodes.iter().map(|node| node.http_address.clone()).collect()
+    }
+
     /// Starts node `index` with the list of members.
     pub fn start_node(&mut self, index: usize) {
         let listing = self.listing();

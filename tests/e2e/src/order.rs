@@ -10,10 +10,16 @@ pub struct OrderService(Service);
 impl OrderService {
     /// Starts the service of a cluster with more flags, and waits until it is ready.
     pub async fn start(cluster: &Cluster, flags: &[&str]) -> Self {
-        let mut service = Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags);
+        let mut service = Self::prepare(cluster, flags);
         service.run();
         service.ready().await;
-        Self(service)
+        service
+    }
+
+    /// A service that does not run yet.
+    #[must_use]
+    pub fn prepare(cluster: &Cluster, flags: &[&str]) -> Self {
+        Self(Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags))
     }
 
     /// The same on the machine of the cluster's first node, over TLS.

@@ -1,6 +1,6 @@
 //! One process of a service around a cluster.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use tempfile::TempDir;
@@ -16,6 +16,8 @@ pub struct Service {
     /// What it writes to: its data, or its logs alone when it keeps none.
     pub dir: PathBuf,
     program: &'static str,
+    /// Overrides the executable of this build.
+    executable: Option<PathBuf>,
     /// The flag that names the directory.
     dir_flag: &'static str,
     endpoints: String,
@@ -43,6 +45,7 @@ impl Service {
             address: format!("{}:{port}", own_address()),
             dir: base.path().join("data"),
             program,
+            executable: None,
             dir_flag,
             endpoints: nodes.join(","),
             flags: flags.iter().map(|&flag| flag.to_owned()).collect(),
@@ -50,6 +53,11 @@ impl Service {
             child: None,
             _base: base,
         }
+    }
+
+    /// Uses the executable in the directory `bin`, such as a released one, from the next start on.
+    pub fn run_from(&mut self, bin: &Path) {
+        self.executable = Some(bin.join(self.program));
     }
 
     /// A client of it.
@@ -86,7 +94,7 @@ impl Service {
         assert!(self.child.is_none(), "the service runs already");
         let output = std::fs::File::options().create(true).append(true).open(self.output_path());
         let file_setting = format!("{}_CONFIG", self.program.to_uppercase().replace('-', "_"));
-        let child = Command::new(binary(self.program))
+        let child = Command::new(self.executable.clone().unwrap_or_else(|| binary(self.program)))
             .args(["--http", &self.address, "--endpoints", &self.endpoints, self.dir_flag])
             .arg(&self.dir)
             .arg("--stop-when-stdin-closes")

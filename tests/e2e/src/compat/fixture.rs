@@ -1,0 +1,256 @@
+//! Stored data of a release: a data directory, a sync view and backups, with the responses that the release gave for them.
+
+use std::ffi::OsStr;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use reqwest::Method;
+use serde_json::{Map, Value, json};
+use tempfile::TempDir;
+
+use super::history::History;
+use super::read_json;
+use crate::{ADMIN_KEY, Cli, Cluster, Http, Sync, eventually};
+
+const ARCHIVE: &str = "data.tar.gz";
+const EXPECTED: &str = "expected.json";
+
+/// The store whose history is in the snapshot, the full backup and the sync view.
+pub const SNAPSHOT_STORE: &str = "EARLY";
+/// The store whose history is only in the log tail and the incremental backup.
+pub const TAIL_STORE: &str = "LATE";
+
+/// Two ways to the final state: by replaying the log tail, and from a snapshot of that state.
+pub const BACKUP_CHAINS: [&[&str]; 2] = [&["full.backup", "incremental.backup"], &["final.backup"]];
+
+/// Response fields that depend on the time of the request. Only whether they are null is recorded.
+const CLOCK_FIELDS: [&str; 3] = ["expiresAt", "expiresInMs", "lagMs"];
+
+/// A fixture, unpacked into a temporary directory.
+pub struct Fixture {
+    /// What the release responded.
+    pub expected: Value,
+    dir: TempDir,
+}
+
+impl Fixture {
+    /// Unpacks the fixture in the directory `source`.
+    #[must_use]
+    pub fn unpack(source: &Path) -> Self {
+        let fixture = Self { expected: read_json(&source.join(EXPECTED)), dir: work_dir() };
+        tar(fixture.dir(), "-xzf", &source.join(ARCHIVE), &["--no-same-owner"]);
+        fixture
+    }
+
+    /// The directory with `node`, `sync` and the backups.
+    #[must_use]
+    pub fn dir(&self) -> &Path {
+        self.dir.path()
+    }
+
+    /// A cluster of one stopped node that authenticates requests if the release did.
+    #[must_use]
+    pub fn prepare_cluster(&self) -> Cluster {
+        prepare_cluster(self.dir(), self.expected["authenticated"] == true)
+    }
+
+    /// A stopped sync service for a cluster from [`Self::prepare_cluster`].
+    #[must_use]
+    pub fn prepare_sync(&self, cluster: &Cluster) -> Sync {
+        prepare_sync(self.dir(), cluster, self.expected["authenticated"] == true)
+    }
+}
+
+/// Reads each path and returns the responses by path.
+pub async fn read_all(http: &Http, paths: impl IntoIterator<Item = impl AsRef<str>>) -> Value {
+    let mut responses = Map::new();
+    for path in paths {
+        let body = http.get(path.as_ref()).await.expect(200).body;
+        responses.insert(path.as_ref().to_owned(), without_clock(body));
+    }
+    Value::Object(responses)
+}
+
+/// Sends a recorded request again; returns its status, its body and whether it was marked as a replay.
+///
+/// # Panics
+/// When the record is not a request.
+pub async fn retry(http: &Http, request: &Value) -> Value {
+    let text = |name: &str| request[name].as_str().expect("a recorded request");
+    let headers = Vec::from_iter(request["key"].as_str().map(|key| ("Idempotency-Key", key)));
+    let method = text("method").parse().expect("an HTTP method");
+    let response = http.send(method, text("path"), &headers, Some(request["body"].clone())).await;
+    let replayed = response.header("idempotency-replayed") == "true";
+    let mut body = without_clock(response.body);
+    if let Some(problem) = body.as_object_mut().filter(|_| response.status >= 400) {
+        // The wording of an error is not part of the contract.
+        problem.retain(|name, _| name != "title" && name != "detail");
+    }
+    json!({"status": response.status, "replayed": replayed, "body": body})
+}
+
+/// Waits until a sync service has applied everything that the node has.
+pub async fn wait_for_view(sync: &Http, node: &Http) {
+    let seq = &node.get("/cluster").await.expect(200).body["appliedSeq"];
+    eventually("the sync view catches up", || async {
+        (sync.get(&format!("/state/{SNAPSHOT_STORE}")).await.body["seq"] == *seq).then_some(())
+    })
+    .await;
+}
+
+/// Records a fixture with the programs in `bin`, and writes it into the directory `out`.
+///
+/// # Panics
+/// When a program does not behave as the history expects.
+pub async fn record(bin: &Path, out: &Path) {
+    let work = work_dir();
+    let help = Command::new(bin.join("holdfast-node")).arg("--help").output().expect("the node runs");
+    let authenticated = String::from_utf8_lossy(&help.stdout).contains("--admin-key-file");
+    let mut cluster = prepare_cluster(work.path(), authenticated);
+    cluster.nodes[0].run_program(Some(bin.join("holdfast-node")));
+    cluster.start_node(0);
+    let node = cluster.leader_http().await;
+    let cli = Cli::new(bin, &cluster, work.path());
+    let mut history = History::new(node.clone());
+    history.widen_windows().await;
+
+    // The sync service stops before the first subscription exists, so it never posts to a webhook.
+    let mut sync = prepare_sync(work.path(), &cluster, authenticated);
+    sync.run_from(bin);
+    sync.run();
+    sync.ready().await;
+    history.trade(SNAPSHOT_STORE).await;
+    let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node).await;
+    assert_eq!(sync.stop().await, 0);
+    history.administer(2).await;
+    compact_log(&node).await;
+    let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
+    cli.json(&["backup", "full.backup"]).await;
+
+    if authenticated {
+        history.api_keys().await;
+    }
+    history.trade(TAIL_STORE).await;
+    history.administer(3).await;
+    history.read_ledger_from(3);
+    let mut retries = Vec::new();
+    for request in &history.retries {
+        retries.push(json!({"request": request, "response": retry(&node, request).await}));
+    }
+    cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
+    let status = node.get("/cluster").await.expect(200).body;
+    assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
+    let mut expected = json!({
+        "authenticated": authenticated,
+        "snapshotIndex": snapshot_index,
+        "appliedIndex": status["appliedIndex"],
+        "modelVersion": status["modelVersion"],
+        "audit": node.get("/audit").await.expect(200).body,
+        "contents": read_all(&node, &history.reads).await,
+        "retries": retries,
+        "view": view,
+    });
+    // A crash leaves the tail in the log, whatever a release does on a clean shutdown.
+    cluster.nodes[0].kill().await;
+    let copied =
+        Command::new("cp").arg("-a").arg(&cluster.nodes[0].dir).arg(work.path().join("node")).status();
+    assert!(copied.expect("cp runs").success(), "the data directory cannot be copied");
+
+    cluster.start_node(0);
+    compact_log(&cluster.leader_http().await).await;
+    cli.json(&["backup", "final.backup"]).await;
+    let mut backups = Vec::new();
+    for chain in BACKUP_CHAINS {
+        backups.push(cli.json(&[&["backup", "verify"], chain].concat()).await);
+    }
+    expected["backups"] = json!(backups);
+
+    std::fs::rename(&sync.dir, work.path().join("sync")).expect("the view moves");
+    let options = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "node", "sync"];
+    tar(work.path(), "-czf", &out.join(ARCHIVE), &[&options[..], &BACKUP_CHAINS.concat()].concat());
+    std::fs::write(out.join(EXPECTED), lines_of_json(&expected, 0) + "\n").expect("the record is written");
+}
+
+/// Compacts everything applied so far, so that neither a restart nor a backup can do without a snapshot.
+async fn compact_log(node: &Http) {
+    let index = async |name: &str| node.get("/cluster").await.body[name].as_u64().expect("an index");
+    let applied = index("appliedIndex").await;
+    node.post("/cluster/snapshot", json!({})).await.expect(200);
+    // The log is kept back to the older of two snapshots. An empty change of settings separates them.
+    node.send(Method::PUT, "/config", &[], Some(json!({}))).await.expect(200);
+    node.post("/cluster/snapshot", json!({})).await.expect(200);
+    eventually("the log is compacted", || async { (index("purgedIndex").await >= applied).then_some(()) })
+        .await;
+}
+
+async fn record_view(sync: &Http, node: &Http) -> Value {
+    let path = format!("/stores/{SNAPSHOT_STORE}/events");
+    let request = json!({"method": "POST", "path": path, "body": History::store_events()});
+    sync.post(&path, request["body"].clone()).await.expect(200);
+    let response = retry(sync, &request).await;
+    wait_for_view(sync, node).await;
+    let rows = sync.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body["rows"].clone();
+    json!({"rows": rows, "retry": {"request": request, "response": response}})
+}
+
+fn work_dir() -> TempDir {
+    let dir = TempDir::with_prefix("holdfast-fixture-").expect("a temporary directory");
+    std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).expect("the key is written");
+    dir
+}
+
+/// Logs go outside of the data directories, because they name paths of the machine.
+fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
+    let flag = |name: &str, path: PathBuf| format!("{name}={}", path.display());
+    let key = authenticated.then(|| flag(key_flag, work.join("admin-key")));
+    key.into_iter().chain([flag("--log-dir", work.join("logs"))]).collect()
+}
+
+fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
+    let flags = flags(work, "--admin-key-file", authenticated);
+    let mut cluster = Cluster::prepare(1, &Vec::from_iter(flags.iter().map(String::as_str)));
+    cluster.nodes[0].show(ADMIN_KEY);
+    cluster
+}
+
+fn prepare_sync(work: &Path, cluster: &Cluster, authenticated: bool) -> Sync {
+    let flags = flags(work, "--api-key-file", authenticated);
+    Sync::prepare(cluster, &Vec::from_iter(flags.iter().map(String::as_str)))
+}
+
+fn tar(dir: &Path, mode: &str, archive: &Path, more: &[impl AsRef<OsStr>]) {
+    let status = Command::new("tar").arg("-C").arg(dir).arg(mode).arg(archive).args(more).status();
+    assert!(status.expect("tar runs").success(), "tar {mode} {}", archive.display());
+}
+
+fn without_clock(value: Value) -> Value {
+    match value {
+        Value::Array(items) => items.into_iter().map(without_clock).collect(),
+        Value::Object(fields) => {
+            // Dead letters and API keys store cluster time and show it with the current UTC offset. The ledger stores UTC.
+            let shifts = fields.contains_key("deadLetterId") || fields.contains_key("roles");
+            let is_clock = |name: &str| CLOCK_FIELDS.contains(&name) || (shifts && name == "at");
+            let mask = |(name, value): (String, Value)| {
+                let value =
+                    if is_clock(&name) && !value.is_null() { json!("(clock)") } else { without_clock(value) };
+                (name, value)
+            };
+            fields.into_iter().map(mask).collect()
+        }
+        other => other,
+    }
+}
+
+/// Formats JSON with one record per line, which keeps the file both small and searchable.
+fn lines_of_json(value: &Value, depth: usize) -> String {
+    let (open, members, close): (_, Vec<String>, _) = match value {
+        Value::Array(items) if !items.is_empty() => ('[', items.iter().map(Value::to_string).collect(), ']'),
+        Value::Object(fields) if depth < 2 || fields.contains_key("next") => {
+            let field = |(name, value)| format!("{}: {}", json!(name), lines_of_json(value, depth + 1));
+            ('{', fields.iter().map(field).collect(), '}')
+        }
+        _ => return value.to_string(),
+    };
+    let indent = " ".repeat(depth);
+    format!("{open}\n{indent} {}\n{indent}{close}", members.join(&format!(",\n{indent} ")))
+}
