@@ -1,0 +1,94 @@
+//! A rolling upgrade from the released programs to this build, under load. `scripts/soak upgrade` runs it.
+//!
+//! Only the nodes are replaced. The CLI and the order and sync services stay those of the release throughout.
+
+mod load;
+mod released_cli;
+mod rollout;
+
+use std::panic::AssertUnwindSafe;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::Instant;
+
+use futures_util::FutureExt;
+use holdfast_model::MODEL_VERSION;
+use serde_json::json;
+
+use crate::rollout::{Build, CatchUp, Rollout};
+
+/// The newest model version that the released nodes support.
+const RELEASED_MODEL_VERSION: u32 = 2;
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> ExitCode {
+    let Some(Ok(released)) = std::env::args_os().nth(1).map(std::path::absolute) else {
+        eprintln!("usage: holdfast-upgrade DIR, where DIR holds the four released programs");
+        return ExitCode::from(2);
+    };
+    let started = Instant::now();
+    let result = AssertUnwindSafe(upgrade(released)).catch_unwind().await;
+    let seconds = started.elapsed().as_secs();
+    if let Ok(summary) = result {
+        println!("upgrade: PASSED in {seconds} s: {summary}");
+        ExitCode::SUCCESS
+    } else {
+        println!("upgrade: FAILED after {seconds} s, in the last step above");
+        ExitCode::FAILURE
+    }
+}
+
+async fn upgrade(released: PathBuf) -> String {
+    let mut rollout = start(&released).await;
+
+    step("each release sends the other a snapshot, and leads it");
+    rollout.restart(0, Build::Current, CatchUp::Snapshot).await;
+    rollout.lead(0).await;
+    rollout.restart(1, Build::Released, CatchUp::Snapshot).await;
+
+    step("a mixed cluster stays at a model version that the released nodes support");
+    rollout.lead(0).await;
+    let leader = rollout.cluster.http(0);
+    if MODEL_VERSION > RELEASED_MODEL_VERSION {
+        let refused =
+            leader.post("/cluster/model-version", json!({})).await.expect_problem(422, "model_version");
+        for member in ["member 2", "member 3"] {
+            assert!(refused.text.contains(member), "{}", refused.text);
+        }
+    }
+    // API keys need version 2, which every member supports.
+    leader.post("/keys", json!({"name": "mixed", "roles": ["sell"]})).await.expect(201);
+    rollout.exercise().await;
+    rollout.expect_model_version(RELEASED_MODEL_VERSION).await;
+
+    step("the other nodes start from the files of the release");
+    rollout.restart(1, Build::Current, CatchUp::Log).await;
+    rollout.lead(2).await;
+    rollout.expect_model_version(RELEASED_MODEL_VERSION).await;
+    rollout.restart(2, Build::Current, CatchUp::Log).await;
+
+    step("every node runs this build");
+    rollout.exercise().await;
+
+    step("the released CLI raises the model version");
+    rollout.cli.raise_model_version().await;
+    rollout.exercise().await;
+    rollout.expect_model_version(MODEL_VERSION).await;
+    rollout.cluster.http(1).post("/keys", json!({"name": "upgraded", "roles": ["sell"]})).await.expect(201);
+
+    step("the leader restarts under the newest rules");
+    let leader = rollout.cluster.leader().await;
+    rollout.restart(leader, Build::Current, CatchUp::Snapshot).await;
+    rollout.finish().await
+}
+
+async fn start(released: &Path) -> Rollout {
+    step("every program is the released one");
+    let mut rollout = Rollout::start(released).await;
+    rollout.exercise().await;
+    rollout
+}
+
+fn step(text: &str) {
+    println!("== {text}");
+}
