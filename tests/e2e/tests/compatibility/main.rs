@@ -1,0 +1,36 @@
+//! Compares this build with what earlier releases stored and exposed. `tests/fixtures/README.md` describes the records.
+
+mod stored_data;
+
+// The program is frozen, so later lints and deprecations must not force an edit.
+#[rustfmt::skip]
+#[allow(deprecated, clippy::all, clippy::pedantic)]
+#[path = "../../../fixtures/42a3f96/sdk_program.rs"]
+mod sdk_program;
+
+use std::path::{Path, PathBuf};
+
+use holdfast_e2e::compat::current_bin;
+use holdfast_e2e::compat::surface::Surface;
+use holdfast_e2e::{ADMIN_KEY, Cluster, PATIENCE};
+
+fn fixture_dir(commit: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures").join(commit)
+}
+
+#[tokio::test]
+async fn the_surface_contains_that_of_42a3f96() {
+    let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
+    let current = Surface::capture(&current_bin(), &scripts).await;
+    let changes = current.breaking_changes(&Surface::read(&fixture_dir("42a3f96")));
+    assert!(changes.is_empty(), "programs written against 42a3f96 would break:\n{}", changes.join("\n"));
+}
+
+#[tokio::test]
+async fn a_program_written_against_the_sdk_of_42a3f96_runs_unchanged() {
+    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let program = sdk_program::run(cluster.endpoints(), ADMIN_KEY);
+    tokio::time::timeout(PATIENCE, program).await.expect("the program ends").expect("the program succeeds");
+    cluster.equal_digests().await;
+    cluster.audit().await;
+}

@@ -1,0 +1,145 @@
+//! Data directories, sync views and backups that releases wrote open whole with this build.
+
+use holdfast_e2e::compat::fixture::{BACKUP_CHAINS, Fixture, SNAPSHOT_STORE, read_all, retry, wait_for_view};
+use holdfast_e2e::compat::json::assert_contains;
+use holdfast_e2e::compat::{current_bin, view_rebuilds};
+use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http};
+use holdfast_model::MODEL_VERSION;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::fixture_dir;
+
+macro_rules! releases {
+    ($($module:ident = $commit:literal,)*) => {$(
+        mod $module {
+            #[tokio::test]
+            async fn the_data_directory_opens_whole_and_recognises_retries() {
+                super::data_directory($commit).await;
+            }
+
+            #[tokio::test]
+            async fn the_backups_verify_and_restore() {
+                super::backups($commit).await;
+            }
+
+            #[tokio::test]
+            async fn the_sync_view_is_reused() {
+                super::sync_view($commit).await;
+            }
+        }
+    )*};
+}
+
+releases! {
+    written_by_9c8d1cd = "9c8d1cd",
+    written_by_42a3f96 = "42a3f96",
+}
+
+async fn data_directory(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let expected = &fixture.expected;
+    let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    let status = node.get("/cluster").await.expect(200).body;
+    assert_eq!(status["snapshotIndex"], expected["snapshotIndex"], "the state must come from the log tail");
+    assert_eq!(status["modelVersion"], expected["modelVersion"], "starting must not change the rules");
+    check_state(&node, expected).await;
+    check_retries(&node, expected).await;
+    check_state(&node, expected).await;
+
+    raise_model_version(&fixture, &cluster).await;
+    check_retries(&node, expected).await;
+    check_state(&node, expected).await;
+
+    // What this build writes of the old state must load as the same state.
+    node.post("/cluster/snapshot", json!({})).await.expect(200);
+    cluster.nodes[0].kill().await;
+    cluster.start_node(0);
+    check_state(&cluster.leader_http().await, expected).await;
+}
+
+async fn backups(commit: &str) {
+    for (index, chain) in BACKUP_CHAINS.into_iter().enumerate() {
+        let fixture = Fixture::unpack(&fixture_dir(commit));
+        let cluster = fixture.prepare_cluster();
+        let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
+        // No leader runs here, so the whole digest is reproducible, the clock included.
+        let verified = cli.json(&[&["backup", "verify"], chain].concat()).await;
+        assert_contains("backup verify", &fixture.expected["backups"][index], &verified);
+
+        cli.json(&[&["restore", "--cluster", &cluster.listing(), "--into", "restored"], chain].concat())
+            .await;
+        let (_cluster, node) = start(&fixture, cluster, "restored/node-1").await;
+        check_state(&node, &fixture.expected).await;
+        check_retries(&node, &fixture.expected).await;
+    }
+}
+
+async fn sync_view(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let view = &fixture.expected["view"];
+    let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    remove_subscriptions(&node).await;
+    let mut sync = fixture.prepare_sync(&cluster);
+    std::fs::rename(fixture.dir().join("sync"), &sync.dir).expect("the view moves into place");
+    let views = sync.views();
+    sync.run();
+    sync.ready().await;
+    let http = sync.http().with_key(Some(ADMIN_KEY));
+
+    // The view ends where the log tail begins, and must catch up through the feed.
+    wait_for_view(&http, &node).await;
+    let state = http.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body;
+    assert_contains("the view", &view["rows"], &state["rows"]);
+    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
+    assert_eq!(cli.json(&["compare", "--sync", &sync.address]).await["different"], 0);
+
+    check_retry(&http, &view["retry"]).await;
+    raise_model_version(&fixture, &cluster).await;
+    check_retry(&http, &view["retry"]).await;
+    assert_eq!((view_rebuilds(&http).await, sync.views()), (0, views), "the view was rebuilt");
+}
+
+/// Starts the only node of `cluster` on a directory of the fixture.
+async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, Http) {
+    std::fs::rename(fixture.dir().join(dir), &cluster.nodes[0].dir).expect("the directory moves into place");
+    cluster.start_node(0);
+    let node = cluster.leader_http().await;
+    // Clients follow this header, and the stored membership has the address at which the fixture was recorded.
+    assert_eq!(node.get("/config").await.header("holdfast-leader"), cluster.nodes[0].http_address);
+    (cluster, node)
+}
+
+async fn check_state(node: &Http, expected: &Value) {
+    let paths = expected["contents"].as_object().expect("responses by path").keys();
+    assert_contains("the contents", &expected["contents"], &read_all(node, paths).await);
+    // A leader advances the clock, which is in the `config` part of the digest and so in the total.
+    let mut audit = expected["audit"].clone();
+    audit["digest"].as_object_mut().expect("a digest").retain(|part, _| part != "config" && part != "total");
+    assert_contains("the audit", &audit, &node.get("/audit").await.expect(200).body);
+}
+
+async fn check_retries(node: &Http, expected: &Value) {
+    for recorded in expected["retries"].as_array().expect("a list of retries") {
+        check_retry(node, recorded).await;
+    }
+}
+
+async fn check_retry(http: &Http, recorded: &Value) {
+    let request = &recorded["request"];
+    assert_contains(&format!("the retry of {request}"), &recorded["response"], &retry(http, request).await);
+}
+
+async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
+    Cli::new(&current_bin(), cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
+    assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], MODEL_VERSION);
+}
+
+/// The sync service would post to the webhooks of the fixture, which have no receiver.
+async fn remove_subscriptions(node: &Http) {
+    let page = node.get("/subscriptions").await.expect(200).body;
+    for subscription in page["subscriptions"].as_array().expect("subscriptions") {
+        let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().expect("an id"));
+        node.send(Method::DELETE, &path, &[], None).await.expect(200);
+    }
+}
