@@ -7,13 +7,13 @@ use std::time::{Duration, Instant, SystemTime};
 use axum::body::Bytes;
 use axum::extract::{Request, State};
 use axum::http::header::{AUTHORIZATION, RETRY_AFTER, WWW_AUTHENTICATE};
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
+use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
 use axum::middleware::Next;
 use axum::response::Response;
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem, header};
 use holdfast_sdk::model::OrderId;
 use holdfast_sdk::{Answer, RateLimit, Relay};
-use holdfast_serve::Held;
+use holdfast_serve::{Delayed, Held};
 use holdfast_service::read;
 use holdfast_service::reply::{RETRY_AFTER_SECONDS, malformed, of_cluster, problem, with_body};
 use holdfast_trace::{Span, SpanKind};
@@ -28,6 +28,7 @@ const MAX_BODY_BYTES: usize = 8 << 20;
 /// A request that was read whole.
 pub struct Whole {
     headers: HeaderMap,
+    extensions: Extensions,
     body: Bytes,
     /// The room that the body takes.
     _held: Held,
@@ -41,7 +42,7 @@ impl Whole {
     pub async fn read(app: &App, request: Request) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
         let (body, held) = read::whole(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
-        Ok(Self { headers: parts.headers, body, _held: held })
+        Ok(Self { headers: parts.headers, extensions: parts.extensions, body, _held: held })
     }
 
     /// The body as JSON; an absent one stands for `{}`.
@@ -88,7 +89,8 @@ impl Whole {
         };
         let mut span = order.map(|order| self.span(app, order, name.clone())).unwrap_or_default();
         let client = client.within(span.traceparent());
-        let relay = Relay::change(method, path, body, self.time(app)?).map_err(of_cluster)?;
+        let time = Delayed::remaining(&self.extensions, self.time(app)?)?;
+        let relay = Relay::change(method, path, body, time).map_err(of_cluster)?;
         let answer = client.relay(&relay).await.map_err(|error| {
             span.fail(&error.to_string());
             of_cluster(error)

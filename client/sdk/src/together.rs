@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_api::{CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls};
+use holdfast_api::{CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls, header};
 use holdfast_model::codec;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName};
 use reqwest::{Method, StatusCode};
+use tokio::time::Instant;
 
 use crate::attempt::{Lost, Reply, send};
 use crate::lanes::{Lane, Lanes, answers, hand_out};
@@ -18,9 +19,9 @@ use crate::wire::Wire;
 /// headers included.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
-/// Changes that wait until those before them are answered, and how long each may take.
+/// Changes that wait until those before them are answered, each with its deadline.
 #[derive(Debug, Default)]
-pub struct Together(Lanes<(WireCall, Duration), Result<Reply, Lost>>);
+pub struct Together(Lanes<(WireCall, Instant), Result<Reply, Lost>>);
 
 impl Together {
     /// Sends a change to a node along with others, and waits for its own answer; none when that node takes no changes
@@ -33,7 +34,7 @@ impl Together {
         timeout: Duration,
     ) -> Option<Result<Reply, Lost>> {
         let lane = (node.to_owned(), wire.credential().cloned());
-        let (answered, is_first) = self.0.queue(&lane, (call, timeout));
+        let (answered, is_first) = self.0.queue(&lane, (call, Instant::now() + timeout));
         if is_first {
             let (together, wire) = (self.clone(), wire.within(None));
             tokio::spawn(async move { together.carry(&wire, &lane).await });
@@ -48,7 +49,7 @@ impl Together {
     /// Carries what waits in a lane, until nothing does.
     async fn carry(&self, wire: &Wire, lane: &Lane) {
         while let Some((waiting, callers)) = self.0.next(lane).await {
-            let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().unzip();
+            let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().map(with_time_left).unzip();
             let timeout = timeouts.into_iter().max().unwrap_or_default();
             let body = Bytes::from(codec::encode(&WireCalls(calls)));
             let request =
@@ -67,6 +68,15 @@ impl Together {
             }
         }
     }
+}
+
+/// Deducts the time spent in the lane from a call's timeout, so that the node does not apply it after its caller has retried.
+fn with_time_left((mut call, deadline): (WireCall, Instant)) -> (WireCall, Duration) {
+    let left = deadline.saturating_duration_since(Instant::now());
+    for (_, value) in call.headers.iter_mut().filter(|(name, _)| name == header::TIMEOUT_MS) {
+        *value = header::timeout_ms(left).to_string();
+    }
+    (call, left)
 }
 
 fn read(answer: WireAnswer) -> Reply {

@@ -16,6 +16,7 @@ use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
 use crate::answers::hold_room;
+use crate::arrival::{CloseAware, PauseDetector};
 use crate::converse::converse;
 use crate::limits::{ACCEPT_AGAIN, ANSWERS_BYTES, Limits, WAITING_CONNECTIONS};
 use crate::room::Room;
@@ -55,6 +56,7 @@ pub async fn serve<S>(
     let room = Arc::new(Semaphore::new(limits.connections));
     let mut turned_away = TurnedAway::new(limits.connections);
     let (stop_all, stops) = watch::channel(false);
+    let pauses = PauseDetector::start();
     tokio::pin!(stop);
     loop {
         let stream = tokio::select! {
@@ -67,10 +69,21 @@ pub async fn serve<S>(
         };
         // A delayed answer is slow, not wrong.
         let _ = stream.set_nodelay(true);
+        let (stream, peer_closed) = match CloseAware::new(stream) {
+            Ok(watched) => watched,
+            Err(error) => {
+                tracing::warn!(%error, "a client's connection could not be accepted");
+                continue;
+            }
+        };
         let stream = Stalled::new(stream, limits.stall);
         let (service, answers, stops) = (service.clone(), answers.clone(), stops.clone());
-        let answer = move |request: Request| {
+        let pauses = pauses.clone();
+        let answer = move |mut request: Request| {
             let is_look = request.method().is_safe();
+            if !is_look && let Some(delay) = pauses.delay(&peer_closed) {
+                request.extensions_mut().insert(delay);
+            }
             let (answers, service) = (answers.clone(), service.clone());
             async move {
                 let Ok(response) = service.oneshot(request).await;

@@ -5,6 +5,7 @@
 //! It knows nothing of what is served, and no bound is anywhere but in `limits`.
 
 mod answers;
+mod arrival;
 mod converse;
 mod descriptors;
 mod door;
@@ -15,6 +16,7 @@ mod room;
 mod stall;
 mod turned_away;
 
+pub use arrival::Delayed;
 pub use descriptors::{RESERVED_DESCRIPTORS, connections_within_reach};
 pub use door::{listen, serve};
 pub use limits::{

@@ -59,6 +59,12 @@ pub const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
 /// So many callers are remembered whose requests are counted: more than a process answers in the second in which they must be.
 pub const MAX_CALLERS: usize = 100_000;
 
+/// The interval of the heartbeat that detects a pause of the process.
+pub const PAUSE_HEARTBEAT: Duration = Duration::from_millis(50);
+
+/// A gap between heartbeats of at least this length is a pause. Shorter ones are ordinary scheduling delays under load.
+pub const PAUSE_THRESHOLD: Duration = Duration::from_millis(250);
+
 /// The bounds that are settings.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
