@@ -20,6 +20,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tower::{Service, ServiceExt};
 
 use crate::auth::Auth;
+use crate::count_lookup::LookupLimiter;
 use crate::feed::{Feed, FeedOptions};
 use crate::forward::Forwarder;
 use crate::numbers::Problems;
@@ -44,6 +45,7 @@ struct Inner {
     request_timeout: Duration,
     bodies: Room,
     backups: Arc<Semaphore>,
+    lookups: LookupLimiter,
     storage: Storage,
     is_draining: AtomicBool,
     problems: Problems,
@@ -79,6 +81,7 @@ impl App {
             request_timeout,
             bodies,
             backups,
+            lookups: LookupLimiter::default(),
             storage: Storage::default(),
             is_draining,
             problems,
@@ -161,6 +164,11 @@ impl App {
     /// Memory for bodies that are being read or worked on.
     pub(crate) fn bodies(&self) -> &Room {
         &self.0.bodies
+    }
+
+    /// Limits the ledger look-ups for late counts.
+    pub(crate) fn lookups(&self) -> &LookupLimiter {
+        &self.0.lookups
     }
 
     /// Whether the disk has room.

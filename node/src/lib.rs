@@ -8,6 +8,7 @@ mod archive;
 mod auth;
 mod command;
 mod config;
+mod count_lookup;
 pub mod feed;
 mod forward;
 #[cfg(test)]

@@ -10,25 +10,22 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
 use holdfast_model::{
-    Actor, Command, CountBasis, DeadLetterId, HoldId, Inventory, ItemId, Key, LetterAction, OrderAction,
-    OrderId, Request as ModelRequest, Seq, StoreId, SubscriptionAction, SubscriptionId, TransferId,
-    fingerprint,
+    Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
+    Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
 };
-use holdfast_replica::{AdminError, LedgerError, Member, Replica, SubmitError, Submitted};
-use holdfast_serve::{BODIES_BYTES, Held, Unread};
+use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
+use holdfast_serve::{BODIES_BYTES, Delayed, Held, Unread};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use uuid::Uuid;
 
-use crate::App;
 use crate::auth::{Asker, Audited, Caller, check_commands, needs_admin};
 use crate::forward::{Forwarded, not_taken, was_forwarded};
-use crate::reply::{
-    malformed, of_admin_error, of_ledger_error, of_read_error, of_reply, of_submit_error, problem,
-};
+use crate::reply::{malformed, of_admin_error, of_reply, of_submit_error, problem};
 use crate::storage::makes_new;
+use crate::{App, count_lookup};
 
 /// What every request may say, by names that need not be read anew for each.
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
@@ -50,6 +47,8 @@ pub struct Whole {
     pub parts: Parts,
     /// The body.
     pub body: Bytes,
+    /// When its headers had been read, and when its body had.
+    read_at: (Instant, Instant),
     /// The room that the body takes.
     _held: Held,
 }
@@ -61,11 +60,12 @@ impl Whole {
     /// When its body is larger than `max_bytes`, ends too early, finds no room, or does not come in the time of a request.
     pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
+        let head_read_at = Instant::now();
         let reading = timeout(app.request_timeout(), app.bodies().read(body, max_bytes));
         let late = || Problem::new(ErrorCode::RequestTimeout, "the body did not come in time");
         let read = reading.await.map_err(|_| late())?;
         let (body, held) = read.map_err(|unread| of_unread(unread, max_bytes))?;
-        Ok(Self { parts, body, _held: held })
+        Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
     }
 
     /// The body as JSON; an absent one stands for `{}`.
@@ -90,19 +90,22 @@ impl Whole {
         serde_json::from_slice(&self.body).map_err(|error| unreadable(&error))
     }
 
-    /// How long it may be worked on: as long as any request, or as its caller waits when that is shorter.
+    /// The moment after which the request must not be proposed or forwarded: the end of the node's request timeout, or of the
+    /// client's if that comes first. Time that the request may have spent unread in a socket counts against both.
     ///
     /// # Errors
-    /// When the caller says it in something else than whole milliseconds.
-    fn time(&self, app: &App) -> Result<Duration, Problem> {
-        let Some(value) = self.parts.headers.get(TIMEOUT_MS) else {
-            return Ok(app.request_timeout());
-        };
-        let millis =
-            value.to_str().ok().and_then(|text| text.parse().ok()).filter(|&millis: &u64| millis > 0);
-        let millis =
-            millis.ok_or_else(|| malformed("Holdfast-Timeout-Ms must be whole milliseconds from 1"))?;
-        Ok(app.request_timeout().min(Duration::from_millis(millis)))
+    /// When `Holdfast-Timeout-Ms` is malformed, or the deadline may have passed before the request was read.
+    fn deadline(&self, app: &App) -> Result<Instant, Problem> {
+        let (head_read_at, body_read_at) = self.read_at;
+        let mut timeout = body_read_at - head_read_at + app.request_timeout();
+        if let Some(value) = self.parts.headers.get(TIMEOUT_MS) {
+            let millis =
+                value.to_str().ok().and_then(|text| text.parse().ok()).filter(|&millis: &u64| millis > 0);
+            let millis =
+                millis.ok_or_else(|| malformed("Holdfast-Timeout-Ms must be whole milliseconds from 1"))?;
+            timeout = timeout.min(Duration::from_millis(millis));
+        }
+        Ok(head_read_at + Delayed::remaining(&self.parts.extensions, timeout)?)
     }
 
     /// Whether its caller wants to be sent to the leader rather than have it passed on.
@@ -122,7 +125,7 @@ impl Whole {
     /// # Errors
     /// When its caller's time or wish for a redirect is not one.
     pub fn check_wishes(&self, app: &App) -> Result<(), Problem> {
-        self.time(app).and_then(|_| self.wants_redirect()).map(drop)
+        self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
     }
 
     /// Whether the body says that it is of this content type.
@@ -241,66 +244,6 @@ fn make_id(command: &mut Command) {
     }
 }
 
-/// The same commands with what the ledger says of the times of stocktakes, since the model has no ledger. What callers say of
-/// it does not count.
-///
-/// # Errors
-/// When another node leads, this one cannot be brought up to date, or the ledger cannot be read in the time that is left.
-async fn look_up(
-    app: &App,
-    mut requests: Vec<ModelRequest>,
-    left: Duration,
-) -> Result<Vec<ModelRequest>, Attempt<Submitted>> {
-    let deadline = Instant::now() + left;
-    let replica = app.replica().clone();
-    let elsewhere = || replica.leading().filter(|leader| leader.id != replica.me().id);
-    if let Some(leader) = elsewhere() {
-        return Err(Attempt::Elsewhere(leader));
-    }
-    // Whoever leads by the time when the commands are proposed must have looked, and seen all that was acknowledged.
-    replica.read_barrier(left).await.map_err(|error| Attempt::<Submitted>::Refused(of_read_error(&error)))?;
-    if let Some(leader) = elsewhere() {
-        return Err(Attempt::Elsewhere(leader));
-    }
-    let late = || Problem::new(ErrorCode::Overloaded, "the ledger was not looked through in time");
-    let work = move || {
-        for request in &mut requests {
-            if let Command::Count { store, item, as_of: Some(basis), .. } = &mut request.command {
-                if Instant::now() >= deadline {
-                    return Err(late());
-                }
-                *basis = basis_of(&replica, store, item, basis.seq)?;
-            }
-        }
-        Ok(requests)
-    };
-    let looked_up = timeout_at(deadline, blocking(work)).await.unwrap_or_else(|_| Ok(Err(late())));
-    looked_up.flatten().map_err(Attempt::Refused)
-}
-
-/// What was on hand of a row right after `seq`, as far as the model cannot tell by itself.
-fn basis_of(replica: &Replica, store: &StoreId, item: &ItemId, seq: Seq) -> Result<CountBasis, Problem> {
-    if seq > replica.applied_seq() {
-        // What had not happened when it was asked about may have when the model decides.
-        return Ok(CountBasis { seq: Seq(u64::MAX), on_hand: None });
-    }
-    let row = replica.read(|inventory| inventory.row(store, item));
-    // What has not moved since is as it was, however far the ledger reaches back.
-    if let Some(row) = row.as_ref().filter(|row| row.last_seq <= seq) {
-        return Ok(CountBasis { seq, on_hand: Some(row.on_hand()) });
-    }
-    let on_hand = match row.map(|row| replica.at(row.last_seq, seq)) {
-        None => None,
-        Some(Ok(movement)) => movement.map(|movement| movement.on_hand()),
-        // Trimmed everywhere: the model refuses it. Otherwise it is this node that has lost a part of its ledger.
-        Some(Err(LedgerError::Compacted { oldest })) if oldest <= replica.read(Inventory::ledger_start) => {
-            None
-        }
-        Some(Err(error)) => return Err(of_ledger_error(&error)),
-    };
-    Ok(CountBasis { seq, on_hand })
-}
-
 /// Runs work that reads the disk beside the threads that serve.
 ///
 /// # Errors
@@ -319,8 +262,10 @@ pub async fn carry_out(
 ) -> Response {
     match request {
         Ok(request) => {
-            carry_out_all(app, whole, vec![request], |submitted| of_reply(&submitted.replies[0], created))
-                .await
+            carry_out_all(app, whole, vec![request], |submitted| {
+                of_reply(app, &submitted.replies[0], created)
+            })
+            .await
         }
         Err(refused) => problem(&refused),
     }
@@ -357,9 +302,7 @@ async fn check_and_carry_out(
     for request in &mut requests {
         make_id(&mut request.command);
     }
-    let is_stocktake =
-        |request: &ModelRequest| matches!(request.command, Command::Count { as_of: Some(_), .. });
-    let has_stocktake = requests.iter().any(is_stocktake);
+    let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
     let is_new = requests.iter().any(|request| makes_new(&request.command));
     let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
     // Taken out by an attempt, which puts them back when another node leads.
@@ -374,27 +317,18 @@ async fn check_and_carry_out(
         if let Err(error) = agree_on_rules(app, rules, left).await {
             return Attempt::of_admin_error(error);
         }
-        let mut mine = if has_stocktake {
-            let asked = requests.lock().clone();
-            match Box::pin(look_up(app, asked, left.saturating_sub(start.elapsed()))).await {
-                Ok(looked_up) => looked_up,
-                Err(attempt) => return attempt,
-            }
-        } else {
-            std::mem::take(&mut *requests.lock())
-        };
         let committing = traced.filter(|_| app.replica().leads());
         let _span = committing.map(|headers| app.tracer().within(headers, SpanKind::Internal, "commit"));
-        match app.replica().submit(&mut mine, left.saturating_sub(start.elapsed())).await {
-            Ok(submitted) => Attempt::Done(submitted),
-            Err(SubmitError::NotLeader { leader }) => {
-                if !has_stocktake {
-                    *requests.lock() = mine;
-                }
-                Attempt::Elsewhere(leader)
-            }
-            Err(error) => Attempt::Refused(of_submit_error(&error)),
+        if has_late_count {
+            let requests = requests.lock().clone();
+            return Box::pin(count_lookup::submit(app, requests, start + left)).await;
         }
+        let mut mine = std::mem::take(&mut *requests.lock());
+        let submitted = app.replica().submit(&mut mine, left.saturating_sub(start.elapsed())).await;
+        if matches!(submitted, Err(SubmitError::NotLeader { .. })) {
+            *requests.lock() = mine;
+        }
+        Attempt::of_submit(submitted)
     };
     match on_leader(app, whole, can_repeat, submit).await {
         Ok(submitted) => answer(submitted),
@@ -443,11 +377,22 @@ where
 }
 
 /// One attempt on this node.
-enum Attempt<T> {
+pub enum Attempt<T> {
     Done(T),
     /// Nothing was done: that one leads.
     Elsewhere(Member),
     Refused(Problem),
+}
+
+impl Attempt<Submitted> {
+    /// The attempt that ended with this result of the replica.
+    pub fn of_submit(result: Result<Submitted, SubmitError>) -> Self {
+        match result {
+            Ok(submitted) => Self::Done(submitted),
+            Err(SubmitError::NotLeader { leader }) => Self::Elsewhere(leader),
+            Err(error) => Self::Refused(of_submit_error(&error)),
+        }
+    }
 }
 
 impl<T> Attempt<T> {
@@ -467,9 +412,8 @@ async fn on_leader<T, F: Future<Output = Attempt<T>>>(
     can_repeat: bool,
     attempt: impl Fn(Duration) -> F,
 ) -> Result<T, Response> {
-    let wishes = whole.time(app).and_then(|time| Ok((time, whole.wants_redirect()?)));
-    let (time, wants_redirect) = wishes.map_err(|refused| problem(&refused))?;
-    let deadline = Instant::now() + time;
+    let wishes = whole.deadline(app).and_then(|deadline| Ok((deadline, whole.wants_redirect()?)));
+    let (deadline, wants_redirect) = wishes.map_err(|refused| problem(&refused))?;
     let mut may_be_done = false;
     loop {
         let leader = match attempt(deadline.saturating_duration_since(Instant::now())).await {
@@ -484,6 +428,9 @@ async fn on_leader<T, F: Future<Output = Attempt<T>>>(
             return Err(redirect(app, &leader, &whole.parts));
         }
         let left = deadline.saturating_duration_since(Instant::now());
+        if left.is_zero() {
+            return Err(last_word(may_be_done, problem(&of_submit_error(&SubmitError::NoLeader))));
+        }
         // What is seldom done is kept apart: every request's future would have room for it, and is moved some times.
         let forward = Box::pin(app.forwarder().forward(&leader, &whole.parts, whole.body.clone(), left));
         match timeout_at(deadline, forward).await {
@@ -541,8 +488,8 @@ fn names_itself(command: &Command) -> bool {
         Command::DeadLetter { letter, action: LetterAction::Keep { .. } | LetterAction::Requeue } => {
             !letter.uuid().is_nil()
         }
-        Command::Count { event, .. } | Command::RecordSale { event, .. } | Command::Receive { event, .. } => {
-            event.is_some()
+        Command::Count { .. } | Command::RecordSale { .. } | Command::Receive { .. } | Command::Fact(_) => {
+            command.event().is_some()
         }
         _ => false,
     }

@@ -4,10 +4,12 @@ use axum::body::Body;
 use axum::http::header::{CONNECTION, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, ErrorCode, PROBLEM_JSON, Problem, header, hold_json};
-use holdfast_model::{Outcome, Reply};
+use holdfast_api::{AnswerBody, ErrorCode, PROBLEM_JSON, Problem, header, hold_json, status_name};
+use holdfast_model::{Outcome, Refusal, Reply};
 use holdfast_replica::{AdminError, LedgerError, ReadError, SubmitError};
 use serde::Serialize;
+
+use crate::App;
 
 /// Seconds after which a caller may try again: an election takes less.
 const RETRY_AFTER_SECONDS: u64 = 1;
@@ -55,18 +57,31 @@ pub fn problem(problem: &Problem) -> Response {
 }
 
 /// The answer to a command; `created` is for commands that make something.
-pub fn of_reply(reply: &Reply, created: bool) -> Response {
+pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {
         Ok(Outcome::Hold(hold)) => with_body(status, JSON, hold_json(hold)),
         Ok(outcome) => json(status, &AnswerBody::from(outcome)),
-        Err(refusal) => problem(&Problem::from(refusal)),
+        Err(refusal) => problem(&of_refusal(app, refusal)),
     };
     if reply.replayed {
         let name = HeaderName::from_static(header::IDEMPOTENCY_REPLAYED);
         response.headers_mut().insert(name, HeaderValue::from_static("true"));
     }
     response
+}
+
+/// The problem for a refusal.
+///
+/// A refusal says how a hold ended, but a hold of which part was sold is `CONFIRMED` however the rest ended. The refusal's released
+/// encoding has no field for that, so `state` is read from the hold.
+pub fn of_refusal(app: &App, refusal: &Refusal) -> Problem {
+    let problem = Problem::from(refusal);
+    let (Refusal::HoldReleased { hold } | Refusal::HoldExpired { hold }) = refusal else { return problem };
+    match app.replica().read(|inventory| inventory.hold(*hold)) {
+        Some(hold) => problem.with("state", status_name(hold.status)),
+        None => problem,
+    }
 }
 
 /// Why a request cannot be read.

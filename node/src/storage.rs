@@ -166,7 +166,9 @@ pub fn makes_new(command: &Command) -> bool {
         | Command::CloseTransfer { .. }
         | Command::CancelTransfer { .. }
         | Command::SetPolicy { .. }
+        | Command::Fact(_)
         | Command::RetireSku { .. }
+        | Command::ReactivateSku { .. }
         | Command::Configure { .. }
         | Command::TrimLedger { .. }
         | Command::RaiseModelVersion { .. }

@@ -53,7 +53,7 @@ pub enum Sku {
         row: RowArgs,
         /// What was physically there
         counted: u64,
-        /// The last movement that the counter could have seen; now when absent
+        /// The last movement booked at the centre that the count had seen
         #[arg(long)]
         as_of_seq: Option<u64>,
         #[command(flatten)]
@@ -104,6 +104,8 @@ pub enum Sku {
         #[arg(long)]
         remove: bool,
     },
+    /// Let a retired row take holds again
+    Reactivate(RowArgs),
 }
 
 /// Which row.
@@ -127,8 +129,8 @@ pub struct About {
     /// The store's own id of the event, so that repeating it has one effect
     #[arg(long, requires = "occurred_at")]
     event_id: Option<EventId>,
-    /// When it happened, such as 2026-11-24T13:05:00Z
-    #[arg(long, requires = "event_id")]
+    /// When it happened, in RFC 3339, such as 2026-11-24T14:05:00+01:00; now when absent
+    #[arg(long)]
     occurred_at: Option<String>,
 }
 
@@ -174,6 +176,7 @@ impl Sku {
             }
             Self::Retire { row, remove: false } => client.retire(&row.store, &row.item).await?,
             Self::Retire { row, remove: true } => client.remove_sku(&row.store, &row.item).await?,
+            Self::Reactivate(RowArgs { store, item }) => client.reactivate(&store, &item).await?,
         };
         out.print(&row, |row| tables::rows(std::slice::from_ref(row)))
     }

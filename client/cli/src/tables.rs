@@ -126,6 +126,8 @@ pub fn records(records: &[Record]) -> Table {
         "version",
         "by",
         "reason",
+        "occurred at",
+        "receipt",
     ]);
     for record in records {
         table.add_row(match record {
@@ -144,12 +146,15 @@ pub fn records(records: &[Record]) -> Table {
                     movement.version.to_string(),
                     by.cloned().unwrap_or_default(),
                     movement.reason.clone().unwrap_or_default(),
+                    movement.occurred_at.clone().unwrap_or_default(),
+                    movement.receipt_kind.clone().unwrap_or_default(),
                 ]
             }
             Record::Order(event) => {
                 let mut row = vec![event.seq.to_string(), event.at.clone(), event.kind.clone()];
                 row.resize(9, String::new());
                 row.extend([event.order_id.clone(), event.reason.clone().unwrap_or_default()]);
+                row.resize(13, String::new());
                 row
             }
         });

@@ -84,6 +84,10 @@ fn line(cursor: &Cursor, record: &Record) -> String {
         line.push_str("  ");
         line.push_str(more);
     }
+    if let Record::Movement(Movement { occurred_at, receipt_kind, .. }) = record {
+        let occurred = occurred_at.as_ref().map(|at| format!("  occurred {at}"));
+        line.extend(receipt_kind.as_ref().map(|kind| format!("  {kind}")).into_iter().chain(occurred));
+    }
     line.push('\n');
     line
 }

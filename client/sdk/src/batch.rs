@@ -100,8 +100,8 @@ pub(crate) fn is_named(command: &Command) -> bool {
         Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
         Command::ReceiveTransfer { qty, .. } => qty.is_none(),
         Command::CloseTransfer { .. } | Command::CancelTransfer { .. } => true,
-        Command::Count { event, .. } | Command::RecordSale { event, .. } | Command::Receive { event, .. } => {
-            event.is_some()
+        Command::Count { .. } | Command::RecordSale { .. } | Command::Receive { .. } | Command::Fact(_) => {
+            command.event().is_some()
         }
         Command::Subscription { subscription, action } => match action {
             SubscriptionAction::Subscribe { .. } => !subscription.uuid().is_nil(),
@@ -116,6 +116,7 @@ pub(crate) fn is_named(command: &Command) -> bool {
         | Command::Adjust { .. }
         | Command::SetPolicy { .. }
         | Command::RetireSku { .. }
+        | Command::ReactivateSku { .. }
         | Command::Configure { .. }
         | Command::TrimLedger { .. }
         | Command::RaiseModelVersion { .. } => false,

@@ -95,6 +95,11 @@ impl Client {
         self.change(Method::POST, &row_path(store, item, "/retire"), Repeat::Keyed, &Retire {}).await
     }
 
+    /// Lets a retired row take holds again.
+    pub async fn reactivate(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
+        self.change(Method::POST, &row_path(store, item, "/reactivate"), Repeat::Keyed, &Retire {}).await
+    }
+
     /// Takes an empty row away.
     pub async fn remove_sku(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
         self.change(Method::DELETE, &row_path(store, item, ""), Repeat::Keyed, &Retire {}).await

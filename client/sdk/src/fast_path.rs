@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_api::{BatchCommand, Hold, Problem, WireReplies};
-use holdfast_model::{Command, Outcome, Reply, codec};
+use holdfast_model::{Command, Outcome, Refusal, Reply, codec};
 use reqwest::Method;
+use tokio::time::Instant;
 
 use crate::attempt::{Attempt, Call, Payload, attempt};
 use crate::lanes::{Lane, Lanes, answers, hand_out};
@@ -18,7 +19,7 @@ pub const MAX_LINES: usize = 100;
 
 /// Commands that wait until those before them are answered.
 #[derive(Debug, Default)]
-pub struct FastPath(Lanes<Command, Tried>);
+pub struct FastPath(Lanes<(Command, Instant), Tried>);
 
 /// What came of it.
 #[derive(Debug, Clone)]
@@ -37,10 +38,10 @@ impl FastPath {
     /// Sends a command that names its hold along with others, and waits for what comes of it.
     pub async fn send(self: &Arc<Self>, client: &Client, command: Command, timeout: Duration) -> Tried {
         let lane = (client.nodes().target(), client.wire().credential().cloned());
-        let (answered, is_first) = self.0.queue(&lane, command);
+        let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
         if is_first {
             let (path, client) = (self.clone(), client.within(None));
-            tokio::spawn(async move { path.carry(&client, &lane, timeout).await });
+            tokio::spawn(async move { path.carry(&client, &lane).await });
         }
         match tokio::time::timeout(timeout, answered).await {
             Ok(tried) => tried.unwrap_or(Tried::NotDone),
@@ -49,9 +50,16 @@ impl FastPath {
     }
 
     /// Carries what waits in a lane, until nothing does.
-    async fn carry(&self, client: &Client, lane: &Lane, timeout: Duration) {
+    async fn carry(&self, client: &Client, lane: &Lane) {
         while let Some((commands, callers)) = self.0.next(lane).await {
-            let request = |command| BatchCommand { command, idempotency_key: None };
+            // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
+            let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
+            let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
+            if timeout.is_zero() {
+                hand_out(callers, [], || Tried::NotDone);
+                continue;
+            }
+            let request = |(command, _)| BatchCommand { command, idempotency_key: None };
             let commands: Vec<_> = commands.into_iter().map(request).collect();
             let payload = Payload::Octets(codec::encode_fast(&commands).into());
             let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable: true };
@@ -80,12 +88,14 @@ impl FastPath {
     }
 }
 
-/// What a reply says to who asked, as the hold's own route would; none when the same may be granted later, which is to be waited
-/// for.
+/// What a reply says to who asked, as the hold's own route would; none if the caller must use that route: the refusal is
+/// retryable, or only the node can fill in its details.
 pub fn hold_of(reply: Reply) -> Option<Result<Hold, Error>> {
     match reply.result {
         Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),
         Ok(other) => Some(Err(Error::Protocol(format!("a hold was changed, and the answer is {other:?}")))),
+        // The hold's `state` is not part of these refusals. They changed nothing, so repeating the command is safe.
+        Err(Refusal::HoldReleased { .. } | Refusal::HoldExpired { .. }) => None,
         Err(refusal) => {
             let problem = Problem::from(&refusal);
             (!problem.code.retryable()).then(|| Err(Error::Refused(Box::new(problem))))

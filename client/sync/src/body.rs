@@ -28,7 +28,7 @@ pub struct RowBody {
     pub reserved: u64,
     /// Physically present, as far as is known; negative when goods are owed.
     pub on_hand: i64,
-    /// What a hold could claim.
+    /// What a hold could claim; 0 for a retired row.
     pub sellable: i64,
     /// The row's change counter.
     pub version: u64,
@@ -54,7 +54,7 @@ impl RowBody {
             available: row.available,
             reserved: row.reserved,
             on_hand: row.available.saturating_add_unsigned(row.reserved),
-            sellable: backed.saturating_sub_unsigned(row.safety_stock),
+            sellable: if row.retired { 0 } else { backed.saturating_sub_unsigned(row.safety_stock) },
             version: row.version,
             last_seq: row.last_seq,
             safety_stock: row.safety_stock,

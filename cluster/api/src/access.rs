@@ -75,6 +75,7 @@ pub const NODE: &[Access] = &[
     access("POST", "/inventory/{storeId}/items/{itemId}/receive", STOCK, Scope::Named),
     access("PUT", "/inventory/{storeId}/items/{itemId}/policy", STOCK, Scope::Named),
     access("POST", "/inventory/{storeId}/items/{itemId}/retire", STOCK, Scope::Named),
+    access("POST", "/inventory/{storeId}/items/{itemId}/reactivate", STOCK, Scope::Named),
     access("POST", "/holds", SELL, Scope::Named),
     access("GET", "/holds", READ, Scope::AllStores),
     access("GET", "/holds/{holdId}", READ, Scope::LookedUp),

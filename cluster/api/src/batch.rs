@@ -7,8 +7,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, CountBasis, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, Seq, StoreId,
-    SubscriptionAction, TransferId, codec,
+    Command, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, StoreId, SubscriptionAction,
+    TransferId, codec,
 };
 use serde::de::value::MapDeserializer;
 use serde::de::{DeserializeOwned, Error};
@@ -17,7 +17,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::body::{Hold, Row, Transfer, settings};
-use crate::request::{event, lines_of, ttl_ms};
+use crate::request::{lines_of, ttl_ms};
 use crate::{
     Adjust, Cancel, Close, ConfirmHold, Count, Extend, NewDeadLetter, NewHold, NewSku, NewSubscription,
     NewTransfer, Order, PayOrder, PlaceOrder, Policy, Problem, Receive, ReceiveTransfer, RefundOrder,
@@ -164,7 +164,7 @@ impl Members<'_> {
     }
 
     fn row_command(&mut self, op: &str) -> Result<Command, String> {
-        let known = ["adjust", "count", "sale", "receive", "policy", "retire", "remove"];
+        let known = ["adjust", "count", "sale", "receive", "policy", "retire", "reactivate", "remove"];
         if !known.contains(&op) {
             return Err(format!("there is no op {op:?}"));
         }
@@ -175,6 +175,7 @@ impl Members<'_> {
             "sale" => self.rest::<Sale>()?.into_command(store, item),
             "receive" => self.rest::<Receive>()?.into_command(store, item),
             "policy" => Ok(self.rest::<Policy>()?.into_command(store, item)),
+            "reactivate" => self.rest::<Retire>().map(|Retire {}| Command::ReactivateSku { store, item }),
             _ => self.rest::<Retire>().map(|Retire {}| Command::RetireSku {
                 store,
                 item,
@@ -208,19 +209,6 @@ impl Policy {
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { safety_stock, backorder_limit, expected_version } = self;
         Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version }
-    }
-}
-
-impl Count {
-    /// The command for a row. What was on hand then is still to be looked up by whoever proposes it.
-    ///
-    /// # Errors
-    /// When the event is not whole, in words.
-    pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let event = event(self.event_id, self.occurred_at.as_deref())?;
-        let as_of = self.as_of_seq.map(|seq| CountBasis { seq: Seq(seq), on_hand: None });
-        let Self { counted, reason, reference, .. } = self;
-        Ok(Command::Count { store, item, counted, as_of, reason, reference, event })
     }
 }
 

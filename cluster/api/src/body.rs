@@ -1,8 +1,8 @@
 //! Bodies of answers.
 
 use holdfast_model::{
-    self as model, Cause, Config, HoldStatus, HoldView, MovementKind, RowView, Setting, TransferStatus,
-    TransferView,
+    self as model, Cause, Config, HoldStatus, HoldView, MovementKind, ReceiptKind, RowView, Setting,
+    TransferStatus, TransferView,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ bodies! {
         reserved: u64,
         /// Physically present, as far as is known; negative when goods are owed.
         on_hand: i64,
-        /// What a hold could claim now.
+        /// What a hold could claim now; 0 for a retired row.
         sellable: i64,
         /// The row's change counter.
         version: u64,
@@ -137,10 +137,10 @@ bodies! {
     Movement {
         /// Its number.
         seq: u64,
-        /// When, RFC 3339; order is told by `seq`.
+        /// When it was committed, in RFC 3339. `seq` gives the order.
         at: String,
         /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
-        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY` or `RETIRED`.
+        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED` or `REACTIVATED`.
         kind: String,
         /// The store.
         store_id: String,
@@ -185,6 +185,12 @@ bodies! {
         /// What it belongs to.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
+        /// When the sale, receipt or count happened, in UTC. Absent if no time was stated, or one in the future: then it is `at`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<String>,
+        /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        receipt_kind: Option<String>,
     }
     /// Some records of the ledger.
     MovementPage {
@@ -405,6 +411,8 @@ impl From<&model::Movement> for Movement {
             actor: movement.actor.as_ref().map(ToString::to_string),
             reason: movement.reason.as_ref().map(ToString::to_string),
             reference: movement.reference.as_ref().map(ToString::to_string),
+            occurred_at: None,
+            receipt_kind: None,
         };
         match &movement.cause {
             Cause::Row => {}
@@ -414,6 +422,11 @@ impl From<&model::Movement> for Movement {
             }
             Cause::Transfer { transfer } => body.transfer_id = Some(transfer.to_string()),
             Cause::Event { event } => body.event_id = Some(event.to_string()),
+            Cause::Fact(fact) => {
+                body.event_id = fact.event.as_ref().map(ToString::to_string);
+                body.occurred_at = fact.occurred_at.map(rfc3339);
+                body.receipt_kind = fact.receipt_kind.map(|kind| receipt_kind_name(kind).to_owned());
+            }
             Cause::Policy(policy) => {
                 body.safety_stock = Some(policy.safety_stock);
                 body.backorder_limit = Some(policy.backorder_limit);
@@ -466,6 +479,13 @@ pub const fn transfer_status_name(status: TransferStatus) -> &'static str {
     }
 }
 
+const fn receipt_kind_name(kind: ReceiptKind) -> &'static str {
+    match kind {
+        ReceiptKind::Delivery => "DELIVERY",
+        ReceiptKind::Return => "RETURN",
+    }
+}
+
 /// The name of a movement's kind.
 #[must_use]
 pub const fn kind_name(kind: MovementKind) -> &'static str {
@@ -485,5 +505,6 @@ pub const fn kind_name(kind: MovementKind) -> &'static str {
         MovementKind::Shortfall => "SHORTFALL",
         MovementKind::Policy => "POLICY",
         MovementKind::Retired => "RETIRED",
+        MovementKind::Reactivated => "REACTIVATED",
     }
 }

@@ -57,7 +57,7 @@ impl TryFrom<String> for Epoch {
 #[cfg_attr(
     feature = "openapi",
     derive(schemars::JsonSchema),
-    schemars(extend("pattern" = "^([A-Za-z0-9-]{1,64}\\.)?[0-9]{1,19}$"))
+    schemars(extend("pattern" = "^([A-Za-z0-9-]{1,64}\\.)?[0-9]+$"))
 )]
 #[serde(try_from = "String", into = "String")]
 pub struct Cursor {

@@ -1,6 +1,6 @@
 //! Errors as `application/problem+json` (RFC 9457).
 
-use holdfast_model::{Refusal, RowKey, ShortLine};
+use holdfast_model::{MAX_LOOKUP_MOVEMENTS, Refusal, RowKey, ShortLine};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -177,8 +177,11 @@ impl From<&Refusal> for Problem {
                     .with("currentVersion", *current_version)
             }
             Refusal::CursorCompacted { oldest } => {
-                Self::new(Code::CursorCompacted, format!("the oldest sequence that is kept is {oldest}"))
-                    .with("oldestSeq", oldest.0)
+                let detail = format!(
+                    "the count is too old: the ledger is trimmed before sequence {oldest}, or the row has moved more than \
+                     {MAX_LOOKUP_MOVEMENTS} times since the count; count again"
+                );
+                Self::new(Code::CursorCompacted, detail).with("oldestSeq", oldest.0)
             }
             Refusal::SeqAhead { last } => {
                 Self::new(Code::SeqAhead, format!("the last sequence is {last}")).with("lastSeq", last.0)
@@ -284,6 +287,9 @@ impl From<&Refusal> for Problem {
             }
             Refusal::TooManyStores { limit } => {
                 Self::new(Code::TooManyStores, format!("a key may name {limit} stores")).with("limit", *limit)
+            }
+            Refusal::StaleLookup => {
+                Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
             }
         }
     }

@@ -1,8 +1,8 @@
 //! Bodies of requests. A field that is not named here is an error: a misspelt one must not be dropped in silence.
 
 use holdfast_model::{
-    Command, Event, EventId, HoldId, ItemId, Line, Owner, Quantity, Reason, ReceiptKind, Reference, StoreId,
-    TransferId,
+    Command, Event, EventId, Fact, FactKind, HoldId, ItemId, Line, Occurred, Owner, Quantity, Reason,
+    ReceiptKind, Reference, Seq, StoreId, TransferId, UtcMillis,
 };
 use serde::{Deserialize, Serialize};
 
@@ -156,7 +156,7 @@ bodies! {
         /// What was physically there.
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         counted: u64,
-        /// The last movement that the counter could have seen; now when absent.
+        /// The last movement booked at the centre that the count had seen. Later ones without their own `occurredAt` are after it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         as_of_seq: Option<u64>,
         /// Why.
@@ -168,7 +168,7 @@ bodies! {
         /// The store's own id of this event; needs `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, RFC 3339 in UTC.
+        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -186,7 +186,7 @@ bodies! {
         /// The store's own id of this event; needs `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, RFC 3339 in UTC.
+        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -208,7 +208,7 @@ bodies! {
         /// The store's own id of this event; needs `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, RFC 3339 in UTC.
+        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -309,21 +309,36 @@ const fn yes() -> bool {
     true
 }
 
-/// The event of a body.
+/// The event that a body names by an id and a time.
 ///
 /// # Errors
-/// When only one of the two is there, or the time is not one, in words.
+/// When only one of the two is given, or the time is not RFC 3339.
 pub fn event(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Option<Event>, String> {
     match (id, occurred_at) {
         (None, None) => Ok(None),
-        (Some(id), Some(text)) => {
-            let at = time::parse(text).ok_or_else(|| {
-                format!("occurredAt must be RFC 3339 in UTC, such as 2026-11-24T13:05:00Z, got {text:?}")
-            })?;
-            Ok(Some(Event { id, occurred_at: at }))
-        }
+        (Some(id), Some(text)) => Ok(Some(Event { id, occurred_at: parse_occurred_at(text)? })),
         _ => Err("eventId and occurredAt go together".to_owned()),
     }
+}
+
+fn parse_occurred_at(text: &str) -> Result<UtcMillis, String> {
+    time::parse(text).ok_or_else(|| {
+        format!("occurredAt must be RFC 3339, such as 2026-11-24T13:05:00Z or 2026-11-24T14:05:00+01:00, got {text:?}")
+    })
+}
+
+fn occurred(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Occurred, String> {
+    match (id, occurred_at.map(parse_occurred_at).transpose()?) {
+        (None, None) => Ok(Occurred::Unstated),
+        (None, Some(at)) => Ok(Occurred::At(at)),
+        (Some(id), Some(occurred_at)) => Ok(Occurred::Event(Event { id, occurred_at })),
+        (Some(_), None) => Err("eventId needs occurredAt".to_owned()),
+    }
+}
+
+fn fact_command(mut fact: Fact, reason: Option<Reason>, reference: Option<Reference>) -> Command {
+    (fact.reason, fact.reference) = (reason, reference);
+    fact.into_command()
 }
 
 /// Milliseconds of a time to live in seconds; one that is too large stays too large.
@@ -360,17 +375,14 @@ impl Sale {
     /// The command for a row.
     ///
     /// # Errors
-    /// When the event is not whole, in words.
+    /// When `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let event = event(self.event_id, self.occurred_at.as_deref())?;
-        Ok(Command::RecordSale {
-            store,
-            item,
-            qty: self.qty,
-            reason: self.reason,
-            reference: self.reference,
-            event,
-        })
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        Ok(fact_command(
+            Fact::new(store, item, FactKind::Sale(self.qty), occurred),
+            self.reason,
+            self.reference,
+        ))
     }
 }
 
@@ -378,23 +390,28 @@ impl Receive {
     /// The command for a row.
     ///
     /// # Errors
-    /// When the kind or the event is not one, in words.
+    /// When the kind is unknown, `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let kind = match self.kind.as_str() {
             "DELIVERY" => ReceiptKind::Delivery,
             "RETURN" => ReceiptKind::Return,
             other => return Err(format!("kind must be DELIVERY or RETURN, got {other:?}")),
         };
-        let event = event(self.event_id, self.occurred_at.as_deref())?;
-        Ok(Command::Receive {
-            store,
-            item,
-            qty: self.qty,
-            kind,
-            reason: self.reason,
-            reference: self.reference,
-            event,
-        })
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        let fact = Fact::new(store, item, FactKind::Receipt(self.qty, kind), occurred);
+        Ok(fact_command(fact, self.reason, self.reference))
+    }
+}
+
+impl Count {
+    /// The command for a row. The leader adds the ledger look-up that a late count needs.
+    ///
+    /// # Errors
+    /// When `occurredAt` is not RFC 3339, or `eventId` is given without it.
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
+        let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
+        let kind = FactKind::Count { counted: self.counted, as_of_seq: self.as_of_seq.map(Seq) };
+        Ok(fact_command(Fact::new(store, item, kind, occurred), self.reason, self.reference))
     }
 }
 

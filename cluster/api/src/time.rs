@@ -1,5 +1,6 @@
 //! UTC as text: RFC 3339 with milliseconds.
 
+use chrono::{DateTime, Datelike, NaiveDateTime};
 use holdfast_model::UtcMillis;
 
 const MS_PER_DAY: i64 = 86_400_000;
@@ -27,28 +28,20 @@ pub fn rfc3339(at: UtcMillis) -> String {
     String::from_utf8(text.to_vec()).unwrap_or_default()
 }
 
-/// The moment of a text that [`rfc3339`] wrote, or of any in UTC that RFC 3339 allows; none when it is not one.
+/// Parses an RFC 3339 timestamp with any offset. Digits beyond milliseconds are dropped, and a leap second becomes the first second
+/// of the next minute.
 #[must_use]
 pub fn parse(text: &str) -> Option<UtcMillis> {
-    let text = text.strip_suffix(['Z', 'z'])?;
-    let (date, clock) = text.split_once(['T', 't', ' '])?;
-    let mut date = date.splitn(3, '-').map(str::parse::<i64>);
-    let (year, month, day) = (date.next()?.ok()?, date.next()?.ok()?, date.next()?.ok()?);
-    let (clock, fraction) = clock.split_once('.').unwrap_or((clock, "0"));
-    let mut clock = clock.splitn(3, ':').map(str::parse::<i64>);
-    let (hour, minute, second) = (clock.next()?.ok()?, clock.next()?.ok()?, clock.next()?.ok()?);
-    let milli = format!("{fraction:0<3}").get(..3)?.parse::<i64>().ok()?;
-    let in_range = (0..=9999).contains(&year)
-        && (1..=12).contains(&month)
-        && (1..=31).contains(&day)
-        && (0..24).contains(&hour)
-        && (0..60).contains(&minute)
-        && (0..=60).contains(&second);
-    if !in_range || civil(days(year, month, day)) != (year, month, day) {
-        return None;
-    }
-    let in_day = hour * 3_600_000 + minute * 60_000 + second * 1000 + milli;
-    Some(UtcMillis(days(year, month, day) * MS_PER_DAY + in_day))
+    let strict = DateTime::parse_from_rfc3339(text).ok().map(|time| time.timestamp_millis());
+    strict.or_else(|| parse_unpadded_utc(text)).map(UtcMillis)
+}
+
+/// Parses UTC timestamps such as `2026-1-5T9:05:00Z`. They are not RFC 3339, but released clients may rely on them.
+fn parse_unpadded_utc(text: &str) -> Option<i64> {
+    let text = text.strip_suffix(['Z', 'z'])?.replacen(['t', ' '], "T", 1);
+    let time = NaiveDateTime::parse_from_str(text.strip_suffix('.').unwrap_or(&text), "%Y-%m-%dT%H:%M:%S%.f")
+        .ok()?;
+    (0..=9999).contains(&time.year()).then(|| time.and_utc().timestamp_millis())
 }
 
 /// Year, month and day of a number of days since 1970-01-01, in the proleptic Gregorian calendar. Counts years from
@@ -62,15 +55,6 @@ fn civil(days: i64) -> (i64, i64, i64) {
     let day = day_of_year - (153 * march_month + 2) / 5 + 1;
     let month = if march_month < 10 { march_month + 3 } else { march_month - 9 };
     (era * 400 + year_of_era + i64::from(month <= 2), month, day)
-}
-
-/// The number of days since 1970-01-01 of a date.
-fn days(year: i64, month: i64, day: i64) -> i64 {
-    let year = year - i64::from(month <= 2);
-    let (era, year_of_era) = (year.div_euclid(400), year.rem_euclid(400));
-    let march_month = (month + 9) % 12;
-    let day_of_year = (153 * march_month + 2) / 5 + day - 1;
-    era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - 719_468
 }
 
 #[cfg(test)]
@@ -95,10 +79,28 @@ mod tests {
             "2017-12-17",
             "2017-02-30T00:00:00Z",
             "2017-12-17T24:00:00Z",
-            "2017-12-17T00:00:00+01:00",
+            "2017-12-17T00:00:00",
+            "2017-12-17T00:00:00+24:00",
+            "2017-12-17T00:00:00+0100",
             "x",
         ] {
             assert_eq!(parse(bad), None, "{bad}");
+        }
+    }
+
+    #[test]
+    fn every_form_of_rfc_3339_is_accepted() {
+        for (text, utc) in [
+            ("2026-12-31T23:30:00+00:00", "2026-12-31T23:30:00.000Z"),
+            ("2026-12-31T23:30:00-00:00", "2026-12-31T23:30:00.000Z"),
+            ("2026-12-31T23:30:00-03:00", "2027-01-01T02:30:00.000Z"),
+            ("2028-03-01T05:00:00.5+05:45", "2028-02-29T23:15:00.500Z"),
+            ("2026-01-31t08:00:00.123999999999z", "2026-01-31T08:00:00.123Z"),
+            ("2026-01-30 08:00:00+01:00", "2026-01-30T07:00:00.000Z"),
+            ("1990-12-31T15:59:60-08:00", "1991-01-01T00:00:00.000Z"),
+            ("2026-1-5T9:05:00Z", "2026-01-05T09:05:00.000Z"),
+        ] {
+            assert_eq!(parse(text).map(rfc3339).as_deref(), Some(utc), "{text}");
         }
     }
 }

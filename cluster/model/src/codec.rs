@@ -67,6 +67,7 @@ by_serde!(
     crate::ApiKeyAction,
     crate::Config,
     crate::ConfigChange,
+    crate::Fact,
     crate::LetterAction,
     crate::OrderAction,
     crate::OrderEvent,

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Amount, ApiKeyAction, ConfigChange, DeadLetterId, EventId, HoldId, ItemId, LetterAction, OrderId,
-    Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, Seq, StoreId, SubscriptionAction,
+    Actor, Amount, ApiKeyAction, ConfigChange, DeadLetterId, EventId, Fact, HoldId, ItemId, LetterAction,
+    OrderId, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, Seq, StoreId, SubscriptionAction,
     SubscriptionId, TransferId, UtcMillis,
 };
 
@@ -250,6 +250,15 @@ pub enum Command {
         /// What to do.
         action: ApiKeyAction,
     },
+    /// A sale, receipt or count in the form that model version 3 adds. Build one with [`Fact::into_command`].
+    Fact(Box<Fact>),
+    /// Lets a retired row take holds again.
+    ReactivateSku {
+        /// The store.
+        store: StoreId,
+        /// The item.
+        item: ItemId,
+    },
 }
 
 /// What can be done to an order.
@@ -305,6 +314,7 @@ impl Command {
     pub const fn model_version(&self) -> u32 {
         match self {
             Self::RaiseModelVersion { to } => *to,
+            Self::Fact(_) | Self::ReactivateSku { .. } => 3,
             Self::ApiKey { .. } => 2,
             Self::Tick
             | Self::CreateSku { .. }
@@ -369,7 +379,8 @@ impl Command {
     }
 }
 
-/// What the ledger said when a stocktake was made; looked up by the leader before it proposes.
+/// The sequence that a count refers to. Before model version 3 the leader fills in `on_hand` from the ledger; from version 3 on
+/// it attaches a [`crate::CountLookup`] instead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct CountBasis {
     /// The last movement that the counter could have seen.

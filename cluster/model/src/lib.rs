@@ -14,6 +14,7 @@ pub mod codec;
 mod command;
 mod config;
 mod entry;
+mod fact;
 mod ids;
 mod inventory;
 mod key;
@@ -38,15 +39,17 @@ pub use api_key::{
 pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use config::{Config, ConfigChange, Setting};
 pub use entry::{Applied, Entry, Request};
+pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use ids::{
     Actor, DeadLetterId, Description, EventId, HoldId, IdError, ItemId, OrderId, Owner, PaymentId, Reason,
     Reference, StoreId, SubscriptionId, TransferId,
 };
 pub use inventory::{
-    Audit, Frozen, Inventory, MODEL_VERSION, Page, Piece, Replay, RestoreError, Stats, Violation,
+    Audit, CountQuery, Frozen, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Piece, Replay,
+    RestoreError, Stats, Violation,
 };
 pub use key::{Key, fingerprint};
-pub use movement::{Cause, Movement, MovementKind, Policy, Seq};
+pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
 pub use order::{
     Amount, AmountError, Currency, CurrencyError, OrderStatus, Payment, PaymentOutcome, PaymentState,
 };

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, OrderId, Reason, Reference, StoreId, TransferId,
-    UtcMillis,
+    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, OrderId, Reason, ReceiptKind, Reference, StoreId,
+    TransferId, UtcMillis,
 };
 
 /// The number of a record of the ledger: dense from 1, the same on every member. 0 stands for "before the first".
@@ -63,7 +63,8 @@ pub enum MovementKind {
     Received,
     /// Available was corrected by `qty`, which may be negative.
     Adjusted,
-    /// On hand was corrected by `qty` after a stocktake; may be negative or 0.
+    /// On hand was corrected by `qty`, which may be negative or 0: after a count, or to cancel a late sale or receipt that the
+    /// latest count already includes.
     Counted,
     /// `qty` left for another store.
     TransferOut,
@@ -73,12 +74,15 @@ pub enum MovementKind {
     Shortfall,
     /// What may be sold changed; no balance changed.
     Policy,
-    /// The row takes no new holds; a second one says that the row is gone.
+    /// The row takes no new holds. On a row that is already retired, it means that the row was removed.
     Retired,
+    /// A retired row takes holds again; no balance changed.
+    Reactivated,
 }
 
 impl MovementKind {
-    /// Every kind.
+    /// The kinds of model versions 1 and 2. The length is part of this constant's released type, so use [`Self::all`] to
+    /// include later kinds.
     pub const ALL: [Self; 15] = [
         Self::Created,
         Self::Reserved,
@@ -96,6 +100,11 @@ impl MovementKind {
         Self::Policy,
         Self::Retired,
     ];
+
+    /// Every kind that this release knows.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain([Self::Reactivated])
+    }
 }
 
 /// What may be sold of a row beyond, or short of, what is available.
@@ -140,6 +149,36 @@ pub enum Cause {
     },
     /// A change of policy, with the new one.
     Policy(Policy),
+    /// A receipt, or a sale or count with a stated time, booked under model version 3 or later.
+    Fact(FactCause),
+}
+
+/// What a store reported along with a sale, receipt or count.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FactCause {
+    /// The store's id of the event.
+    pub event: Option<EventId>,
+    /// The stated time. None if no time was stated, or one in the future: then the fact occurred when it was committed.
+    pub occurred_at: Option<UtcMillis>,
+    /// Where received goods came from; None for a sale or count.
+    pub receipt_kind: Option<ReceiptKind>,
+    /// Set with `occurred_at`: the latest stated time among the row's earlier changes. It tells a look-up where to stop without
+    /// relying on commit times, which can step back.
+    pub newest_before: Option<UtcMillis>,
+}
+
+impl FactCause {
+    /// A cause with the given fields.
+    #[must_use]
+    pub const fn new(
+        event: Option<EventId>,
+        occurred_at: Option<UtcMillis>,
+        receipt_kind: Option<ReceiptKind>,
+        newest_before: Option<UtcMillis>,
+    ) -> Self {
+        Self { event, occurred_at, receipt_kind, newest_before }
+    }
 }
 
 /// One immutable change of one stock row, with the balances after it.

@@ -38,11 +38,13 @@ pub enum Bug {
     LeaderRestored,
     /// A member that was restarted votes at once, though a leader may still count on it.
     LeaseForgotten,
+    /// A sale that occurred before the latest count is subtracted from that count.
+    LateSaleSubtractedAfterCount,
 }
 
 impl Bug {
     /// All of them.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
         Self::ConfirmedAfterExpiry,
@@ -59,6 +61,7 @@ impl Bug {
         Self::WallClockInStamp,
         Self::LeaderRestored,
         Self::LeaseForgotten,
+        Self::LateSaleSubtractedAfterCount,
     ];
 }
 

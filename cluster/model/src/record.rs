@@ -100,6 +100,15 @@ impl Record {
         }
     }
 
+    /// When it was committed, in UTC.
+    #[must_use]
+    pub const fn at_utc(&self) -> UtcMillis {
+        match self {
+            Self::Movement(movement) => movement.at_utc,
+            Self::Order(event) => event.at_utc,
+        }
+    }
+
     /// The store whose stock it changed; none for a change of an order, which may be over several.
     #[must_use]
     pub const fn store(&self) -> Option<&StoreId> {

@@ -168,9 +168,10 @@ pub enum Refusal {
         /// The row's change counter now.
         current_version: u64,
     },
-    /// The ledger no longer reaches back that far.
+    /// A count is older than the part of its row's history that can be read: the ledger is trimmed, or the look-up would pass
+    /// [`crate::MAX_LOOKUP_MOVEMENTS`].
     CursorCompacted {
-        /// The oldest sequence that is kept.
+        /// The oldest sequence that can be read.
         oldest: Seq,
     },
     /// A sequence that has not happened yet.
@@ -313,4 +314,7 @@ pub enum Refusal {
         /// The limit.
         limit: u64,
     },
+    /// The look-up attached to a count is missing or outdated. It changes nothing and is never remembered. The leader looks the
+    /// count up again, so a client never receives it.
+    StaleLookup,
 }

@@ -44,7 +44,7 @@ impl ClusterTime {
     }
 }
 
-/// Milliseconds since 1970-01-01T00:00:00Z, for people. It decides nothing but the age of a store's event.
+/// Milliseconds since 1970-01-01T00:00:00Z. UTC orders facts against counts and gives a store event its age; it never ends a hold.
 #[derive(
     Debug,
     Clone,

@@ -59,9 +59,12 @@ impl RowView {
         self.available.saturating_add_unsigned(self.reserved)
     }
 
-    /// What a hold could claim now; negative when more than that is already claimed.
+    /// What a hold could claim now; negative when more than that is already claimed. 0 for a retired row.
     #[must_use]
     pub const fn sellable(&self) -> i64 {
+        if self.retired {
+            return 0;
+        }
         self.available
             .saturating_sub_unsigned(self.policy.safety_stock)
             .saturating_add_unsigned(self.policy.backorder_limit)
@@ -209,7 +212,7 @@ pub struct Digest {
     pub orders: u128,
     /// Subscriptions and dead letters.
     pub registry: u128,
-    /// Idempotency keys and store events.
+    /// Idempotency keys, store events, and the times of counts and stated changes.
     pub keys: u128,
     /// Clock, sequence, settings, version of the rules.
     pub config: u128,

@@ -344,7 +344,7 @@ const NOT_REMEMBERED: &str =
 
 const MOVEMENTS: &str =
     "Created, Reserved, Confirmed, Released, Expired, Extended, Sold, Received, Adjusted, Counted,
-    TransferOut, TransferIn, Shortfall, Policy, Retired";
+    TransferOut, TransferIn, Shortfall, Policy, Retired, Reactivated";
 
 const ORDER_EVENTS: &str =
     "order Placed, order LinesReplaced, order Paid, order PaymentFailed, order Cancelled, order Expired,

@@ -10,6 +10,8 @@ use holdfast_model::ClusterTime;
 use openraft::Instant;
 use parking_lot::Mutex;
 
+use crate::wire::ClockReading;
+
 /// Reads cluster time. No wall clock takes part, so no jump of one moves it.
 pub struct Clock<I> {
     seen: Mutex<Seen<I>>,
@@ -18,12 +20,16 @@ pub struct Clock<I> {
 struct Seen<I> {
     stamp: ClusterTime,
     at: I,
+    /// The latest stamp that was applied, whichever member made it.
+    latest_stamp: ClusterTime,
+    /// This clock has stamped an entry since it last followed another leader. It must not jump then, or holds would end early.
+    has_stamped: bool,
 }
 
 impl<I: Instant> Clock<I> {
     /// A clock that stands at `stamp` now. Time in which this process did not run does not count.
     pub fn starting_at(stamp: ClusterTime) -> Self {
-        Self { seen: Mutex::new(Seen { stamp, at: I::now() }) }
+        Self { seen: Mutex::new(Seen { stamp, at: I::now(), latest_stamp: stamp, has_stamped: false }) }
     }
 
     /// Cluster time now.
@@ -32,13 +38,44 @@ impl<I: Instant> Clock<I> {
         reading(&seen)
     }
 
+    /// The stamp for a new entry.
+    pub fn stamp(&self) -> ClusterTime {
+        let mut seen = self.seen.lock();
+        seen.has_stamped = true;
+        reading(&seen)
+    }
+
+    /// The current time, for a peer's [`Self::catch_up`].
+    pub fn reading(&self) -> ClockReading {
+        let seen = self.seen.lock();
+        ClockReading { latest_stamp: seen.latest_stamp, now: reading(&seen) }
+    }
+
+    /// Moves forward to a peer's reading, and returns whether the two were comparable.
+    ///
+    /// They are if both have applied the same latest stamp. The peer has then measured time that really passed since that stamp.
+    pub fn catch_up(&self, peer: ClockReading) -> bool {
+        let mut seen = self.seen.lock();
+        let is_comparable = peer.latest_stamp == seen.latest_stamp;
+        if is_comparable && !seen.has_stamped && peer.now > reading(&seen) {
+            (seen.stamp, seen.at) = (peer.now, I::now());
+        }
+        is_comparable
+    }
+
     /// Takes note of a stamp of the log; `is_own` when this clock gave it. One that is older than another seen before changes
     /// nothing.
     pub fn observe(&self, stamp: ClusterTime, is_own: bool) {
         let mut seen = self.seen.lock();
-        if (!is_own && stamp >= seen.stamp) || stamp > reading(&seen) {
-            *seen = Seen { stamp, at: I::now() };
+        if (!is_own && stamp >= seen.latest_stamp) || stamp > reading(&seen) {
+            *seen = Seen { stamp, at: I::now(), has_stamped: is_own, ..*seen };
         }
+        seen.latest_stamp = seen.latest_stamp.max(stamp);
+    }
+
+    /// The cluster time at which `duration` will have passed.
+    pub fn after(&self, duration: Duration) -> ClusterTime {
+        self.now().plus(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
     }
 
     /// How long it is until `deadline`; zero when it has come.
@@ -93,6 +130,20 @@ mod tests {
         advance(ms(10)).await;
         clock.observe(ClusterTime(400), false);
         assert_eq!(clock.now(), ClusterTime(510));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_restarted_member_catches_up_with_a_peer_at_the_same_stamp_unless_it_has_stamped() {
+        let peer = TestClock::starting_at(ClusterTime(500));
+        advance(ms(8000)).await;
+        let [restarted, behind, leading] =
+            [500, 400, 500].map(|stamp| TestClock::starting_at(ClusterTime(stamp)));
+        leading.stamp();
+        let comparable = [&restarted, &behind, &leading].map(|clock| clock.catch_up(peer.reading()));
+        assert_eq!(comparable, [true, false, true]);
+        assert_eq!([&restarted, &behind, &leading].map(|clock| clock.now().0), [8500, 400, 500]);
+        restarted.observe(ClusterTime(600), false);
+        assert_eq!(restarted.now(), ClusterTime(600), "it still follows a leader that is behind");
     }
 
     /// A leader that was started again gives the last stamp that it found once more, when no millisecond has passed since.

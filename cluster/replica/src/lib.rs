@@ -6,6 +6,7 @@
 mod appends;
 pub mod backup;
 mod clock;
+mod clock_sync;
 mod commits;
 mod compare;
 pub mod disk;
@@ -48,7 +49,7 @@ pub mod wire;
 pub mod workbench;
 
 pub use error::{AdminError, LedgerError, ReadError, StartError, SubmitError, Submitted};
-pub use live::{Live, recover_alone};
+pub use live::{Live, recover_alone, wall_clock};
 pub use meters::Meters;
 pub use moment::Moment;
 pub use options::{Member, NodeId, Options, Timing};

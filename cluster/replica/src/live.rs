@@ -74,7 +74,9 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
     DirLock::acquire(dir).map_err(|error| StartError(error.to_string()))
 }
 
-fn wall_clock() -> UtcMillis {
+/// The current UTC time on this machine.
+#[must_use]
+pub fn wall_clock() -> UtcMillis {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     UtcMillis(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
 }

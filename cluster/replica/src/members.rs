@@ -22,7 +22,7 @@ const POLL: Duration = Duration::from_millis(50);
 const ELECTIONS: u32 = 4;
 
 /// How long an empty member may take to say who it is.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Admits an empty member that waits at `member.peer`.
 pub async fn add<H: Host>(replica: &Replica<H>, member: Member, voter: bool) -> Result<(), AdminError> {

@@ -142,6 +142,14 @@ impl<H: Host> Peers<H> {
         }
     }
 
+    /// Requests a member's reading of cluster time. None if it does not respond, or runs a release without this request.
+    pub async fn clock_reading(&self, peer: &Peer, timeout: Duration) -> Option<crate::wire::ClockReading> {
+        match self.call_peer(peer, Channel::Control, Ask::ClusterTime, timeout).await {
+            Ok(Answer::ClusterTime(reading)) => Some(reading),
+            _ => None,
+        }
+    }
+
     /// Asks a member up to which version it knows the rules. One that does not know the question knows the first alone.
     pub async fn model_version(&self, peer: &Peer, patience: Duration) -> Result<u32, CallError> {
         match self.call_peer(peer, Channel::Control, Ask::ModelVersion, patience).await {

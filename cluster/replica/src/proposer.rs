@@ -1,7 +1,7 @@
 //! Makes log entries of waiting commands, on the leader: everything that has gathered becomes one entry, so that many
 //! commands share one record, one sync and one message to each peer. The next entry does not wait until the last one is
-//! committed, which takes long where members are far apart. It also lets time pass when a hold is due, or a great many are
-//! about to be, and nothing else is going on.
+//! committed, which takes long where members are far apart. On an idle cluster it proposes empty entries: when a hold is due
+//! or many are about to be, and once a second while any hold has a deadline.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Entry, Reply, Request, Setting, UtcMillis, codec,
+    Applied, ClusterTime, Command, ConfigChange, Entry, MODEL_VERSION, Reply, Request, Setting, UtcMillis,
+    codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -22,6 +23,8 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use crate::clock::Clock;
 use crate::machine::Machine;
+use crate::members::PROBE_TIMEOUT;
+use crate::peers::Peers;
 use crate::places::Places;
 use crate::queue::{Fate, Queue, Waiting};
 use crate::start::detach;
@@ -30,6 +33,10 @@ use crate::types::{Host, Proposal, Types};
 
 /// How far UTC as the state knows it may be from the leader's wall clock, in milliseconds, before it is set anew.
 const UTC_TOLERANCE_MS: u64 = 1000;
+
+/// The longest gap between entries while a hold has a deadline, in milliseconds. A restarted member resumes cluster time from the
+/// last stamp in the log, so this bounds the time that a hold gets back when no peer kept the time: see `clock_sync`.
+const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
 /// How long the proposer waits at most before it looks again whether a hold is due.
 const LOOK_AGAIN: Duration = Duration::from_millis(250);
@@ -50,13 +57,15 @@ const HEARD_AGAIN: usize = 3;
 /// begin with them. So few holds take an entry little longer; to end a million takes longer for it, which costs no sale.
 const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
 
-/// Reads the wall clock of this machine. It decides nothing: people are shown it.
+/// Reads the wall clock of this machine. It dates movements, and never ends a hold.
 pub type WallClock = Arc<dyn Fn() -> UtcMillis + Send + Sync>;
 
 /// What the proposer works with.
 pub struct Proposer<H: Host> {
     /// The consensus library's handle.
     pub raft: Raft<Types<H>, Machine<H>>,
+    /// The other members.
+    pub peers: Peers<H>,
     /// Commands that wait.
     pub queue: Arc<Queue>,
     /// What was applied.
@@ -92,19 +101,18 @@ impl<H: Host> Proposer<H> {
             let mut place = proposer.places.take(1).await;
             proposer.keep_apart().await;
             proposer.hear_more().await;
-            let callers = proposer.next().await;
+            let mut callers = proposer.next().await;
             let needed = proposer.places.needed(callers.iter().map(Waiting::bytes).sum());
             place.merge(proposer.places.take(needed - 1).await);
             proposer.take_over().await;
             proposer.set_up().await;
             if !proposer.raft.is_leader() {
-                for mut caller in callers {
-                    let requests = std::mem::take(&mut caller.requests);
-                    caller.settle(Fate::NotHanded(requests));
-                }
+                callers.into_iter().for_each(Waiting::give_back);
                 continue;
             }
-            let callers: Vec<Waiting> = callers.into_iter().filter(Waiting::hand_over).collect();
+            let now = proposer.clock.now();
+            callers.extract_if(.., |caller| caller.is_expired(now)).for_each(Waiting::give_back);
+            callers.retain(Waiting::hand_over);
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;
             }
@@ -149,10 +157,13 @@ impl<H: Host> Proposer<H> {
 
     /// Proposes the first entry of a new cluster, and waits for it, so that what somebody sets comes later.
     async fn set_up(&self) {
-        let is_new = || self.state.look(|at| at.inventory.utc_offset_ms().is_none());
-        while self.raft.is_leader() && is_new() {
-            let command = Command::Configure { changes: vec![FIRST_SETTING] };
-            let proposal = self.proposal(vec![Request { command, key: None, actor: None }]);
+        while self.raft.is_leader() && self.is_new_cluster() {
+            let mut commands = vec![Command::Configure { changes: vec![FIRST_SETTING] }];
+            if !self.has_older_member().await {
+                commands.push(Command::RaiseModelVersion { to: MODEL_VERSION });
+            }
+            let requests = commands.into_iter().map(|command| Request { command, key: None, actor: None });
+            let proposal = self.proposal(requests.collect());
             let (is_proposed, written) = self.write(proposal).await;
             if !is_proposed {
                 // The consensus library has stopped, as the next entry will show.
@@ -162,6 +173,26 @@ impl<H: Host> Proposer<H> {
                 H::Runtime::sleep(LOOK_AGAIN).await;
             }
         }
+    }
+
+    fn is_new_cluster(&self) -> bool {
+        self.state.look(|at| at.inventory.utc_offset_ms().is_none())
+    }
+
+    /// Whether a member reports an older model version, which happens when a cluster is upgraded before its first write. A member
+    /// that does not respond is assumed to run this release: one crash must not leave a new cluster on the oldest rules.
+    async fn has_older_member(&self) -> bool {
+        for peer in self.peers.others() {
+            if self
+                .peers
+                .model_version(&peer, PROBE_TIMEOUT)
+                .await
+                .is_ok_and(|version| version < MODEL_VERSION)
+            {
+                return true;
+            }
+        }
+        false
     }
 
     /// The callers whose commands make the next entry; none when only time has to pass.
@@ -178,7 +209,11 @@ impl<H: Host> Proposer<H> {
     }
 
     fn next_tick(&self) -> Option<ClusterTime> {
-        self.state.look(|at| at.inventory.next_tick())
+        if self.is_new_cluster() {
+            return Some(ClusterTime(0));
+        }
+        self.state
+            .look(|at| Some(at.inventory.next_tick()?.min(at.inventory.now().plus(CLOCK_CHECKPOINT_MS))))
     }
 
     /// Whether time must pass, and no entry is under way that lets it pass.
@@ -230,10 +265,10 @@ impl<H: Host> Proposer<H> {
 
     /// An entry of these commands, for now.
     fn proposal(&self, requests: Vec<Request>) -> Proposal {
-        let stamp = self.clock.now();
+        let stamp = self.clock.stamp();
         #[cfg(feature = "planted-bugs")]
         let stamp = self.stamp_by_wall().unwrap_or(stamp);
-        let entry = Entry { stamp, utc_offset_ms: self.new_utc_offset(stamp), requests };
+        let entry = Entry { stamp, utc_offset_ms: self.new_utc_offset(stamp, &requests), requests };
         let bytes = Bytes::from(codec::encode_fast(&entry));
         Proposal { bytes, entry: Some(Arc::new(Mutex::new(Some(entry)))) }
     }
@@ -295,12 +330,18 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// The offset from cluster time to UTC, when the one that the state knows is off.
-    fn new_utc_offset(&self, stamp: ClusterTime) -> Option<i64> {
-        let offset = (self.wall)().0.saturating_sub_unsigned(stamp.0);
+    /// A new offset from cluster time to UTC, if the one in the state has drifted beyond the tolerance, or lags by just enough that
+    /// a fact from the past would appear to be in the future.
+    fn new_utc_offset(&self, stamp: ClusterTime, requests: &[Request]) -> Option<i64> {
+        let wall = (self.wall)();
+        let offset = wall.0.saturating_sub_unsigned(stamp.0);
         let known = self.state.look(|at| at.inventory.utc_offset_ms());
+        let misdates_a_fact = |known: i64| {
+            let mut times = requests.iter().filter_map(|request| request.command.occurred_at());
+            times.any(|time| stamp.to_utc(known) < time && time <= wall)
+        };
         match known {
-            Some(known) if known.abs_diff(offset) <= UTC_TOLERANCE_MS => None,
+            Some(known) if known.abs_diff(offset) <= UTC_TOLERANCE_MS && !misdates_a_fact(known) => None,
             _ => Some(offset),
         }
     }

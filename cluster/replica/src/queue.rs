@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use holdfast_model::{Reply, Request};
+use holdfast_model::{ClusterTime, Reply, Request};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
@@ -36,6 +36,7 @@ pub struct Waiting {
     pub requests: Vec<Request>,
     commands: usize,
     bytes: usize,
+    deadline: ClusterTime,
     stage: Arc<AtomicU8>,
     fate: oneshot::Sender<Fate>,
 }
@@ -44,6 +45,17 @@ impl Waiting {
     /// Takes them for the log, unless their caller has given up.
     pub fn hand_over(&self) -> bool {
         self.stage.compare_exchange(WAITING, HANDED, Ordering::AcqRel, Ordering::Acquire).is_ok()
+    }
+
+    /// Whether the caller's deadline has passed. After a pause of the process, the proposer can run before the caller's timer.
+    pub fn is_expired(&self, now: ClusterTime) -> bool {
+        now > self.deadline
+    }
+
+    /// Returns the commands to their caller without proposing them.
+    pub fn give_back(mut self) {
+        let requests = std::mem::take(&mut self.requests);
+        self.settle(Fate::NotHanded(requests));
     }
 
     /// How many they are, or were.
@@ -81,6 +93,13 @@ impl Ticket {
     }
 }
 
+/// A caller that has gone, such as a client that closed its connection, may already be retrying elsewhere.
+impl Drop for Ticket {
+    fn drop(&mut self) {
+        self.cancel();
+    }
+}
+
 /// Commands that wait to be proposed.
 pub struct Queue {
     waiting: Mutex<Inner>,
@@ -109,8 +128,13 @@ impl Queue {
         Self { waiting: Mutex::default(), arrived: Notify::new(), capacity }
     }
 
-    /// Queues commands that take about so many bytes; refuses, and gives them back, when too many wait.
-    pub fn push(&self, requests: Vec<Request>, bytes: usize) -> Result<Ticket, (usize, Vec<Request>)> {
+    /// Queues commands of about `bytes` bytes, to be proposed by `deadline`. Returns them if the queue is full.
+    pub fn push(
+        &self,
+        requests: Vec<Request>,
+        bytes: usize,
+        deadline: ClusterTime,
+    ) -> Result<Ticket, (usize, Vec<Request>)> {
         let is_full = |inner: &Inner| {
             inner.commands + requests.len() > self.capacity || inner.bytes + bytes > MAX_QUEUED_BYTES
         };
@@ -127,7 +151,14 @@ impl Queue {
         inner.bytes += bytes;
         let stage = Arc::new(AtomicU8::new(WAITING));
         let (sender, receiver) = oneshot::channel();
-        inner.callers.push_back(Waiting { requests, commands, bytes, stage: stage.clone(), fate: sender });
+        inner.callers.push_back(Waiting {
+            requests,
+            commands,
+            bytes,
+            deadline,
+            stage: stage.clone(),
+            fate: sender,
+        });
         drop(inner);
         self.arrived.notify_one();
         Ok(Ticket { stage, fate: receiver })
@@ -186,12 +217,23 @@ mod tests {
     }
 
     #[test]
+    fn commands_are_not_handed_over_after_their_deadline_or_once_their_caller_is_gone() {
+        let queue = Queue::new(10);
+        let tick = vec![Request { command: Command::Tick, key: None, actor: None }];
+        let ticket = queue.push(tick, 1, ClusterTime(5)).unwrap();
+        let waiting = queue.take(10).remove(0);
+        assert!(!waiting.is_expired(ClusterTime(5)) && waiting.is_expired(ClusterTime(6)));
+        drop(ticket);
+        assert!(!waiting.hand_over());
+    }
+
+    #[test]
     fn commands_of_too_many_bytes_are_refused_and_an_entry_takes_only_so_many() {
         const LARGE: usize = 40 << 20;
         let queue = Queue::new(10_000);
         let push = |requests: Vec<Request>| {
             let bytes = requests.iter().map(Request::memory_bytes).sum();
-            queue.push(requests, bytes)
+            queue.push(requests, bytes, ClusterTime(0))
         };
         let mut tickets = Vec::new();
         while let Ok(ticket) = push(large(LARGE)) {
@@ -207,7 +249,8 @@ mod tests {
             entries += 1;
         }
         assert_eq!(entries, tickets.len());
-        push(large(2 * MAX_QUEUED_BYTES)).expect("one call enters an empty queue, however large it is");
+        let _waiting =
+            push(large(2 * MAX_QUEUED_BYTES)).expect("one call enters an empty queue, however large it is");
         let small = || vec![Request { command: Command::Tick, key: None, actor: None }];
         assert!(push(small()).is_err());
         assert_eq!(queue.take(10_000).len(), 1);

@@ -12,6 +12,7 @@ use openraft::{AsyncRuntime, Raft, ServerState};
 
 use crate::clock::Clock;
 use crate::disk::Disk as _;
+use crate::ledger::Reader;
 use crate::machine::Machine;
 use crate::members;
 use crate::peers::Peers;
@@ -22,7 +23,7 @@ use crate::state::State;
 use crate::stop::Stop;
 use crate::types::{Host, Types};
 use crate::{
-    AdminError, LedgerError, Live, Member, MemberStatus, Meters, NodeId, ReadError, Role, Status,
+    AdminError, LedgerError, Live, Member, MemberStatus, Meters, Moment, NodeId, ReadError, Role, Status,
     SubmitError, Submitted,
 };
 
@@ -62,7 +63,8 @@ impl<H: Host> Replica<H> {
     ///
     /// Commands that this member could not hand to the log yet are tried again until `timeout`: a new leader needs a
     /// moment before it may decide. They are taken out of `requests`, since a large batch had better not be copied, and are
-    /// in it again when another member leads.
+    /// in it again when another member leads. Commands are never handed to the log after `timeout`, or after this future is
+    /// dropped.
     ///
     /// # Errors
     /// See [`SubmitError`]: each says whether anything may have been done.
@@ -72,7 +74,7 @@ impl<H: Host> Replica<H> {
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
         let mut ticket = None;
-        let attempt = self.submit_until_handed(requests, &mut ticket);
+        let attempt = self.submit_until_handed(requests, &mut ticket, timeout);
         match H::Runtime::timeout(timeout, attempt).await {
             Ok(done) => done,
             Err(_) => match ticket.as_ref().map(crate::queue::Ticket::cancel) {
@@ -86,7 +88,9 @@ impl<H: Host> Replica<H> {
         &self,
         requests: &mut Vec<Request>,
         ticket: &mut Option<crate::queue::Ticket>,
+        timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
+        let start = Moment::<H>::now();
         loop {
             self.check_running().map_err(SubmitError::Stopped)?;
             match self.leader() {
@@ -94,7 +98,9 @@ impl<H: Host> Replica<H> {
                 Leader::Nobody => H::Runtime::sleep(LEADER_POLL).await,
                 Leader::Me => {
                     let bytes = self.read(|inventory| inventory.memory_bytes(requests));
-                    let queued = self.0.queue.push(std::mem::take(requests), bytes);
+                    // Computed for each attempt, because cluster time can jump while this member takes over as leader.
+                    let deadline = self.0.clock.after(timeout.saturating_sub(start.elapsed()));
+                    let queued = self.0.queue.push(std::mem::take(requests), bytes, deadline);
                     let mine =
                         ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
                     match mine.fate().await {
@@ -176,6 +182,11 @@ impl<H: Host> Replica<H> {
     pub fn at(&self, last: Seq, seq: Seq) -> Result<Option<Movement>, LedgerError> {
         self.check_kept(seq.next())?;
         self.0.state.ledger.at(last, seq)
+    }
+
+    /// A reader for single records of the ledger.
+    pub fn ledger_reader(&self) -> Reader<'_> {
+        Reader::new(&self.0.state.ledger)
     }
 
     /// The first movement that is to be had of this member: the same on every member, unless this one has lost a part

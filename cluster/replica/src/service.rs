@@ -14,6 +14,7 @@ use openraft::raft::{
 use openraft::{ChangeMembers, EntryPayload, Instant, Raft};
 use parking_lot::Mutex;
 
+use crate::clock::Clock;
 use crate::disk::Disk;
 use crate::identity::Identity;
 use crate::machine::{Machine, snapshot_of};
@@ -54,6 +55,8 @@ pub struct Inner<H: Host> {
     pub founders: Vec<Member>,
     /// What was applied.
     pub state: Arc<State>,
+    /// Cluster time.
+    pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     /// Up-to-date reads.
     pub reads: Arc<ReadRounds<H>>,
     /// Snapshot files.
@@ -113,6 +116,7 @@ impl<H: Host> Service<H> {
             Ask::LedgerBlocks { after, upto } => self.ledger_blocks(after, upto).await,
             Ask::Digest { index } => Ok(Answer::Digest(self.0.state.digest_at(index))),
             Ask::ModelVersion => Ok(Answer::ModelVersion(MODEL_VERSION)),
+            Ask::ClusterTime => Ok(Answer::ClusterTime(self.0.clock.reading())),
             Ask::LedgerGap => Ok(Answer::LedgerGap(self.0.state.ledger.gap())),
         }
     }

@@ -132,6 +132,7 @@ impl<H: Host> Replica<H> {
             identity: identity.clone(),
             founders: options.cluster.clone(),
             state: state.clone(),
+            clock: clock.clone(),
             reads: reads.clone(),
             snapshots: snapshots.clone(),
             disk: disk.clone(),
@@ -142,6 +143,7 @@ impl<H: Host> Replica<H> {
         });
         let proposer = Proposer {
             raft: raft.clone(),
+            peers: peers.clone(),
             queue: queue.clone(),
             state: state.clone(),
             clock: clock.clone(),
@@ -167,6 +169,7 @@ impl<H: Host> Replica<H> {
         detach::<H>(watch_for_end(self.clone()));
         detach::<H>(keep_house(self.clone(), options.snapshot_min_log_bytes));
         detach::<H>(rebuild::run(self.clone()));
+        detach::<H>(crate::clock_sync::run(self.clone()));
         detach::<H>(drop_trimmed(self.clone()));
         if let Some(every) = options.compare_every {
             detach::<H>(compare::run(self.clone(), every));

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use bytes::Bytes;
-use holdfast_model::{Seq, codec};
+use holdfast_model::{ClusterTime, Seq, codec};
 use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 
@@ -89,6 +89,17 @@ pub enum Ask {
     ModelVersion,
     /// Which movements does your ledger lack?
     LedgerGap,
+    /// Requests the peer's reading of cluster time.
+    ClusterTime,
+}
+
+/// A member's reading of cluster time.
+#[derive(Debug, Clone, Copy, Serialize, serde::Deserialize)]
+pub struct ClockReading {
+    /// The latest stamp that it has applied.
+    pub latest_stamp: ClusterTime,
+    /// Its cluster time when it responded.
+    pub now: ClusterTime,
 }
 
 /// Entries for a follower.
@@ -167,6 +178,8 @@ pub enum Answer {
     ModelVersion(u32),
     /// To [`Ask::LedgerGap`]: those after the first and up to the second; none when it is whole.
     LedgerGap(Option<(Seq, Seq)>),
+    /// To [`Ask::ClusterTime`].
+    ClusterTime(ClockReading),
 }
 
 /// How a peer is placed.

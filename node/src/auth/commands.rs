@@ -68,7 +68,9 @@ fn role_of(command: &Command) -> Role {
         | Command::CloseTransfer { .. }
         | Command::CancelTransfer { .. }
         | Command::SetPolicy { .. }
-        | Command::RetireSku { .. } => Role::Stock,
+        | Command::Fact(_)
+        | Command::RetireSku { .. }
+        | Command::ReactivateSku { .. } => Role::Stock,
         Command::Tick
         | Command::Subscription { .. }
         | Command::DeadLetter { .. }
@@ -104,8 +106,10 @@ fn check_stores(caller: Judged<'_>, command: &Command, inventory: &Inventory) ->
         | Command::Receive { store, .. }
         | Command::SetPolicy { store, .. }
         | Command::RetireSku { store, .. }
+        | Command::ReactivateSku { store, .. }
         | Command::Subscription { action: SubscriptionAction::Subscribe { store, .. }, .. }
         | Command::DeadLetter { action: LetterAction::Keep { store, .. }, .. } => caller.needs_store(store),
+        Command::Fact(fact) => caller.needs_store(&fact.store),
         Command::Reserve { lines, .. } => of_lines(lines),
         Command::Confirm { hold, .. } | Command::Release { hold, .. } | Command::Extend { hold, .. } => {
             check_hold(caller, *hold, inventory)

@@ -16,7 +16,7 @@ const TONES = {
   RESERVED: "hold", EXTENDED: "hold",
   CONFIRMED: "sold", SOLD: "sold",
   RELEASED: "back", EXPIRED: "back", SHORTFALL: "back",
-  CREATED: "", RECEIVED: "", ADJUSTED: "", COUNTED: "", TRANSFER_OUT: "", TRANSFER_IN: "", POLICY: "", RETIRED: "",
+  CREATED: "", RECEIVED: "", ADJUSTED: "", COUNTED: "", TRANSFER_OUT: "", TRANSFER_IN: "", POLICY: "", RETIRED: "", REACTIVATED: "",
 };
 
 let records = [];

@@ -33,5 +33,5 @@ pub fn json(record: &Record, out: &mut Vec<u8>) {
 
 /// The names of all kinds.
 pub fn kinds() -> impl Iterator<Item = &'static str> {
-    MovementKind::ALL.into_iter().map(kind_name).chain(OrderEventKind::ALL.into_iter().map(order_event_name))
+    MovementKind::all().map(kind_name).chain(OrderEventKind::ALL.into_iter().map(order_event_name))
 }

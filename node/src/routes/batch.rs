@@ -5,8 +5,8 @@ use axum::extract::{Request, State};
 use axum::response::Response;
 use axum::routing::post;
 use holdfast_api::{
-    BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM, Problem,
-    WireBatch, check_post_url_in, header,
+    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
+    OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
 use holdfast_model::{
     Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
@@ -17,7 +17,7 @@ use holdfast_serve::BODIES_BYTES;
 use crate::App;
 use crate::auth::Asker;
 use crate::mutate::{Whole, carry_out_all, is_octets, request_for};
-use crate::reply::{json, malformed, problem, with_body};
+use crate::reply::{json, malformed, of_refusal, problem, with_body};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
@@ -50,6 +50,7 @@ async fn batch(State(app): State<App>, request: Request) -> Response {
             return problem(&refused);
         }
         return answer(
+            &app,
             is_octets,
             &[],
             &Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() },
@@ -65,7 +66,7 @@ async fn batch(State(app): State<App>, request: Request) -> Response {
         return problem(&Problem::new(ErrorCode::Overloaded, "other batches are being worked on"));
     };
     let created: Vec<bool> = requests.iter().map(|request| makes_something(&request.command)).collect();
-    carry_out_all(&app, &whole, requests, |submitted| answer(is_octets, &created, &submitted)).await
+    carry_out_all(&app, &whole, requests, |submitted| answer(&app, is_octets, &created, &submitted)).await
 }
 
 fn read_commands(whole: &Whole, is_octets: bool) -> Result<Vec<ModelRequest>, Problem> {
@@ -143,11 +144,16 @@ fn makes_something(command: &Command) -> bool {
     )
 }
 
-fn answer(is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {
+fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {
     if is_octets {
         return with_body(200, OCTET_STREAM, codec::encode_fast(&submitted.replies));
     }
-    let outcomes =
-        submitted.replies.iter().zip(created).map(|(reply, &created)| BatchOutcome::of(reply, created));
+    let outcomes = submitted.replies.iter().zip(created).map(|(reply, &created)| {
+        let mut outcome = BatchOutcome::of(reply, created);
+        if let Err(refusal) = &reply.result {
+            outcome.body = AnswerBody::Problem(of_refusal(app, refusal));
+        }
+        outcome
+    });
     json(200, &BatchResult { outcomes: outcomes.collect() })
 }

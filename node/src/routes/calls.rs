@@ -10,6 +10,7 @@ use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
 use holdfast_model::codec;
+use holdfast_serve::Delayed;
 
 use crate::App;
 use crate::app::answer;
@@ -42,7 +43,9 @@ async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request
         Err(error) => return problem(&malformed(format!("the body cannot be read: {error}"))),
     };
     let credentials = whole.parts.headers.get(AUTHORIZATION);
-    let answers = join_all(calls.into_iter().map(|call| carry_out(&app, &each, credentials, call))).await;
+    let delay = whole.parts.extensions.get::<Delayed>().copied();
+    let answers =
+        join_all(calls.into_iter().map(|call| carry_out(&app, &each, credentials, delay, call))).await;
     let mut response = with_body(200, OCTET_STREAM, codec::encode(&answers));
     // Each was counted by itself, and says what is left: then this one does not count.
     let limits = answers.last().map(|answer| answer.headers.iter()).into_iter().flatten();
@@ -59,10 +62,14 @@ async fn carry_out(
     app: &App,
     Each(router): &Each,
     credentials: Option<&HeaderValue>,
+    delay: Option<Delayed>,
     call: WireCall,
 ) -> WireAnswer {
     let response = match request(credentials, call) {
-        Ok(request) => {
+        Ok(mut request) => {
+            if let Some(delay) = delay {
+                request.extensions_mut().insert(delay);
+            }
             let Ok(response) = answer(app.clone(), router.clone(), request).await;
             response
         }

@@ -37,6 +37,7 @@ pub fn router() -> Router<App> {
         .route("/inventory/{storeId}/items/{itemId}/receive", post(receive))
         .route("/inventory/{storeId}/items/{itemId}/policy", put(policy))
         .route("/inventory/{storeId}/items/{itemId}/retire", post(retire))
+        .route("/inventory/{storeId}/items/{itemId}/reactivate", post(reactivate))
 }
 
 type RowPath = Path<(String, String)>;
@@ -237,6 +238,11 @@ async fn policy(State(app): State<App>, path: RowPath, request: Request) -> Resp
 async fn retire(State(app): State<App>, path: RowPath, request: Request) -> Response {
     let command = |_: Retire, store, item| Ok(Command::RetireSku { store, item, remove: false });
     on_row(&app, names(&path), request, "retire", false, command).await
+}
+
+async fn reactivate(State(app): State<App>, path: RowPath, request: Request) -> Response {
+    let command = |_: Retire, store, item| Ok(Command::ReactivateSku { store, item });
+    on_row(&app, names(&path), request, "reactivate", false, command).await
 }
 
 async fn remove(State(app): State<App>, path: RowPath, request: Request) -> Response {

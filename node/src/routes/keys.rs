@@ -92,7 +92,7 @@ async fn create(State(app): State<App>, request: Request) -> Response {
     };
     carry_out_all(&app, &whole, vec![request], |submitted| match &submitted.replies[0] {
         reply if reply.result.is_ok() && !reply.replayed => json(201, &made),
-        reply => of_reply(reply, true),
+        reply => of_reply(&app, reply, true),
     })
     .await
 }

@@ -142,10 +142,18 @@ impl Service {
     /// # Panics
     /// When it does not run, does not end in time, or was ended by a signal.
     pub async fn stop(&mut self) -> i32 {
-        let pid = self.child.as_ref().and_then(Child::id).expect("the service runs");
-        let sent = Command::new("kill").args(["-TERM", &pid.to_string()]).status().await;
-        assert!(sent.expect("kill runs").success(), "kill -TERM {pid}");
+        self.signal("TERM").await;
         self.wait().await
+    }
+
+    /// Sends it a signal by name, such as STOP.
+    ///
+    /// # Panics
+    /// When it does not run.
+    pub async fn signal(&self, name: &str) {
+        let pid = self.child.as_ref().and_then(Child::id).expect("the service runs");
+        let sent = Command::new("kill").args([format!("-{name}"), pid.to_string()]).status().await;
+        assert!(sent.expect("kill runs").success(), "kill -{name} {pid}");
     }
 
     /// Waits until its process ends; returns its exit code.

@@ -83,7 +83,11 @@ async fn every_kind_of_event_counts_once() {
     let count = shop.event("e4", "COUNT", &json!({"counted": 90}));
     http.post(path, count).await.expect(200);
     assert_eq!(on_hand(leader).await, 90);
-    let oversold = shop.event("e5", "SALE", &json!({"qty": 500}));
+    http.post(path, shop.event("e5", "SALE", &json!({"qty": 2}))).await.expect(200);
+    assert_eq!(on_hand(leader).await, 90, "the count includes a sale of the same time");
+    let mut oversold = shop.event("e6", "SALE", &json!({"qty": 500}));
+    oversold["occurredAt"] =
+        leader.get("/inventory/S1/items/A/movements").await.body["movements"][0]["at"].clone();
     http.post(path, oversold).await.expect(200);
     assert_eq!(on_hand(leader).await, -410, "a sale is a fact");
     assert_eq!(statuses(&http.post(path, json!([])).await.expect(200).body), [] as [String; 0]);

@@ -176,7 +176,7 @@ pub const ROLE_CHANGES: [&str; 8] = [
 ];
 
 /// Commands that a run must have seen applied: all that there are.
-pub const COMMANDS: [&str; 31] = [
+pub const COMMANDS: [&str; 33] = [
     "Adjust",
     "ApiKey Create",
     "ApiKey Revoke",
@@ -190,12 +190,14 @@ pub const COMMANDS: [&str; 31] = [
     "DeadLetter Remove",
     "DeadLetter Requeue",
     "Extend",
+    "Fact",
     "Order Cancel",
     "Order Pay",
     "Order Place",
     "Order Refund",
     "Order ReplaceLines",
     "RaiseModelVersion",
+    "ReactivateSku",
     "Receive",
     "ReceiveTransfer",
     "RecordSale",
@@ -214,8 +216,8 @@ pub const COMMANDS: [&str; 31] = [
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters that read by a lease"];
 
-/// Refusals that a run must have seen: all that there are but `ApiKeysFull`, for which no run makes enough keys; the model's
-/// own tests do.
+/// Refusals that a run must have seen: all that there are but `ApiKeysFull`, for which no run makes enough keys, and
+/// `StaleLookup`, for which none makes enough changes. The model's own tests cover both.
 pub const REFUSALS: [&str; 50] = [
     "ApiKeyExists",
     "BelowZero",

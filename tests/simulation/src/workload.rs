@@ -107,9 +107,6 @@ pub fn is_repeatable(request: &Request) -> bool {
             Command::Reserve { .. }
             | Command::Transfer { .. }
             | Command::Order { action: OrderAction::Place { .. } | OrderAction::Pay { .. }, .. } => true,
-            Command::Count { event, .. }
-            | Command::RecordSale { event, .. }
-            | Command::Receive { event, .. } => event.is_some(),
-            _ => false,
+            command => command.event().is_some(),
         }
 }

@@ -27,7 +27,10 @@ fn expected(bug: Bug) -> &'static [&'static str] {
             &["agreement", "acknowledged", "votes", "real_time", "feed"]
         }
         Bug::DuplicateKeyApplied => &["replies", "invariants"],
-        Bug::ConfirmedAfterExpiry | Bug::LostLine | Bug::RefusedForAHoldThatIsOver => &["replies"],
+        Bug::ConfirmedAfterExpiry
+        | Bug::LostLine
+        | Bug::RefusedForAHoldThatIsOver
+        | Bug::LateSaleSubtractedAfterCount => &["replies"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],
         Bug::PurgedBeyondOlderSnapshot => &["recovery"],

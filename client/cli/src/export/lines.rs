@@ -108,6 +108,7 @@ mod tests {
         let value = json!({
             "seq": 2, "at": "2026-11-24T13:05:00.000Z", "kind": "SOLD", "storeId": "S1", "itemId": "A,\"1\"", "qty": 1,
             "available": 5, "reserved": 0, "onHand": 5, "version": 2, "prevSeq": 1,
+            "occurredAt": "2026-11-24T09:00:00.000Z", "receiptKind": "RETURN",
         });
         serde_json::from_value(value).unwrap()
     }

@@ -61,7 +61,7 @@ const ROW: &[Column] = &[
     ("sold", Number),
 ];
 
-/// Columns of a record of the ledger: those of movements, then those that only changes of orders have.
+/// Columns of a record of the ledger: new ones go last, because readers may rely on their positions.
 const RECORD: &[Column] = &[
     ("seq", Number),
     ("at", Time),
@@ -87,6 +87,8 @@ const RECORD: &[Column] = &[
     ("paymentId", Text),
     ("amountMinor", Number),
     ("currency", Text),
+    ("occurredAt", Time),
+    ("receiptKind", Text),
 ];
 
 /// Columns of a line of an open hold.

@@ -68,6 +68,8 @@ fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> Fed {
         actor: None,
         reason: None,
         reference: None,
+        occurred_at: None,
+        receipt_kind: None,
     };
     Fed { seq, at_ms: 7, movement: Some(Box::new(movement)) }
 }
@@ -140,6 +142,16 @@ fn a_row_goes_with_its_second_retirement_and_can_come_again() {
     assert_eq!((row(&view), view.mark().rows), (None, 0));
     view.write(&[movement(4, 0, "CREATED", 5)], OUTBOX, all).unwrap();
     assert!(row(&view).is_some_and(|row| !row.retired && row.available == 5));
+}
+
+#[test]
+fn a_reactivated_row_survives_its_next_retirement() {
+    let (_dir, views) = view_at(1);
+    let view = views.current().unwrap();
+    view.write(&[movement(2, 1, "RETIRED", 10), movement(3, 2, "REACTIVATED", 10)], OUTBOX, all).unwrap();
+    assert!(!row(&view).unwrap().retired);
+    view.write(&[movement(4, 3, "RETIRED", 10)], OUTBOX, all).unwrap();
+    assert!(row(&view).unwrap().retired);
 }
 
 #[test]

@@ -234,7 +234,7 @@ fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError
         last_seq: movement.seq,
         safety_stock: movement.safety_stock.unwrap_or(safety_stock),
         backorder_limit: movement.backorder_limit.unwrap_or(backorder_limit),
-        retired: was_retired || retires,
+        retired: (was_retired || retires) && movement.kind != "REACTIVATED",
     }))
 }
 

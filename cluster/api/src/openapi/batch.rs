@@ -22,6 +22,7 @@ pub(super) fn describe_batch(document: &mut Document) {
         .takes::<BatchBody>()
         .takes_bytes(OCTET_STREAM)
         .changes()
+        .refuses(&[ErrorCode::ModelVersion, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged])
         .answers::<BatchResult>(200, "One outcome for each command, in order.")
         .answers_any(200, "One outcome for each command, in order.", OCTET_STREAM);
     document
@@ -69,6 +70,7 @@ impl JsonSchema for BatchCommand {
         commands.of_row::<Receive>("receive");
         commands.of_row::<Policy>("policy");
         commands.of_row::<Retire>("retire");
+        commands.of_row::<Retire>("reactivate");
         commands.of_row::<Retire>("remove");
         commands.add::<NewTransfer>("transfer");
         commands.of::<TransferId, ReceiveTransfer>("receiveTransfer", "transferId");

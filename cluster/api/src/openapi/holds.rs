@@ -12,6 +12,7 @@ use crate::{
 pub(super) const CONFIRM: &[Code] = &[
     Code::UnknownHold,
     Code::UnknownItem,
+    Code::ItemRetired,
     Code::HoldExpired,
     Code::HoldReleased,
     Code::HoldConfirmed,

@@ -29,7 +29,7 @@ pub fn describe_ledger(document: &mut Document) {
     let list = |name: &str, about: &str, item| {
         json!({
             "name": name, "in": "query", "description": about, "explode": true,
-            "schema": {"type": "array", "maxItems": 1000, "items": item},
+            "schema": {"type": "array", "items": item},
         })
     };
     let resumed = json!({
@@ -40,8 +40,16 @@ pub fn describe_ledger(document: &mut Document) {
     document
         .get("/feed", "feed", "The ledger as a stream")
         .query::<Cursor>("after", "Right after this cursor; what comes next unless given.")
-        .parameter(list("storeId", "Only these stores.", json!({"type": "string"})))
-        .parameter(list("itemId", "Only these items.", json!({"type": "string"})))
+        .parameter(list(
+            "storeId",
+            "Only these stores; at most 1,000 different ones.",
+            json!({"type": "string"}),
+        ))
+        .parameter(list(
+            "itemId",
+            "Only these items; at most 1,000 different ones.",
+            json!({"type": "string"}),
+        ))
         .parameter(list("kind", "Only these kinds; may be separated by commas.", json!({"type": "string"})))
         .parameter(resumed)
         .answers_any(200, "Events whose id is the cursor.", EVENT_STREAM)

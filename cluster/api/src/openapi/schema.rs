@@ -10,20 +10,14 @@ pub const MAX_DELTA: i64 = MAX_TOTAL.cast_signed();
 /// The longest life of a hold that the settings can allow, in seconds.
 pub const MAX_TTL_SECONDS: u64 = Setting::MaxTtlMs.range().1 / 1000;
 
-/// A moment in UTC (RFC 3339). Of the days that only some months have none is said to be one.
-const UTC: &str = concat!(
-    "^[0-9]{4}-(0[1-9]|1[0-2])-(0[1-9]|1[0-9]|2[0-8])",
-    "T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\\.[0-9]{1,9})?Z$"
-);
-
-/// A moment in UTC.
+/// An RFC 3339 timestamp.
 pub fn utc(_: &mut SchemaGenerator) -> Schema {
-    json_schema!({"type": "string", "pattern": UTC, "examples": ["2999-01-01T08:00:00Z"]})
+    json_schema!({"type": "string", "format": "date-time", "examples": ["2999-01-01T08:00:00Z"]})
 }
 
-/// A moment in UTC, or none.
+/// An optional RFC 3339 timestamp.
 pub fn optional_utc(_: &mut SchemaGenerator) -> Schema {
-    json_schema!({"type": ["string", "null"], "pattern": UTC, "examples": ["2999-01-01T08:00:00Z"]})
+    json_schema!({"type": ["string", "null"], "format": "date-time", "examples": ["2999-01-01T08:00:00Z"]})
 }
 
 /// Any bytes as base64.

@@ -8,7 +8,8 @@ use crate::{
 };
 
 /// What an event of a store is refused with.
-const EVENT: &[Code] = &[Code::UnknownItem, Code::EventExists, Code::EventTooOld, Code::EventTableFull];
+const EVENT: &[Code] =
+    &[Code::UnknownItem, Code::EventExists, Code::EventTooOld, Code::EventTableFull, Code::ModelVersion];
 
 /// Rows: made, looked at, corrected, counted, sold from and received into.
 pub fn describe_stock(document: &mut Document) {
@@ -39,6 +40,16 @@ pub fn describe_stock(document: &mut Document) {
         .changes()
         .answers::<Row>(200, "The row.")
         .refuses(&[Code::UnknownItem]);
+    document
+        .post(
+            "/inventory/{storeId}/items/{itemId}/reactivate",
+            "reactivate",
+            "Lets a retired row take holds again",
+        )
+        .may_take::<Retire>()
+        .changes()
+        .answers::<Row>(200, "The row.")
+        .refuses(&[Code::UnknownItem, Code::ModelVersion]);
     document
         .delete("/inventory/{storeId}/items/{itemId}", "removeRow", "Takes an empty row away")
         .changes()

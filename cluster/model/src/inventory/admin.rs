@@ -1,6 +1,6 @@
 //! Policies, retirement, settings, the ledger's start and the version of the rules.
 
-use super::{By, Decision, Done, Inventory, MODEL_VERSION, RowName, Step, What};
+use super::{By, Decision, Done, Inventory, MODEL_VERSION, RowName, Step, TIMED_FACTS_VERSION, What};
 use crate::{Cause, Config, ConfigChange, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting};
 
 impl Inventory {
@@ -53,6 +53,24 @@ impl Inventory {
         }
     }
 
+    pub(super) fn reactivate_sku(&mut self, step: &mut Step, by: By<'_>, name: RowName<'_>) -> Decision {
+        if self.clock.model_version < TIMED_FACTS_VERSION {
+            return Err(self.needs_newer_model());
+        }
+        let ix = self.known_row(name)?;
+        let row = self.rows.get(ix);
+        if !row.retired {
+            return Ok(Done::before(What::Row(ix), Seq(row.last_seq)));
+        }
+        self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row), |row| row.retired = false);
+        Ok(Done::now(What::Row(ix)))
+    }
+
+    /// The refusal for a command that the model version in force does not have.
+    pub(super) fn needs_newer_model(&self) -> Refusal {
+        Refusal::ModelVersion { current: self.clock.model_version, supported: MODEL_VERSION }
+    }
+
     fn check_empty(&mut self, step: &mut Step, ix: u32) -> Result<(), Refusal> {
         let row = self.rows.get(ix);
         let (on_hand, mut reserved) = (row.on_hand(), row.reserved);
@@ -75,6 +93,8 @@ impl Inventory {
         self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix));
         let row = self.rows.get(ix);
         let (item, net_out) = (row.item, row.net_out());
+        let names = self.row_names(ix);
+        self.timeline.clear_row(&mut self.sums.keys, (ix, names));
         self.rows.remove(ix);
         self.change_sums(item, |sums| sums.net_out += net_out);
         view
@@ -102,6 +122,9 @@ impl Inventory {
         if before > self.clock.ledger_start {
             self.clock.ledger_start = before;
             step.trim_before = Some(before);
+            if self.clock.model_version >= TIMED_FACTS_VERSION {
+                self.timeline.note_trim(&mut self.sums.keys, self.clock.utc().0);
+            }
         }
         Ok(Done::now(Outcome::Trimmed(self.clock.ledger_start)))
     }

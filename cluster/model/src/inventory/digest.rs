@@ -17,6 +17,9 @@ pub enum Kind {
     Subscription,
     DeadLetter,
     ApiKey,
+    RowTimes,
+    StatedChange,
+    Horizon,
 }
 
 /// The longest record, in bytes: a stock row.

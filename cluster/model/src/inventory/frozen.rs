@@ -11,6 +11,7 @@ use super::paged::Paged;
 use super::registry::{DeadLetter, OfStore, Subscription};
 use super::rows::{self, Row, RowPages};
 use super::table::{Remembered, Table};
+use super::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use super::transfers::{ItemSums, Transfer};
 use super::{Clock, Inventory, Sums};
 use crate::{Config, Digest, HoldId, HoldView, ItemId, RowKey, RowView, Seq, StoreId, UtcMillis, codec};
@@ -36,6 +37,7 @@ pub struct Frozen {
     pub(super) api_keys: Vec<ApiKey>,
     pub(super) keys: Table,
     pub(super) events: Table,
+    pub(super) timeline: Timeline,
     pub(super) sums: Sums,
     digest: Digest,
 }
@@ -55,8 +57,11 @@ pub(super) enum Chunk {
     DeadLetters(Vec<DeadLetter>),
     Keys(Vec<Remembered>),
     Events(Vec<Remembered>),
-    /// Not counted in the header, which is of before there were any: the digest tells whether one is missing.
+    /// The header's format predates this variant and those below, so it does not count them. The digest detects a missing one.
     ApiKeys(Vec<ApiKey>),
+    RowTimes(Vec<(u32, RowTimes)>),
+    StatedChanges(Vec<StatedChange>),
+    Horizon(Horizon),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -105,6 +110,7 @@ impl Inventory {
             api_keys: self.api_keys.frozen(),
             keys: self.keys.frozen(),
             events: self.events.frozen(),
+            timeline: self.timeline.frozen(),
             sums: self.sums,
             digest: self.digest(),
         }
@@ -133,6 +139,9 @@ impl Frozen {
             .chain(batches(self.keys.iter().cloned(), size_of_val, Chunk::Keys))
             .chain(batches(self.events.iter().cloned(), size_of_val, Chunk::Events))
             .chain(batches(self.api_keys.iter().cloned(), ApiKey::bytes, Chunk::ApiKeys))
+            .chain(batches(self.timeline.rows(), size_of_val, Chunk::RowTimes))
+            .chain(batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges))
+            .chain(self.timeline.horizon().map(Chunk::Horizon))
             .map(|chunk| codec::encode(&chunk))
     }
 
@@ -290,6 +299,7 @@ impl Frozen {
         for event in self.events.iter() {
             add(&mut sums.keys, event.digest(Kind::Event));
         }
+        add(&mut sums.keys, self.timeline.digest(names));
         sums
     }
 }

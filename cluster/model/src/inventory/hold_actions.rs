@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::holds::{EndedBy, HoldLine};
 use super::lines::{Few, Merged, merge};
 use super::rows::signed;
-use super::{By, Decision, Done, Inventory, Step, What};
+use super::{By, Decision, Done, Inventory, Step, TIMED_FACTS_VERSION, What};
 use crate::{Cause, HoldId, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
 /// So much of one line of a hold.
@@ -209,6 +209,7 @@ impl Inventory {
     ) -> Decision {
         let parts = self.parts(ix, lines, HoldLine::expired)?;
         self.check_there(&parts)?;
+        self.check_not_retired(&parts)?;
         let short = self.short_parts(&parts);
         if !short.is_empty() {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
@@ -270,6 +271,16 @@ impl Inventory {
         let gone = parts.iter().filter(|part| self.rows.get(part.row).removed);
         let rows: Vec<_> = gone.map(|part| self.row_key(part.row)).collect();
         if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
+    }
+
+    /// Reacquiring makes a new reservation, which a retired row refuses. Model versions 1 and 2 allowed it.
+    fn check_not_retired(&self, parts: &[Part]) -> Result<(), Refusal> {
+        if self.clock.model_version < TIMED_FACTS_VERSION {
+            return Ok(());
+        }
+        let retired = parts.iter().filter(|part| self.rows.get(part.row).retired);
+        let rows: Vec<_> = retired.map(|part| self.row_key(part.row)).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
     }
 
     fn short_parts(&mut self, parts: &[Part]) -> Vec<ShortLine> {

@@ -102,9 +102,11 @@ impl Inventory {
             | Command::RecordSale { store, item, .. }
             | Command::Receive { store, item, .. }
             | Command::SetPolicy { store, item, .. }
-            | Command::RetireSku { store, item, .. } => {
+            | Command::RetireSku { store, item, .. }
+            | Command::ReactivateSku { store, item } => {
                 vec![RowKey { store: store.clone(), item: item.clone() }]
             }
+            Command::Fact(fact) => vec![RowKey { store: fact.store.clone(), item: fact.item.clone() }],
             Command::Reserve { lines, .. }
             | Command::Confirm { lines: Some(lines), .. }
             | Command::Release { lines: Some(lines), .. }

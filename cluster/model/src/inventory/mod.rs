@@ -1,20 +1,22 @@
 //! The state and its one way in.
 //!
 //! `apply` is called with every committed entry, in order, by whoever holds the log; everything else in here either
-//! serves it or only reads. Each family of commands has a file of its own: `stock`, `reserve`, `hold_actions`,
+//! serves it or only reads. Each family of commands has a file of its own: `stock`, `facts`, `reserve`, `hold_actions`,
 //! `transfer_actions`, `order_actions`, `registry_actions`, `api_keys`, `admin`; `expiry` is what time does, and `ahead`
 //! fetches from memory what comes next. Records live in pages that snapshots share (`paged`, `slab`,
-//! `rows`, `holds`, `transfers`, `orders`, `registry`, `table`); what is only a way to find them is made anew when a state is restored.
+//! `rows`, `holds`, `transfers`, `orders`, `registry`, `table`, `timeline`); what is only a way to find them is made anew when a state is restored.
 
 mod admin;
 mod ahead;
 mod api_keys;
 mod audit;
 mod compact;
+mod count_lookup;
 mod digest;
 mod done;
 mod expiring;
 mod expiry;
+mod facts;
 mod frozen;
 mod hold_actions;
 mod hold_lines;
@@ -38,11 +40,13 @@ mod slab;
 mod sorted;
 mod stock;
 mod table;
+mod timeline;
 mod transfer_actions;
 mod transfers;
 mod u56;
 
 pub use audit::{Audit, Violation};
+pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use frozen::Frozen;
 pub use read::{Page, Stats};
 pub use replay::Replay;
@@ -58,15 +62,20 @@ use self::names::{Names, hash_of};
 use self::orders::Orders;
 use self::registry::{DeadLetter, Listed, Subscription};
 use self::rows::{Row, RowNames, Rows, spread};
-use self::table::{Known, Remembered, Table, event_fingerprint, event_of};
+use self::table::{Known, Remembered, Table, event_fingerprint};
+use self::timeline::Timeline;
 use self::transfers::{ItemSums, Transfer, Transfers};
 use crate::{
     Actor, Applied, Cause, ClusterTime, Command, Config, Entry, Event, ItemId, Key, Movement, MovementKind,
-    Reason, Record, Reference, Refusal, Reply, Request, RowKey, Seq, StoreId,
+    Reason, Record, Reference, Refusal, Reply, Request, RowKey, Seq, StoreId, UtcMillis,
 };
 
-/// The highest version of the rules that this release knows: 1 is how it began, 2 has API keys.
-pub const MODEL_VERSION: u32 = 2;
+/// The highest model version that this release supports. Version 2 adds API keys. Version 3 orders facts by when they occurred,
+/// reactivates rows, and stops an expired hold from being reacquired on a retired row.
+pub const MODEL_VERSION: u32 = 3;
+
+/// Entries that were logged before this version replay under the older rules, so that their digests still verify.
+const TIMED_FACTS_VERSION: u32 = 3;
 
 /// From so many records on an entry shows them before its end: few enough to be in the processor's cache.
 const MANY_RECORDS: usize = 128;
@@ -88,6 +97,7 @@ pub struct Inventory {
     api_keys: ApiKeys,
     keys: Table,
     events: Table,
+    timeline: Timeline,
     sums: Sums,
 }
 
@@ -101,6 +111,14 @@ struct Clock {
     model_version: u32,
     /// The number that a subscription or dead letter got last.
     last_number: u64,
+}
+
+impl Clock {
+    /// The current UTC time, and its offset from cluster time in milliseconds.
+    fn utc(&self) -> (UtcMillis, i64) {
+        let offset_ms = self.utc_offset_ms.unwrap_or_default();
+        (self.now.to_utc(offset_ms), offset_ms)
+    }
 }
 
 /// The parts of the digest that are kept up to date by every change.
@@ -178,6 +196,7 @@ impl Inventory {
             api_keys: ApiKeys::default(),
             keys: Table::default(),
             events: Table::default(),
+            timeline: Timeline::default(),
             sums: Sums::default(),
         }
     }
@@ -259,7 +278,7 @@ impl Inventory {
 
     /// Decides one request; returns only a refusal.
     fn carry_out(&mut self, step: &mut Step, request: &Request) -> Option<Reply> {
-        let is_remembered = request.key.is_some() || event_of(&request.command).is_some();
+        let is_remembered = request.key.is_some() || request.command.event().is_some();
         if is_remembered {
             return Some(self.decide(step, request)).filter(|reply| reply.result.is_err());
         }
@@ -295,7 +314,7 @@ impl Inventory {
     /// The reply to one request whose key is new or absent: the one that its event is remembered with, or a new one.
     fn decide_once(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
-        let Some((store, event)) = event_of(command) else { return self.perform_and_reply(step, request) };
+        let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
         let key = Key::new("event", Some(store.as_str()), event.id.as_str(), event_fingerprint(command));
         match self.events.look_up(key) {
             Known::Same(record) => return self.replay(record, command, Refusal::EventExists),
@@ -379,19 +398,10 @@ impl Inventory {
                 let by = By { reason: Some(reason), reference: reference.as_ref(), ..by };
                 self.adjust(step, by, RowName { store, item }, *delta, *expected_version)
             }
-            Command::Count { store, item, counted, as_of, reason, reference, event } => {
-                let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
-                let (as_of, event) = (as_of.as_ref(), event.as_ref());
-                self.count(step, by, RowName { store, item }, *counted, as_of, event)
-            }
-            Command::RecordSale { store, item, qty, reason, reference, event } => {
-                let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
-                self.record_sale(step, by, RowName { store, item }, *qty, event.as_ref())
-            }
-            Command::Receive { store, item, qty, kind: _, reason, reference, event } => {
-                let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
-                self.receive(step, by, RowName { store, item }, *qty, event.as_ref())
-            }
+            Command::Count { .. }
+            | Command::RecordSale { .. }
+            | Command::Receive { .. }
+            | Command::Fact(_) => self.report_fact(step, by, &request.command),
             Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference } => {
                 let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
                 let route = transfer_actions::Route { item, from, to };
@@ -414,6 +424,7 @@ impl Inventory {
             Command::RetireSku { store, item, remove } => {
                 self.retire_sku(step, by, RowName { store, item }, *remove)
             }
+            Command::ReactivateSku { store, item } => self.reactivate_sku(step, by, RowName { store, item }),
             Command::Subscription { subscription, action } => self.act_on_subscription(*subscription, action),
             Command::DeadLetter { letter, action } => self.act_on_letter(*letter, action),
             Command::Configure { changes } => self.configure(changes),

@@ -341,7 +341,7 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let qty = movement.qty;
     let possible = match movement.kind {
         MovementKind::Adjusted | MovementKind::Counted => true,
-        MovementKind::Policy | MovementKind::Retired => qty == 0,
+        MovementKind::Policy | MovementKind::Retired | MovementKind::Reactivated => qty == 0,
         _ => qty >= 0,
     };
     if !possible {
@@ -357,9 +357,11 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
         MovementKind::Reserved => (-qty, qty),
         MovementKind::Confirmed => (0, -qty),
         MovementKind::Released | MovementKind::Expired => (qty, -qty),
-        MovementKind::Extended | MovementKind::Shortfall | MovementKind::Policy | MovementKind::Retired => {
-            (0, 0)
-        }
+        MovementKind::Extended
+        | MovementKind::Shortfall
+        | MovementKind::Policy
+        | MovementKind::Retired
+        | MovementKind::Reactivated => (0, 0),
     })
 }
 
@@ -387,6 +389,10 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         }
         MovementKind::Retired => {
             row.retired = true;
+            Some(())
+        }
+        MovementKind::Reactivated => {
+            row.retired = false;
             Some(())
         }
         MovementKind::Reserved

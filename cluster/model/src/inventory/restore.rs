@@ -121,6 +121,17 @@ impl Loading {
                 events.drain(..).try_for_each(|event| take_record(&mut self.inventory.events, event))
             }
             Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.take_api_key(key)),
+            Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
+                let at = &mut self.inventory;
+                check(
+                    u64::from(row) < at.rows.places() && at.timeline.restore_row(row, times),
+                    "a row's times",
+                )
+            }),
+            Chunk::StatedChanges(changes) => changes.into_iter().try_for_each(|change| {
+                check(self.inventory.timeline.restore_change(change), "a stated change")
+            }),
+            Chunk::Horizon(horizon) => check(self.inventory.timeline.restore_horizon(horizon), "the horizon"),
         }
     }
 

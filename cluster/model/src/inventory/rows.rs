@@ -108,6 +108,11 @@ impl Row {
         plus + i128::from(self.adjusted) + i128::from(self.counted) - minus
     }
 
+    /// The sum of all changes since the row was created: on hand without opening stock and count corrections.
+    pub fn net_changes(&self) -> i64 {
+        self.on_hand() - signed(self.opening.get()) - self.counted
+    }
+
     /// What left for other stores and did not come from other stores.
     pub fn net_out(&self) -> i128 {
         i128::from(self.transferred_out) - i128::from(self.transferred_in)

@@ -1,4 +1,7 @@
-//! Commands on one row: made, corrected, counted, sold from, received into.
+//! Creating and adjusting a row, and the rules for facts under model versions 1 and 2.
+//!
+//! Those versions apply facts in arrival order, which is wrong for late ones. They must not change: old log entries and backups
+//! replay under them. `facts` has the current rules.
 
 use super::rows::{Row, signed, spread};
 use super::{By, Decision, Done, Inventory, RowName, Step, What};
@@ -58,7 +61,7 @@ impl Inventory {
         Ok(Done::now(What::Row(ix)))
     }
 
-    pub(super) fn count(
+    pub(super) fn count_in_arrival_order(
         &mut self,
         step: &mut Step,
         by: By<'_>,
@@ -98,7 +101,7 @@ impl Inventory {
         basis.on_hand.ok_or_else(|| Refusal::UnknownItem { rows: vec![name.key()], omitted: 0 })
     }
 
-    pub(super) fn record_sale(
+    pub(super) fn sell_in_arrival_order(
         &mut self,
         step: &mut Step,
         by: By<'_>,
@@ -116,7 +119,7 @@ impl Inventory {
         Ok(Done::now(What::Row(ix)))
     }
 
-    pub(super) fn receive(
+    pub(super) fn receive_in_arrival_order(
         &mut self,
         step: &mut Step,
         by: By<'_>,
@@ -159,7 +162,7 @@ impl Inventory {
     }
 }
 
-fn out_of_range(row: RowKey) -> Refusal {
+pub(super) fn out_of_range(row: RowKey) -> Refusal {
     Refusal::QuantityOutOfRange { row: Some(row) }
 }
 

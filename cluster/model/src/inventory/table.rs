@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::compact::Compact;
 use super::digest::{self, Kind};
 use super::index::Index;
-use crate::{ClusterTime, Command, Event, Key, StoreId, codec, fingerprint};
+use crate::{ClusterTime, Command, Key, codec, fingerprint};
 
 /// Bytes that one record takes: what the caps of the tables count.
 pub const RECORD_BYTES: u64 = 64;
@@ -147,24 +147,13 @@ impl Table {
     }
 }
 
-/// The event that a command reports, and the store that names it.
-pub fn event_of(command: &Command) -> Option<(&StoreId, &Event)> {
-    match command {
-        Command::Count { store, event, .. }
-        | Command::RecordSale { store, event, .. }
-        | Command::Receive { store, event, .. } => Some(store).zip(event.as_ref()),
-        _ => None,
-    }
-}
-
-/// The fingerprint of what a store reported. What the leader looked up for it may differ when it is sent again after the
-/// ledger was trimmed, so it does not count.
+/// The fingerprint of a store's event: the hash of its released encoding. It excludes the leader's look-up, which differs between
+/// retries.
 pub fn event_fingerprint(command: &Command) -> u64 {
-    let mut reported = command.clone();
-    if let Command::Count { as_of: Some(basis), .. } = &mut reported {
-        basis.on_hand = None;
+    match command.fact() {
+        Some(fact) => fingerprint(&fact.reported().into_command()),
+        None => fingerprint(command),
     }
-    fingerprint(&reported)
 }
 
 #[cfg(test)]

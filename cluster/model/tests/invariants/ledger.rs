@@ -87,6 +87,12 @@ impl Balances {
                 self.open.insert(line, open);
             }
         }
+        if movement.kind == MovementKind::Reactivated {
+            assert!(
+                std::mem::take(&mut row.is_retired),
+                "fourth invariant: it was not retired: {movement:?}"
+            );
+        }
         if movement.kind == MovementKind::Retired && std::mem::replace(&mut row.is_retired, true) {
             self.rows.remove(&key);
         }
@@ -133,8 +139,10 @@ fn effect(movement: &Movement) -> (i128, i128) {
         MovementKind::Reserved => (-qty, qty),
         MovementKind::Released | MovementKind::Expired => (qty, -qty),
         MovementKind::Confirmed => (0, -qty),
-        MovementKind::Extended | MovementKind::Shortfall | MovementKind::Policy | MovementKind::Retired => {
-            (0, 0)
-        }
+        MovementKind::Extended
+        | MovementKind::Shortfall
+        | MovementKind::Policy
+        | MovementKind::Retired
+        | MovementKind::Reactivated => (0, 0),
     }
 }

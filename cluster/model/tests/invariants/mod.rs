@@ -97,7 +97,7 @@ impl Witness {
             Cause::Transfer { transfer } => {
                 self.transfers.insert(transfer);
             }
-            Cause::Row | Cause::Event { .. } | Cause::Policy(_) => {}
+            Cause::Row | Cause::Event { .. } | Cause::Policy(_) | Cause::Fact(_) => {}
         }
         self.ledger.push(movement.clone());
     }

@@ -59,12 +59,7 @@ fn names(request: &Request) -> Vec<Name> {
         Command::Reserve { hold, .. } => Some(Name::Hold(*hold)),
         Command::Transfer { transfer, .. } => Some(Name::Transfer(*transfer)),
         Command::Order { order, action: OrderAction::Place { .. } } => Some(Name::Order(*order)),
-        Command::Count { store, event, .. }
-        | Command::RecordSale { store, event, .. }
-        | Command::Receive { store, event, .. } => {
-            event.as_ref().map(|event| Name::Event(store.clone(), event.id.clone()))
-        }
-        _ => None,
+        command => command.event().map(|(store, event)| Name::Event(store.clone(), event.id.clone())),
     };
     key.into_iter().chain(own).collect()
 }

@@ -367,6 +367,11 @@ impl Naive {
         if !gone.is_empty() {
             return Err(Refusal::UnknownItem { rows: gone, omitted: 0 });
         }
+        let is_retired = |row: &&RowKey| self.row(row).is_some_and(|row| row.retired);
+        let retired: Vec<RowKey> = rows.iter().filter(is_retired).cloned().collect();
+        if self.model_version >= 3 && !retired.is_empty() {
+            return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
+        }
         let short = self.short(&parts);
         if !short.is_empty() {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });

@@ -1,10 +1,11 @@
 //! What is remembered of keys and events: whole replies, with the little that the packed ones leave out.
 
 use holdfast_model::{
-    ClusterTime, Command, Event, EventId, Outcome, Policy, Refusal, Reply, Request, RowView, Seq, StoreId,
+    ClusterTime, Command, EventId, Fact, Outcome, Policy, Refusal, Reply, Request, RowView, Seq, StoreId,
 };
 
 use super::Naive;
+use super::facts::fact_of;
 
 /// What each remembered key or event counts for in its table.
 const RECORD_BYTES: u64 = 64;
@@ -29,23 +30,9 @@ pub struct EventMemory {
     reply: Reply,
 }
 
-/// The event of a command and the store that tells it.
-fn event_of(command: &Command) -> Option<(&StoreId, &Event)> {
-    match command {
-        Command::Count { store, event: Some(event), .. }
-        | Command::RecordSale { store, event: Some(event), .. }
-        | Command::Receive { store, event: Some(event), .. } => Some((store, event)),
-        _ => None,
-    }
-}
-
-/// What the store told, without what was looked up for it.
+/// What the store reported, without the leader's look-up.
 fn told(command: &Command) -> Command {
-    let mut told = command.clone();
-    if let Command::Count { as_of: Some(basis), .. } = &mut told {
-        basis.on_hand = None;
-    }
-    told
+    fact_of(command).map_or_else(|| command.clone(), Fact::into_command)
 }
 
 fn refused(refusal: Refusal) -> Reply {
@@ -73,7 +60,8 @@ impl Naive {
             Err(Refusal::EventTableFull { .. }
                 | Refusal::SubscriptionsFull { .. }
                 | Refusal::DeadLettersFull { .. }
-                | Refusal::ApiKeysFull { .. })
+                | Refusal::ApiKeysFull { .. }
+                | Refusal::StaleLookup)
         );
         if is_kept {
             let (id, fingerprint, at, reply) = (key.id, key.fingerprint, self.now, reply.clone());
@@ -116,7 +104,7 @@ impl Naive {
 
     /// The answer to a request whose event says it; none when it has no event, or a new one.
     pub(super) fn answer_of_event(&self, request: &Request) -> Option<Reply> {
-        let (store, event) = event_of(&request.command)?;
+        let (store, event) = request.command.event()?;
         let id = (store.clone(), event.id.clone());
         if let Some(known) = self.events.iter().find(|known| known.id == id) {
             let is_same = known.told == told(&request.command);
@@ -136,7 +124,7 @@ impl Naive {
     }
 
     pub(super) fn remember_event(&mut self, request: &Request, reply: &Reply) {
-        let Some((store, event)) = event_of(&request.command) else { return };
+        let Some((store, event)) = request.command.event() else { return };
         if reply.result.is_ok() {
             let (id, told) = ((store.clone(), event.id.clone()), told(&request.command));
             self.events.push(EventMemory { id, told, at: self.now, reply: reply.clone() });

@@ -6,6 +6,7 @@
 //! else of it.
 
 mod admin;
+mod facts;
 mod holds;
 mod memory;
 mod orders;
@@ -119,7 +120,16 @@ impl Naive {
     fn perform(&mut self, request: &Request) -> Decision {
         let who = who(request);
         let has_key = request.key.is_some();
+        if let Some(fact) = facts::fact_of(&request.command).filter(|_| self.model_version >= 3) {
+            return self.timed_fact(&fact, who);
+        }
         match &request.command {
+            Command::ReactivateSku { store, item } if self.model_version >= 3 => {
+                self.reactivate(&key(store, item), &who)
+            }
+            Command::Fact(_) | Command::ReactivateSku { .. } => {
+                Err(Refusal::ModelVersion { current: self.model_version, supported: 3 })
+            }
             Command::Tick => Ok((Outcome::Ticked, None)),
             Command::CreateSku { store, item, opening } => {
                 self.create(&key(store, item), u128::from(*opening), who)

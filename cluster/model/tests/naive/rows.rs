@@ -1,8 +1,8 @@
 //! Rows as lists of what happened to them, and the commands on one row.
 
 use holdfast_model::{
-    Cause, Command, CountBasis, MAX_TOTAL, MovementKind, Outcome, Policy, Quantity, Record, Refusal, RowKey,
-    RowView, Seq,
+    Cause, Command, CountBasis, CountTime, MAX_TOTAL, MovementKind, Outcome, Policy, Quantity, Record,
+    Refusal, RowKey, RowView, Seq,
 };
 
 use super::{Decision, Naive, Who, fits, key};
@@ -13,6 +13,7 @@ pub struct Row {
     pub key: RowKey,
     pub policy: Policy,
     pub retired: bool,
+    pub latest_count: Option<CountTime>,
     pub movements: Vec<(Seq, MovementKind, i128)>,
 }
 
@@ -57,7 +58,7 @@ impl Naive {
         self.rows.iter().find(|other| other.key == *row)
     }
 
-    fn row_mut(&mut self, row: &RowKey) -> &mut Row {
+    pub(super) fn row_mut(&mut self, row: &RowKey) -> &mut Row {
         self.rows.iter_mut().find(|other| other.key == *row).expect("the row was looked up")
     }
 
@@ -144,7 +145,7 @@ impl Naive {
             return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
         }
         let (policy, movements) = (Policy::default(), Vec::new());
-        self.rows.push(Row { key: row.clone(), policy, retired: false, movements });
+        self.rows.push(Row { key: row.clone(), policy, retired: false, latest_count: None, movements });
         self.book(row, MovementKind::Created, opening.cast_signed(), Cause::Row, &who);
         Ok((self.row_outcome(row), None))
     }
@@ -251,6 +252,16 @@ impl Naive {
         }
         self.row_mut(row).retired = true;
         self.book(row, MovementKind::Retired, 0, Cause::Row, &who);
+        Ok((self.row_outcome(row), None))
+    }
+
+    pub(super) fn reactivate(&mut self, row: &RowKey, who: &Who) -> Decision {
+        let found = self.known(row)?;
+        if !found.retired {
+            return Ok((self.row_outcome(row), Some(found.last_seq())));
+        }
+        self.row_mut(row).retired = false;
+        self.book(row, MovementKind::Reactivated, 0, Cause::Row, who);
         Ok((self.row_outcome(row), None))
     }
 

@@ -1,9 +1,9 @@
 //! The words of a script as commands of the model.
 
 use holdfast_model::{
-    Command, ConfigChange, CountBasis, Direction, Event, HoldId, LetterAction, LetterBody, Line, OrderAction,
-    OrderId, PaymentOutcome, ReceiptKind, Request, RowKey, Seq, Setting, SubscriptionAction, UtcMillis,
-    fingerprint,
+    Command, ConfigChange, CountBasis, Direction, Event, Fact, FactKind, HoldId, LetterAction, LetterBody,
+    Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Request, RowKey, Seq, Setting,
+    SubscriptionAction, UtcMillis, fingerprint,
 };
 use uuid::Uuid;
 
@@ -23,7 +23,11 @@ impl Shop {
         // An id that the leader would generate does not count for the fingerprint.
         let generated = args.take("generated").map(|id| number(&id)).transpose()?;
         let Some(mut command) = self.command(name, generated.is_some(), args)? else { return Ok(None) };
+        if let Some(at) = args.parse("occurred")? {
+            command = with_time(command, UtcMillis(at))?;
+        }
         let seen = fingerprint(&as_asked(&command));
+        self.look_up(&mut command)?;
         match (&mut command, generated) {
             (Command::Reserve { hold, .. }, Some(id)) => *hold = args::hold(id),
             (Command::Order { order, action: OrderAction::Place { hold, .. } }, Some(id)) => {
@@ -48,7 +52,8 @@ impl Shop {
                 Command::Release { hold: args.hold()?, lines: part(args)?, reason: args.parse("reason")? }
             }
             "extend" => Command::Extend { hold: args.hold()?, ttl_ms: args.millis("how long")? },
-            "create" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "remove" => {
+            "create" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "reactivate"
+            | "remove" => {
                 let row = args.row()?;
                 self.row_command(name, row, args)?
             }
@@ -104,8 +109,20 @@ impl Shop {
                 let backorder_limit = units(args.take("backorder"))?;
                 Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version }
             }
+            "reactivate" => Command::ReactivateSku { store, item },
             _ => Command::RetireSku { store, item, remove: name == "remove" },
         })
+    }
+
+    /// Looks a late count up as the leader does, before the entry that it is in.
+    fn look_up(&self, command: &mut Command) -> Result<(), Failure> {
+        let offset = self.utc_offset_ms.or(self.live.utc_offset_ms()).unwrap_or_default();
+        if let Some(query) = self.live.count_query(command, self.stamp.to_utc(offset)) {
+            let kept = || self.ledger.iter().filter(|record| record.seq() >= self.live.ledger_start());
+            let read = |seq| kept().find(|record| record.seq() == seq).cloned().ok_or("a record is not kept");
+            command.attach_lookup(query.run(read)?);
+        }
+        Ok(())
     }
 
     /// `as_of=` a sequence, with what the ledger says that was on hand then; `said=` tells something else.
@@ -117,6 +134,19 @@ impl Shop {
         };
         Ok(Some(CountBasis { seq, on_hand }))
     }
+}
+
+/// A fact with `occurred=` and no `event=`.
+fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
+    let (store, item, kind) = match command {
+        Command::RecordSale { store, item, qty, .. } => (store, item, FactKind::Sale(qty)),
+        Command::Receive { store, item, qty, kind, .. } => (store, item, FactKind::Receipt(qty, kind)),
+        Command::Count { store, item, counted, as_of, .. } => {
+            (store, item, FactKind::Count { counted, as_of_seq: as_of.map(|basis| basis.seq) })
+        }
+        _ => return Err("only a fact takes occurred=".into()),
+    };
+    Ok(Fact::new(store, item, kind, Occurred::At(at)).into_command())
 }
 
 /// The command before the leader looked anything up for it.
@@ -234,8 +264,8 @@ fn delta(args: &mut Args) -> Result<i64, Failure> {
 }
 
 fn event(args: &mut Args) -> Result<Option<Event>, Failure> {
-    let occurred_at = UtcMillis(args.parse("occurred")?.unwrap_or_default());
-    Ok(args.parse("event")?.map(|id| Event { id, occurred_at }))
+    let Some(id) = args.parse("event")? else { return Ok(None) };
+    Ok(Some(Event { id, occurred_at: UtcMillis(args.parse("occurred")?.unwrap_or_default()) }))
 }
 
 fn transfer_command(name: &str, args: &mut Args) -> Result<Command, Failure> {

@@ -399,6 +399,7 @@ fn show_kind(kind: MovementKind) -> &'static str {
         MovementKind::Shortfall => "SHORTFALL",
         MovementKind::Policy => "POLICY",
         MovementKind::Retired => "RETIRED",
+        MovementKind::Reactivated => "REACTIVATED",
     }
 }
 
@@ -412,6 +413,11 @@ impl Show for Cause {
             }
             Self::Transfer { transfer } => transfer.show(),
             Self::Event { event } => format!("event {event}"),
+            Self::Fact(fact) => {
+                let kind = fact.receipt_kind.map(|kind| format!("{kind:?}").to_lowercase());
+                let occurred = if_some("occurred", fact.occurred_at.map(|at| at.0));
+                joined([kind.unwrap_or_default(), if_some("event", fact.event.as_ref()), occurred], " ")
+            }
             Self::Policy(policy) => {
                 format!("safety stock {}, backorder limit {}", policy.safety_stock, policy.backorder_limit)
             }
@@ -519,6 +525,7 @@ fn show_about_ids(refusal: &Refusal) -> String {
         Refusal::TransferConflict { transfer, state, received } => {
             format!("{} is {}, received {received}", transfer.show(), show_status(*state))
         }
+        Refusal::StaleLookup => "stale look-up".to_owned(),
         Refusal::KeyRequired => "key required".to_owned(),
         Refusal::KeyReused => "key reused".to_owned(),
         Refusal::KeyTableFull { cap_bytes } => format!("key table full: cap {cap_bytes} bytes"),

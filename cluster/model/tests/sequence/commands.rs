@@ -2,9 +2,10 @@
 
 use holdfast_model::{
     Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId, Description, Direction,
-    Event, EventId, ItemId, LetterAction, LetterBody, Line, MAX_KEY_STORES, MAX_TOTAL, OrderAction, Owner,
-    PaymentId, PaymentOutcome, Quantity, Reason, ReceiptKind, Reference, Role, Roles, Secret, SecretHash,
-    Seq, Setting, StoreId, SubscriptionAction, SubscriptionId, UtcMillis,
+    Event, EventId, Fact, FactKind, ItemId, LetterAction, LetterBody, Line, MAX_KEY_STORES, MAX_TOTAL,
+    MODEL_VERSION, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason, ReceiptKind,
+    Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction, SubscriptionId,
+    UtcMillis,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -20,7 +21,7 @@ pub fn command(scale: Scale) -> BoxedStrategy<Command> {
         9 => hold_action(scale),
         4 => place(scale),
         8 => order_action(scale),
-        12 => row_command(scale),
+        15 => row_command(scale),
         6 => transfer_command(scale),
         5 => life(scale),
         2 => subscription(),
@@ -266,7 +267,19 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
         let kind = if is_return { ReceiptKind::Return } else { ReceiptKind::Delivery };
         Command::Receive { store, item, qty, kind, reason, reference, event }
     });
-    prop_oneof![2 => adjust, 2 => count, 1 => sale, 3 => receive].boxed()
+    let kind = prop_oneof![
+        quantity(scale).prop_map(FactKind::Sale),
+        quantity(scale).prop_map(|qty| FactKind::Receipt(qty, ReceiptKind::Return)),
+        (units(scale, 0, 8), basis(scale)).prop_map(|(counted, basis)| FactKind::Count {
+            counted,
+            as_of_seq: basis.map(|basis| basis.seq)
+        }),
+    ];
+    // Whole seconds, like the steps of time, so that facts and counts often tie.
+    let timed = (store(), item(), kind, -40..=2_i64).prop_map(|(store, item, kind, seconds)| {
+        Fact::new(store, item, kind, Occurred::At(UtcMillis(seconds * 1000))).into_command()
+    });
+    prop_oneof![2 => adjust, 2 => count, 1 => sale, 3 => receive, 2 => timed].boxed()
 }
 
 fn transfer_command(scale: Scale) -> BoxedStrategy<Command> {
@@ -317,6 +330,7 @@ fn life(scale: Scale) -> BoxedStrategy<Command> {
         3 => policy,
         4 => (store(), item(), prop_oneof![1 => Just(false), 4 => Just(true)])
             .prop_map(|(store, item, remove)| Command::RetireSku { store, item, remove }),
+        1 => (store(), item()).prop_map(|(store, item)| Command::ReactivateSku { store, item }),
     ]
     .boxed()
 }
@@ -327,7 +341,7 @@ fn admin(scale: Scale) -> BoxedStrategy<Command> {
         2 => Just(Command::Tick),
         3 => vec(change(scale), 0..=2).prop_map(|changes| Command::Configure { changes }),
         1 => before.prop_map(|before| Command::TrimLedger { before }),
-        1 => (0..=2_u32).prop_map(|to| Command::RaiseModelVersion { to }),
+        1 => (0..=MODEL_VERSION).prop_map(|to| Command::RaiseModelVersion { to }),
     ]
     .boxed()
 }

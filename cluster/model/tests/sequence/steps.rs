@@ -1,6 +1,6 @@
 //! Strategies for steps: how many commands travel together, how time goes, what is sent again.
 
-use holdfast_model::{Actor, Command, ConfigChange, ItemId, Setting, StoreId};
+use holdfast_model::{Actor, Command, ConfigChange, ItemId, MODEL_VERSION, Setting, StoreId};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
@@ -30,7 +30,8 @@ pub fn steps(scale: Scale, most: usize) -> impl Strategy<Value = Vec<Step>> {
 fn beginning() -> impl Strategy<Value = Step> {
     let expiries = prop_oneof![3 => Just(1_u64), 1 => 2..=3_u64];
     let limits = (expiries, 2..=6_u64, 4..=40_u64, 60..=75_u64);
-    (limits, vec(0..=12_u64, STORES.len() * ITEMS.len() - 1)).prop_map(|(limits, openings)| {
+    let openings = vec(0..=12_u64, STORES.len() * ITEMS.len() - 1);
+    (limits, openings, prop::bool::weighted(0.6)).prop_map(|(limits, openings, is_new_cluster)| {
         let (expiries, lines, records, seconds) = limits;
         let window = seconds * 1000;
         let set = |setting, value| ConfigChange { setting, value };
@@ -49,6 +50,7 @@ fn beginning() -> impl Strategy<Value = Step> {
             set(Setting::EventWindowMs, window),
         ];
         let mut commands = vec![Command::Configure { changes }];
+        commands.extend(is_new_cluster.then_some(Command::RaiseModelVersion { to: MODEL_VERSION }));
         let rows = STORES.iter().flat_map(|store| ITEMS.iter().map(move |item| (store, item)));
         commands.extend(rows.zip(openings).map(|((store, item), opening)| Command::CreateSku {
             store: StoreId::new(store).expect("a store"),

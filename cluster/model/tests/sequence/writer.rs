@@ -1,9 +1,9 @@
 //! Entries from drafts, with what the state and its ledger say now.
 
 use holdfast_model::{
-    Cause, ClusterTime, Command, CountBasis, Entry, Event, HoldId, Inventory, Key, Line, Movement,
-    MovementKind, OrderAction, OrderId, Owner, PaymentOutcome, Quantity, Request, Seq, TransferId,
-    fingerprint,
+    Cause, ClusterTime, Command, CountBasis, Entry, FactKind, HoldId, Inventory, Key, Line, Movement,
+    MovementKind, Occurred, OrderAction, OrderId, Owner, PaymentOutcome, Quantity, Record, Request, Seq,
+    TransferId, UtcMillis, fingerprint,
 };
 
 use super::{AHEAD, Draft, KeyDraft, STORES, Step, Twist, hold, order, transfer};
@@ -291,6 +291,14 @@ fn look_up(command: &mut Command, at_hand: &AtHand<'_>) {
                 at_hand.ledger.iter().filter(is_of_row).take_while(|movement| movement.seq <= *seq).last();
             *on_hand = on_hand.or(then.map(Movement::on_hand));
         }
+        Command::Fact(fact) => {
+            if let FactKind::Count { as_of_seq: Some(seq), .. } = &mut fact.kind {
+                *seq = counted_back(*seq, last);
+            }
+            if let Occurred::At(at) = &mut fact.occurred {
+                at.0 = at.0.saturating_add(utc_now(inventory).0);
+            }
+        }
         Command::TrimLedger { before } => *before = counted_back(*before, last).next(),
         _ => {}
     }
@@ -298,7 +306,15 @@ fn look_up(command: &mut Command, at_hand: &AtHand<'_>) {
     | Command::RecordSale { event: Some(event), .. }
     | Command::Receive { event: Some(event), .. } = command
     {
-        happen(event, inventory);
+        event.occurred_at.0 = event.occurred_at.0.saturating_add(utc_now(inventory).0);
+    }
+    if let Some(query) = inventory.count_query(command, utc_now(inventory)) {
+        // Only movements are at hand. A look-up uses just the time of an order event, so the movement before it stands in.
+        let read = |seq: Seq| {
+            let position = at_hand.ledger.partition_point(|movement| movement.seq <= seq);
+            at_hand.ledger[..position].last().cloned().map(Record::Movement).ok_or(seq)
+        };
+        command.attach_lookup(query.run(read).expect("only committed records are read"));
     }
 }
 
@@ -316,9 +332,8 @@ fn take_rows_of(id: HoldId, lines: &mut [Line], inventory: &Inventory) {
     }
 }
 
-fn happen(event: &mut Event, inventory: &Inventory) {
-    let now = inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0));
-    event.occurred_at.0 = event.occurred_at.0.saturating_add(now.0);
+fn utc_now(inventory: &Inventory) -> UtcMillis {
+    inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0))
 }
 
 fn counted_back(back: Seq, last: Seq) -> Seq {
@@ -339,6 +354,7 @@ fn as_asked(command: &Command, is_generated: bool) -> Command {
             (*id, *of) = (order(0), hold(0));
         }
         Command::Count { as_of: Some(basis), .. } => basis.on_hand = None,
+        Command::Fact(fact) => return fact.clone().into_command(),
         _ => {}
     }
     asked

@@ -175,10 +175,10 @@ impl Ledger {
     /// When one cannot be read. A history that goes back further than the ledger simply ends.
     pub fn history(&self, from: Seq, limit: usize) -> Result<Vec<Movement>, LedgerError> {
         let mut found: Vec<Movement> = Vec::new();
-        let mut walk = Walk::new(self);
+        let mut reader = Reader::new(self);
         let mut next = from;
         while found.len() < limit && next > Seq(0) {
-            match walk.movement(next) {
+            match reader.movement(next) {
                 Ok(Some(movement)) => {
                     next = movement.prev_seq;
                     found.push(movement.clone());
@@ -196,10 +196,10 @@ impl Ledger {
     /// # Errors
     /// When the ledger no longer, or not yet again, reaches back that far.
     pub fn at(&self, last: Seq, seq: Seq) -> Result<Option<Movement>, LedgerError> {
-        let mut walk = Walk::new(self);
+        let mut reader = Reader::new(self);
         let mut next = last;
         while next > Seq(0) {
-            let Some(movement) = walk.movement(next)? else { return Ok(None) };
+            let Some(movement) = reader.movement(next)? else { return Ok(None) };
             if movement.seq <= seq {
                 return Ok(Some(movement.clone()));
             }
@@ -272,18 +272,30 @@ impl Ledger {
     }
 }
 
-/// A walk back through the movements of the ledger: a block is decoded once for all that is in it.
-struct Walk<'a> {
+/// Reads single records. It caches the last block, so neighbouring records cost one read.
+pub struct Reader<'a> {
     ledger: &'a Ledger,
     block: Vec<Record>,
 }
 
-impl<'a> Walk<'a> {
-    fn new(ledger: &'a Ledger) -> Self {
+impl<'a> Reader<'a> {
+    pub(crate) fn new(ledger: &'a Ledger) -> Self {
         Self { ledger, block: Vec::new() }
     }
 
+    /// The record `seq`, which this member must have applied. Blocks.
+    ///
+    /// # Errors
+    /// When the record is trimmed, still being fetched from a peer, or corrupt.
+    pub fn read(&mut self, seq: Seq) -> Result<Record, LedgerError> {
+        self.record(seq)?.cloned().ok_or_else(|| damaged(format!("record {seq} is missing")))
+    }
+
     fn movement(&mut self, seq: Seq) -> Result<Option<&Movement>, LedgerError> {
+        Ok(self.record(seq)?.and_then(Record::movement))
+    }
+
+    fn record(&mut self, seq: Seq) -> Result<Option<&Record>, LedgerError> {
         let is_here = self.block.first().is_some_and(|first| first.seq() <= seq)
             && self.block.last().is_some_and(|last| seq <= last.seq());
         if !is_here {
@@ -300,8 +312,7 @@ impl<'a> Walk<'a> {
                 Err(damaged(format!("a block before {seq} begins after it")))
             }
         })?;
-        let record = usize::try_from(seq.0 - first.0).ok().and_then(|place| self.block.get(place));
-        Ok(record.and_then(Record::movement))
+        Ok(usize::try_from(seq.0 - first.0).ok().and_then(|place| self.block.get(place)))
     }
 }
 

@@ -65,6 +65,7 @@ fn asks() -> Vec<Vec<u8>> {
         Ask::Digest { index: 9 },
         Ask::ModelVersion,
         Ask::LedgerGap,
+        Ask::ClusterTime,
     ];
     let envelope =
         |ask| Envelope { cluster: Some(ClusterId(5)), from: peer(), to: 1, to_incarnation: 9, ask };

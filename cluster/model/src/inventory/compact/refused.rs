@@ -250,7 +250,8 @@ impl Refused {
             | Refusal::EventTableFull { .. }
             | Refusal::SubscriptionsFull { .. }
             | Refusal::DeadLettersFull { .. }
-            | Refusal::ApiKeysFull { .. } => return None,
+            | Refusal::ApiKeysFull { .. }
+            | Refusal::StaleLookup => return None,
         })
     }
 

@@ -1,0 +1,259 @@
+//! Facts: sales, receipts and counts that have already happened in a store, and when they happened.
+//!
+//! [`Command::Count`], [`Command::RecordSale`] and [`Command::Receive`] are released encodings and cannot gain fields.
+//! [`Fact`] expresses all three, and adds a time without an event id and the leader's look-up for a late count.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    ClusterTime, Command, CountBasis, Event, ItemId, Quantity, Reason, ReceiptKind, Reference, Seq, StoreId,
+    UtcMillis,
+};
+
+/// A sale, receipt or count that has already happened. A fact is never refused for lack of stock.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Fact {
+    /// The store.
+    pub store: StoreId,
+    /// The item.
+    pub item: ItemId,
+    /// What happened.
+    pub kind: FactKind,
+    /// When it happened.
+    pub occurred: Occurred,
+    /// A free-text reason.
+    pub reason: Option<Reason>,
+    /// A related document, such as a receipt or a delivery note.
+    pub reference: Option<Reference>,
+    /// The leader's ledger look-up for a late count. The leader replaces any value that a client sends.
+    pub lookup: Option<CountLookup>,
+}
+
+/// What a [`Fact`] reports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum FactKind {
+    /// Units were sold at a till.
+    Sale(Quantity),
+    /// Units arrived from a supplier or a customer.
+    Receipt(Quantity, ReceiptKind),
+    /// The shelf was counted.
+    Count {
+        /// The units that were physically present.
+        counted: u64,
+        /// The last movement booked at the centre that the count had seen.
+        as_of_seq: Option<Seq>,
+    },
+}
+
+/// The time that a store states for a [`Fact`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Occurred {
+    /// No time is stated: the fact occurs when it is committed.
+    Unstated,
+    /// A time without an event id. A retry needs an idempotency key.
+    At(UtcMillis),
+    /// A time and an event id, which makes the fact idempotent.
+    Event(Event),
+}
+
+/// The result of the leader's ledger look-up for a count that states a time or a sequence.
+///
+/// The model has no ledger, so the result travels in the log entry and followers look nothing up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum CountLookup {
+    /// The stated time is in the future and no sequence is given: the count occurs when it is committed.
+    OnArrival,
+    /// The count names a sequence that had not been committed.
+    SeqAhead,
+    /// The ledger cannot tell when the count occurred.
+    OutOfReach {
+        /// The oldest sequence that can be read.
+        oldest: Seq,
+    },
+    /// The count occurred in the past.
+    Past(PastCount),
+}
+
+/// Where a count lies in its row's history.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PastCount {
+    /// When the count occurred.
+    pub time: CountTime,
+    /// The last sequence at the look-up. `apply` accounts for later movements itself.
+    pub read_at: Seq,
+    /// The row's creation number, which changes when a row is removed and created again. None if there was no row.
+    pub row_number: Option<u64>,
+    /// What the row's movements up to `read_at` show.
+    pub history: RowHistory,
+}
+
+/// What a look-up found in a row's movements.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RowHistory {
+    /// The sum of the changes that occurred before the count, which the count has therefore seen.
+    SeenByCount(i64),
+    /// The movements were not read, because the row already had a later count.
+    Skipped,
+    /// The row was created after the sequence that the count names.
+    CreatedLater,
+    /// The look-up needed movements that are trimmed or beyond [`crate::MAX_LOOKUP_MOVEMENTS`].
+    OutOfReach {
+        /// The oldest sequence that it could read.
+        oldest: Seq,
+    },
+}
+
+/// When a count occurred.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum CountTime {
+    /// At the time that the store stated.
+    Stated(UtcMillis),
+    /// When a ledger record was committed: the one that the count names, or its own movement.
+    Committed {
+        /// The record.
+        seq: Seq,
+        /// Its cluster time.
+        at: ClusterTime,
+        /// Its UTC time.
+        at_utc: UtcMillis,
+    },
+}
+
+impl Fact {
+    /// A fact without a reason or a reference.
+    #[must_use]
+    pub const fn new(store: StoreId, item: ItemId, kind: FactKind, occurred: Occurred) -> Self {
+        Self { store, item, kind, occurred, reason: None, reference: None, lookup: None }
+    }
+
+    /// The command for this fact, without any look-up.
+    ///
+    /// Uses a released encoding whenever one can express the fact. Fingerprints are hashes of that encoding, so a retry is
+    /// recognised across an upgrade, and a cluster at an older model version accepts the command.
+    #[must_use]
+    pub fn into_command(self) -> Command {
+        let event = match self.occurred {
+            Occurred::Unstated => None,
+            Occurred::Event(event) => Some(event),
+            Occurred::At(_) => return Command::Fact(Box::new(Self { lookup: None, ..self })),
+        };
+        let Self { store, item, reason, reference, .. } = self;
+        match self.kind {
+            FactKind::Sale(qty) => Command::RecordSale { store, item, qty, reason, reference, event },
+            FactKind::Receipt(qty, kind) => {
+                Command::Receive { store, item, qty, kind, reason, reference, event }
+            }
+            FactKind::Count { counted, as_of_seq } => {
+                let as_of = as_of_seq.map(|seq| CountBasis { seq, on_hand: None });
+                Command::Count { store, item, counted, as_of, reason, reference, event }
+            }
+        }
+    }
+}
+
+/// A borrowed fact, whichever command variant carries it.
+#[derive(Clone, Copy)]
+pub(crate) struct FactRef<'a> {
+    pub store: &'a StoreId,
+    pub item: &'a ItemId,
+    pub kind: FactKind,
+    pub occurred_at: Option<UtcMillis>,
+    pub event: Option<&'a Event>,
+    pub reason: Option<&'a Reason>,
+    pub reference: Option<&'a Reference>,
+    pub lookup: Option<&'a CountLookup>,
+}
+
+impl FactRef<'_> {
+    /// The fact as the store reported it, without any look-up.
+    pub fn reported(self) -> Fact {
+        let occurred = match (self.event, self.occurred_at) {
+            (Some(event), _) => Occurred::Event(event.clone()),
+            (None, Some(at)) => Occurred::At(at),
+            (None, None) => Occurred::Unstated,
+        };
+        Fact {
+            reason: self.reason.cloned(),
+            reference: self.reference.cloned(),
+            ..Fact::new(self.store.clone(), self.item.clone(), self.kind, occurred)
+        }
+    }
+}
+
+impl Command {
+    /// The fact that this command reports, if any.
+    pub(crate) fn fact(&self) -> Option<FactRef<'_>> {
+        let (store, item, kind, reason, reference, event) = match self {
+            Self::RecordSale { store, item, qty, reason, reference, event } => {
+                (store, item, FactKind::Sale(*qty), reason, reference, event.as_ref())
+            }
+            Self::Receive { store, item, qty, kind, reason, reference, event } => {
+                (store, item, FactKind::Receipt(*qty, *kind), reason, reference, event.as_ref())
+            }
+            Self::Count { store, item, counted, as_of, reason, reference, event } => {
+                let kind = FactKind::Count { counted: *counted, as_of_seq: as_of.map(|basis| basis.seq) };
+                (store, item, kind, reason, reference, event.as_ref())
+            }
+            Self::Fact(fact) => {
+                let (occurred_at, event) = match &fact.occurred {
+                    Occurred::Unstated => (None, None),
+                    Occurred::At(at) => (Some(*at), None),
+                    Occurred::Event(event) => (Some(event.occurred_at), Some(event)),
+                };
+                let Fact { store, item, kind, reason, reference, lookup, .. } = &**fact;
+                let (reason, reference, lookup) = (reason.as_ref(), reference.as_ref(), lookup.as_ref());
+                return Some(FactRef {
+                    store,
+                    item,
+                    kind: *kind,
+                    occurred_at,
+                    event,
+                    reason,
+                    reference,
+                    lookup,
+                });
+            }
+            _ => return None,
+        };
+        let (reason, reference) = (reason.as_ref(), reference.as_ref());
+        let occurred_at = event.map(|event| event.occurred_at);
+        Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup: None })
+    }
+
+    /// The time of occurrence that this command states, if it reports a fact.
+    #[must_use]
+    pub fn occurred_at(&self) -> Option<UtcMillis> {
+        self.fact()?.occurred_at
+    }
+
+    /// The store event that this command reports, and the store that owns its id.
+    #[must_use]
+    pub fn event(&self) -> Option<(&StoreId, &Event)> {
+        let fact = self.fact()?;
+        Some((fact.store, fact.event?))
+    }
+
+    /// Whether this is a count that states a time or a sequence. The leader must look it up before proposing it: see
+    /// [`crate::Inventory::count_query`].
+    #[must_use]
+    pub fn needs_lookup(&self) -> bool {
+        self.fact().is_some_and(|fact| match fact.kind {
+            FactKind::Count { as_of_seq, .. } => as_of_seq.is_some() || fact.occurred_at.is_some(),
+            FactKind::Sale(_) | FactKind::Receipt(..) => false,
+        })
+    }
+
+    /// Attaches a look-up to a count, which turns it into a [`Command::Fact`]. Leaves other commands unchanged.
+    pub fn attach_lookup(&mut self, lookup: CountLookup) {
+        if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {
+            *self = Self::Fact(Box::new(Fact { lookup: Some(lookup), ..fact.reported() }));
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! A simulated retail chain that knows what is physically on every shelf: the oracle for late, duplicated and shuffled facts.
+//!
+//! It imports nothing from Holdfast and has no rule about time or counts. Goods move on its shelves, and a count reports what is
+//! there. A driver passes each [`Step`] to the system under test, and compares balances with [`Chain::shelves`] at the end.
+//! The model's property test and the end-to-end test both use it.
+
+use fastrand::Rng;
+
+pub const STORES: usize = 3;
+pub const ITEMS: usize = 2;
+
+/// One item in one store.
+#[derive(Debug, Clone, Default)]
+pub struct Shelf {
+    pub store: String,
+    pub item: String,
+    /// The units that are physically present.
+    pub units: u64,
+    pub sold: u64,
+    pub received: u64,
+    /// Units have disappeared since the last count, so nobody can know the balance.
+    shrunk: bool,
+    /// The sequence of the last operation that the centre committed on this shelf.
+    last_central_seq: u64,
+}
+
+/// What a store saw.
+#[derive(Debug, Clone, Copy)]
+pub enum Observed {
+    Sale(u64),
+    Delivery(u64),
+    Return(u64),
+    Count { units: u64, as_of_seq: Option<u64> },
+}
+
+/// A store's report. It reaches the centre late, and possibly several times.
+#[derive(Debug, Clone, Copy)]
+pub struct Report {
+    pub id: u64,
+    /// An index into [`Chain::shelves`].
+    pub shelf: usize,
+    pub observed: Observed,
+    /// When it happened. None for a count that is dated by its sequence alone.
+    pub at_ms: Option<i64>,
+}
+
+/// An operation of the centre. Its goods move when it is committed, and not at all if it is refused.
+#[derive(Debug, Clone, Copy)]
+pub enum Central {
+    Order { id: u64, shelf: usize, qty: u64 },
+    Ship { id: u64, from: usize, to: usize, qty: u64 },
+    Arrive { id: u64, to: usize, qty: u64 },
+    Adjust { id: u64, shelf: usize, delta: i64 },
+}
+
+/// What the driver must do next.
+#[derive(Debug)]
+pub enum Step {
+    /// Send these reports, all from one store, as one batch.
+    Deliver(Vec<Report>),
+    /// Commit this operation no earlier than [`Chain::now_ms`], and call [`Chain::committed`] if it is accepted.
+    Commit(Central),
+}
+
+/// The shape of a simulated day.
+#[derive(Clone, Copy)]
+pub struct Day {
+    /// The number of things that happen.
+    pub happenings: u32,
+    /// The longest time between two of them.
+    pub max_gap_ms: i64,
+    /// Whether some counts give a sequence and no time. The sync service does not accept those.
+    pub undated_counts: bool,
+}
+
+pub struct Chain {
+    rng: Rng,
+    day: Day,
+    now_ms: i64,
+    last_id: u64,
+    shelves: Vec<Shelf>,
+    /// The reports that each store has not delivered yet, or will deliver again.
+    outboxes: [Vec<Report>; STORES],
+    in_transit: Vec<Central>,
+}
+
+impl Chain {
+    pub fn new(seed: u64, day: Day) -> Self {
+        let mut rng = Rng::with_seed(seed);
+        let shelf = |index: usize| Shelf {
+            store: format!("S{}", index / ITEMS),
+            item: format!("I{}", index % ITEMS),
+            units: rng.u64(0..30),
+            ..Shelf::default()
+        };
+        let shelves = (0..STORES * ITEMS).map(shelf).collect();
+        Self {
+            rng,
+            day,
+            now_ms: 0,
+            last_id: 0,
+            shelves,
+            outboxes: Default::default(),
+            in_transit: Vec::new(),
+        }
+    }
+
+    pub fn shelves(&self) -> &[Shelf] {
+        &self.shelves
+    }
+
+    pub fn now_ms(&self) -> i64 {
+        self.now_ms
+    }
+
+    /// Lets time pass without anything happening.
+    pub fn wait_until(&mut self, at_ms: i64) {
+        self.now_ms = self.now_ms.max(at_ms);
+    }
+
+    /// The next step. None once the day is over, every shelf has been counted since its last shrinkage, and every report is in.
+    pub fn next_step(&mut self) -> Option<Step> {
+        while self.day.happenings > 0 {
+            self.day.happenings -= 1;
+            self.now_ms += self.rng.i64(0..=self.day.max_gap_ms);
+            if let Some(step) = self.happen() {
+                return Some(step);
+            }
+        }
+        while let Some(shelf) = self.shelves.iter().position(|shelf| shelf.shrunk) {
+            self.count(shelf);
+        }
+        (0..STORES).find_map(|store| self.deliver(store))
+    }
+
+    /// Moves the goods of an operation that the centre committed at `at_ms`, with `seq` as its last record.
+    pub fn committed(&mut self, operation: Central, seq: u64, at_ms: i64) {
+        self.wait_until(at_ms);
+        let index = match operation {
+            Central::Order { shelf, qty, .. } => {
+                self.shelves[shelf].units -= qty;
+                self.shelves[shelf].sold += qty;
+                shelf
+            }
+            Central::Ship { id, from, to, qty } => {
+                self.shelves[from].units -= qty;
+                self.in_transit.push(Central::Arrive { id, to, qty });
+                from
+            }
+            Central::Arrive { to, qty, .. } => {
+                self.shelves[to].units += qty;
+                to
+            }
+            Central::Adjust { shelf, delta, .. } => {
+                self.shelves[shelf].units =
+                    self.shelves[shelf].units.checked_add_signed(delta).expect("the units are there");
+                shelf
+            }
+        };
+        self.shelves[index].last_central_seq = seq;
+        if self.day.undated_counts && self.rng.u8(0..5) == 0 {
+            self.report_count(index, Some(seq), None);
+        }
+    }
+
+    fn happen(&mut self) -> Option<Step> {
+        let (index, qty) = (self.rng.usize(0..self.shelves.len()), self.rng.u64(1..=4));
+        self.last_id += 1;
+        let (id, shelf) = (self.last_id, &mut self.shelves[index]);
+        let has_enough = shelf.units >= qty;
+        let observed = match self.rng.u8(0..100) {
+            0..30 if has_enough => {
+                shelf.units -= qty;
+                shelf.sold += qty;
+                Observed::Sale(qty)
+            }
+            0..42 => {
+                let (units, observed) = if self.rng.bool() {
+                    (3 * qty, Observed::Delivery(3 * qty))
+                } else {
+                    (qty, Observed::Return(qty))
+                };
+                shelf.units += units;
+                shelf.received += units;
+                observed
+            }
+            42..48 if has_enough => {
+                shelf.units -= qty;
+                shelf.shrunk = true;
+                return None;
+            }
+            42..62 => {
+                self.count(index);
+                return None;
+            }
+            62..72 if has_enough => return Some(Step::Commit(Central::Order { id, shelf: index, qty })),
+            72..77 if has_enough => {
+                let to = (index + ITEMS * self.rng.usize(1..STORES)) % self.shelves.len();
+                return Some(Step::Commit(Central::Ship { id, from: index, to, qty }));
+            }
+            77..82 => return self.in_transit.pop().map(Step::Commit),
+            82..86 => {
+                let delta =
+                    if has_enough && self.rng.bool() { -qty.cast_signed() } else { qty.cast_signed() };
+                return Some(Step::Commit(Central::Adjust { id, shelf: index, delta }));
+            }
+            // The last store is offline all day.
+            _ => return self.deliver(index % (STORES - 1)),
+        };
+        self.report(index, observed, Some(self.now_ms));
+        None
+    }
+
+    fn count(&mut self, index: usize) {
+        let as_of_seq = self.rng.bool().then_some(self.shelves[index].last_central_seq);
+        self.report_count(index, as_of_seq, Some(self.now_ms));
+    }
+
+    fn report_count(&mut self, index: usize, as_of_seq: Option<u64>, at_ms: Option<i64>) {
+        self.shelves[index].shrunk = false;
+        self.report(index, Observed::Count { units: self.shelves[index].units, as_of_seq }, at_ms);
+        // A change in the same millisecond would look as if the count had seen it.
+        self.now_ms += 1;
+    }
+
+    fn report(&mut self, shelf: usize, observed: Observed, at_ms: Option<i64>) {
+        self.last_id += 1;
+        self.outboxes[shelf / ITEMS].push(Report { id: self.last_id, shelf, observed, at_ms });
+    }
+
+    /// A random subset of a store's outbox in random order. Some reports stay there, to be delivered again.
+    fn deliver(&mut self, store: usize) -> Option<Step> {
+        let outbox = &mut self.outboxes[store];
+        if outbox.is_empty() {
+            return None;
+        }
+        self.rng.shuffle(outbox);
+        let batch = outbox.split_off(self.rng.usize(0..outbox.len()));
+        outbox.extend(batch.iter().filter(|_| self.rng.u8(0..5) == 0));
+        Some(Step::Deliver(batch))
+    }
+}

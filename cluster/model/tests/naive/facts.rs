@@ -1,0 +1,226 @@
+//! Sales, receipts and counts from model version 3 on.
+//!
+//! A count is placed by classifying each of the row's movements in the ledger. From the leader's look-up this takes the count's
+//! time and any refusal, but not the sum, so it checks the look-up and the window of recent changes too.
+
+use holdfast_model::{
+    Cause, Command, CountLookup, CountTime, Fact, FactCause, FactKind, Movement, MovementKind, Occurred,
+    PastCount, Reason, ReceiptKind, Record, Refusal, RowHistory, RowKey, Seq, UtcMillis,
+};
+
+use super::{Decision, Naive, Who, fits, key, row_of};
+
+/// The fact in a command that reports one.
+pub fn fact_of(command: &Command) -> Option<Fact> {
+    let (store, item, kind, reason, reference, event) = match command.clone() {
+        Command::Fact(fact) => return Some(*fact),
+        Command::RecordSale { store, item, qty, reason, reference, event } => {
+            (store, item, FactKind::Sale(qty), reason, reference, event)
+        }
+        Command::Receive { store, item, qty, kind, reason, reference, event } => {
+            (store, item, FactKind::Receipt(qty, kind), reason, reference, event)
+        }
+        Command::Count { store, item, counted, as_of, reason, reference, event } => {
+            let kind = FactKind::Count { counted, as_of_seq: as_of.map(|basis| basis.seq) };
+            (store, item, kind, reason, reference, event)
+        }
+        _ => return None,
+    };
+    let mut fact = Fact::new(store, item, kind, event.map_or(Occurred::Unstated, Occurred::Event));
+    (fact.reason, fact.reference) = (reason, reference);
+    Some(fact)
+}
+
+fn stated(fact: &Fact) -> Option<UtcMillis> {
+    match &fact.occurred {
+        Occurred::At(at) => Some(*at),
+        Occurred::Event(event) => Some(event.occurred_at),
+        _ => None,
+    }
+}
+
+fn stated_of_change(movement: &Movement) -> Option<UtcMillis> {
+    match &movement.cause {
+        Cause::Fact(cause) if movement.kind != MovementKind::Counted => cause.occurred_at,
+        _ => None,
+    }
+}
+
+fn units_moved(movement: &Movement) -> i128 {
+    match movement.kind {
+        MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => movement.qty.into(),
+        MovementKind::Sold | MovementKind::Confirmed | MovementKind::TransferOut => -i128::from(movement.qty),
+        _ => 0,
+    }
+}
+
+impl Naive {
+    pub(super) fn timed_fact(&mut self, fact: &Fact, who: Who) -> Decision {
+        let row = &key(&fact.store, &fact.item);
+        self.known(row)?;
+        let who = &Who { reason: fact.reason.clone(), reference: fact.reference.clone(), ..who };
+        match fact.kind {
+            FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, who)?,
+            FactKind::Receipt(qty, kind) => {
+                self.timed_change(fact, row, qty.get().into(), Some(kind), who)?
+            }
+            FactKind::Count { counted, as_of_seq } => {
+                self.timed_count(fact, row, counted.into(), as_of_seq, who)?
+            }
+            other => unreachable!("{other:?}"),
+        }
+        Ok((self.row_outcome(row), None))
+    }
+
+    fn utc_now(&self) -> UtcMillis {
+        self.now.to_utc(self.utc_offset_ms.unwrap_or(0))
+    }
+
+    fn comparable(&self, time: CountTime) -> UtcMillis {
+        match time {
+            CountTime::Committed { at, at_utc, .. } if at_utc > self.utc_now() => {
+                at.to_utc(self.utc_offset_ms.unwrap_or(0))
+            }
+            CountTime::Committed { at_utc: time, .. } | CountTime::Stated(time) => time,
+            other => unreachable!("{other:?}"),
+        }
+    }
+
+    /// The movements of a row since it was last created, oldest first.
+    fn history(&self, row: &RowKey) -> Vec<&Movement> {
+        let created = self.row(row).expect("the row was looked up").movements[0].0;
+        let movements = self.ledger.iter().filter_map(Record::movement);
+        movements.filter(|movement| movement.seq >= created && row_of(movement) == *row).collect()
+    }
+
+    fn cause(
+        &self,
+        fact: &Fact,
+        row: &RowKey,
+        time: Option<UtcMillis>,
+        receipt: Option<ReceiptKind>,
+    ) -> Cause {
+        let event = if let Occurred::Event(event) = &fact.occurred { Some(event.id.clone()) } else { None };
+        let newest = time.and(self.history(row).into_iter().filter_map(stated_of_change).max());
+        match (event, time, receipt) {
+            (None, None, None) => Cause::Row,
+            (Some(event), None, None) => Cause::Event { event },
+            (event, ..) => Cause::Fact(FactCause::new(event, time, receipt, newest)),
+        }
+    }
+
+    fn timed_change(
+        &mut self,
+        fact: &Fact,
+        row: &RowKey,
+        units: i128,
+        receipt: Option<ReceiptKind>,
+        who: &Who,
+    ) -> Result<(), Refusal> {
+        let time = stated(fact).filter(|time| *time <= self.utc_now());
+        let counted_at = self.known(row)?.latest_count.map(|count| self.comparable(count));
+        let kind = if units < 0 { MovementKind::Sold } else { MovementKind::Received };
+        let cause = self.cause(fact, row, time, receipt);
+        self.unless_too_large(|naive| {
+            naive.book(row, kind, units.abs(), cause, who);
+            if time.is_some() && time <= counted_at {
+                let reason =
+                    Reason::new("the previous movement occurred before the latest count, which includes it");
+                naive.book(
+                    row,
+                    MovementKind::Counted,
+                    -units,
+                    Cause::Row,
+                    &Who { reason: reason.ok(), ..who.clone() },
+                );
+            }
+        })
+    }
+
+    fn timed_count(
+        &mut self,
+        fact: &Fact,
+        row: &RowKey,
+        counted: i128,
+        as_of_seq: Option<Seq>,
+        who: &Who,
+    ) -> Result<(), Refusal> {
+        let is_dated = as_of_seq.is_some() || stated(fact).is_some();
+        let lookup = if is_dated { fact.lookup.ok_or(Refusal::StaleLookup)? } else { CountLookup::OnArrival };
+        let (time, moved_since) = match lookup {
+            CountLookup::OnArrival => (
+                CountTime::Committed { seq: self.last_seq().next(), at: self.now, at_utc: self.utc_now() },
+                Some(0),
+            ),
+            CountLookup::SeqAhead => return Err(Refusal::SeqAhead { last: self.last_seq() }),
+            CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            CountLookup::Past(past) => (past.time, self.moved_since(row, &past, as_of_seq)?),
+            other => unreachable!("{other:?}"),
+        };
+        if !fits(counted) {
+            return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
+        }
+        let on_hand = self.known(row)?.on_hand();
+        let correction = moved_since.map_or(0, |moved| counted + moved - on_hand);
+        let cause =
+            self.cause(fact, row, stated(fact).filter(|_| matches!(time, CountTime::Stated(_))), None);
+        self.unless_too_large(|naive| {
+            naive.book(row, MovementKind::Counted, correction, cause, who);
+            if moved_since.is_some() {
+                naive.row_mut(row).latest_count = Some(time);
+            }
+        })
+    }
+
+    /// The net units that moved after a count. None if the row has a later count.
+    fn moved_since(
+        &self,
+        row: &RowKey,
+        past: &PastCount,
+        as_of_seq: Option<Seq>,
+    ) -> Result<Option<i128>, Refusal> {
+        let history = self.history(row);
+        let was_looked_up = history[0].seq <= past.read_at;
+        let (time, by_seq_alone) = match past.time {
+            CountTime::Stated(time) => (time, None),
+            CountTime::Committed { at_utc, seq, .. } => (at_utc, Some(seq)),
+            other => unreachable!("{other:?}"),
+        };
+        let unknown = || Refusal::UnknownItem { rows: vec![row.clone()], omitted: 0 };
+        let predates_row = by_seq_alone.is_some_and(|seq| seq < history[0].seq);
+        if predates_row && !(was_looked_up && past.history == RowHistory::Skipped) {
+            return Err(unknown());
+        }
+        let is_older = self.known(row)?.latest_count.is_some_and(|latest| match (by_seq_alone, latest) {
+            (Some(seq), CountTime::Committed { seq: latest, .. }) => seq < latest,
+            _ => self.comparable(past.time) < self.comparable(latest),
+        });
+        match past.history {
+            _ if is_older => return Ok(None),
+            RowHistory::Skipped if was_looked_up => return Err(Refusal::StaleLookup),
+            RowHistory::OutOfReach { oldest } if was_looked_up => {
+                return Err(Refusal::CursorCompacted { oldest });
+            }
+            _ => {}
+        }
+        let committed_before =
+            history.iter().rfind(|movement| movement.seq <= past.read_at && movement.at_utc <= time);
+        let last_seen = as_of_seq.or(committed_before.map(|movement| movement.seq)).unwrap_or(Seq(0));
+        let is_after = |movement: &Movement| match stated_of_change(movement) {
+            Some(occurred_at) => occurred_at > time && by_seq_alone.is_none_or(|seq| movement.seq > seq),
+            None => movement.seq > last_seen,
+        };
+        let sum = |keep: &dyn Fn(&Movement) -> bool| -> i128 {
+            history.iter().filter(|movement| keep(movement)).map(|movement| units_moved(movement)).sum()
+        };
+        // Where UTC has stepped back, the leader can only bound the times of trimmed movements.
+        if let RowHistory::SeenByCount(seen) = past.history
+            && was_looked_up
+            && history.iter().any(|movement| movement.seq < self.ledger_start && is_after(movement))
+        {
+            let looked_up = sum(&|movement| movement.seq <= past.read_at) - i128::from(seen);
+            return Ok(Some(looked_up + sum(&|movement| movement.seq > past.read_at && is_after(movement))));
+        }
+        Ok(Some(sum(&is_after)))
+    }
+}
