@@ -1,8 +1,9 @@
 //! The shelf oracle catches a planted bug that the audit cannot see.
 #![cfg(feature = "planted-bugs")]
 
+#[path = "it/chain/mod.rs"]
 mod chain;
-#[path = "chain/model.rs"]
+#[path = "it/chain_driver.rs"]
 mod driver;
 
 use holdfast_model::planted::{Bug, plant};

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::sync::atomic::{AtomicU32, Ordering};
 
 use tokio::process::{Child, Command};
 
@@ -34,13 +33,9 @@ pub(crate) fn peak_memory_bytes(process: u32) -> u64 {
     kib.map(|kib: u64| kib << 10).expect("the system tells how much memory a process has had")
 }
 
-/// An address of 127.0.0.0/8 that no other caller on this machine gets.
+/// A random address in 127.0.0.0/8. There are 16 million, so tests that run concurrently can all use the default ports.
 pub(crate) fn own_address() -> String {
-    static NEXT: AtomicU32 = AtomicU32::new(1);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let process = std::process::id();
-    assert!(number < 255, "a test run starts fewer nodes than an octet has numbers");
-    format!("127.{}.{}.{number}", 1 + (process >> 8) % 254, process & 0xff)
+    format!("127.{}.{}.{}", fastrand::u8(1..255), fastrand::u8(..), fastrand::u8(1..255))
 }
 
 /// How elections are timed unless a test says otherwise. Tests share a machine with builds and with each other, and a

@@ -15,12 +15,12 @@ mod host;
 mod ledger;
 mod log_file;
 mod many;
-#[path = "../../../cluster/replica/tests/log/memory_disk.rs"]
+#[path = "../../../cluster/replica/tests/it/memory_disk.rs"]
 mod memory_disk;
-#[path = "../../../cluster/model/tests/invariants/mod.rs"]
+#[path = "../../../cluster/model/tests/it/invariants/mod.rs"]
 #[allow(dead_code, reason = "the model's own tests look at more of it")]
 mod model_invariants;
-#[path = "../../../cluster/model/tests/naive/mod.rs"]
+#[path = "../../../cluster/model/tests/it/naive/mod.rs"]
 #[allow(dead_code, reason = "the model's own tests look at more of it")]
 mod naive;
 mod nemesis;
@@ -29,7 +29,7 @@ mod oracle;
 mod process;
 mod run;
 mod runtime;
-#[path = "../../../cluster/model/tests/sequence/mod.rs"]
+#[path = "../../../cluster/model/tests/it/sequence/mod.rs"]
 #[allow(dead_code, reason = "the model's own tests draw at other scales, too")]
 mod sequence;
 mod workload;

@@ -1,11 +1,9 @@
 //! Who is asked: redirects, what answers say of the leader, dead and silent nodes.
 
-mod support;
-
+use crate::support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{Adjust, ErrorCode};
 use holdfast_sdk::model::{ItemId, Reason, StoreId};
-use support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
 
 fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())

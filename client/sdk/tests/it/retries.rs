@@ -1,14 +1,12 @@
 //! What is repeated, what is not, and under which id or key.
 
-mod support;
-
 use std::time::{Duration, Instant};
 
+use crate::support::{Act, Node, client, held, hold, impatient, nobody, row};
 use holdfast_sdk::api::{Adjust, ConfirmHold, ErrorCode, ReleaseHold, Sale};
 use holdfast_sdk::model::{HoldId, ItemId, Reason, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
-use support::{Act, Node, client, held, hold, impatient, nobody, row};
 
 fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())

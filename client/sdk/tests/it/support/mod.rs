@@ -1,7 +1,5 @@
 //! Nodes that answer as a test tells them: real sockets, no cluster. Only the sdk's tests use them.
 
-#![allow(dead_code, reason = "each test file uses a part of it")]
-
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -1,6 +1,6 @@
 //! The shelf oracle end to end: stores report through the sync service while the leader is killed.
 
-#[path = "../../../cluster/model/tests/chain/mod.rs"]
+#[path = "../../../../cluster/model/tests/it/chain/mod.rs"]
 mod chain;
 
 use chain::{Central, Chain, Day, Observed, Report, Shelf, Step};

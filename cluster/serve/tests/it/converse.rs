@@ -1,17 +1,15 @@
 //! Plain requests are answered here and all others by hyper. Nobody can tell which way it was.
 
-mod common;
-
 use std::convert::Infallible;
 use std::sync::Arc;
 
+use crate::common::{ASK, PATIENCE, read_to, start};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
-use common::{ASK, PATIENCE, read_to, start};
 use futures_util::stream;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;

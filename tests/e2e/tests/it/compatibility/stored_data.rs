@@ -8,7 +8,7 @@ use holdfast_model::MODEL_VERSION;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::fixture_dir;
+use super::fixture_dir;
 
 macro_rules! releases {
     ($($module:ident = $commit:literal,)*) => {$(

@@ -1,16 +1,14 @@
 //! What is done to whole holds by a client that gathers: one batch for all who ask at the same time, and the ordinary way for whom
 //! that brings nothing.
 
-mod support;
-
 use std::time::{Duration, Instant};
 
+use crate::support::{Act, Node, client, held, hold, impatient};
 use holdfast_sdk::api::{CALLS_PATH, ConfirmHold, ErrorCode, Hold, WireBatch};
 use holdfast_sdk::model::{
     ClusterTime, Command, HoldId, HoldStatus, HoldView, Outcome, Refusal, Reply, Seq, codec,
 };
 use holdfast_sdk::{Client, Error, Options};
-use support::{Act, Node, client, held, hold, impatient};
 
 fn id() -> HoldId {
     held()["holdId"].as_str().unwrap().parse().unwrap()

@@ -1,13 +1,11 @@
 //! Batches in both encodings, and pages as streams.
 
-mod support;
-
+use crate::support::{Act, Node, client, impatient, row};
 use futures_util::TryStreamExt;
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{BatchCommand, OCTET_STREAM, WireBatch};
 use holdfast_sdk::model::{Command, HoldId, ItemId, Line, Outcome, Quantity, Reply, Seq, StoreId, codec};
 use serde_json::json;
-use support::{Act, Node, client, impatient, row};
 
 fn commands() -> Vec<BatchCommand> {
     let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());

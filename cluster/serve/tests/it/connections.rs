@@ -1,10 +1,8 @@
 //! Connections over real sockets: how many there may be, and how they end.
 
-mod common;
-
+use crate::common::{ASK, PATIENCE, read_to};
 use axum::Router;
 use axum::routing::get;
-use common::{ASK, PATIENCE, read_to};
 use holdfast_serve::listen;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -14,7 +12,7 @@ use tokio::time::timeout;
 async fn start(
     connections: usize,
 ) -> (std::net::SocketAddr, oneshot::Sender<()>, tokio::task::JoinHandle<()>) {
-    common::start(Router::new().route("/", get(|| async { "served" })), connections).await
+    crate::common::start(Router::new().route("/", get(|| async { "served" })), connections).await
 }
 
 /// Asks on a new connection, and returns it with what was answered.

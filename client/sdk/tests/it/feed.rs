@@ -1,12 +1,10 @@
 //! The feed through nodes that come and go, and snapshots that are whole or not.
 
-mod support;
-
+use crate::support::{Act, Node, client, impatient, nobody, row};
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_sdk::api::{Cursor, ErrorCode, Problem, Row};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use serde_json::{Value, json};
-use support::{Act, Node, client, impatient, nobody, row};
 
 const EPOCH: &str = "0197f1d2";
 

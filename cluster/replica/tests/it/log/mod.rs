@@ -4,7 +4,6 @@ mod damage;
 mod failing;
 mod file_disk;
 mod group_commit;
-mod memory_disk;
 mod model;
 mod reading;
 mod segments;
@@ -27,7 +26,7 @@ use openraft::type_config::TypeConfigExt;
 use openraft::{EntryPayload, RaftLogReader};
 use openraft_rt_tokio::TokioRuntime;
 
-use memory_disk::MemoryDisk;
+use crate::memory_disk::MemoryDisk;
 
 /// Logs on real files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

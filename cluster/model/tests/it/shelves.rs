@@ -2,9 +2,7 @@
 //!
 //! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days.
 
-mod chain;
-#[path = "chain/model.rs"]
-mod driver;
+use crate::chain_driver as driver;
 
 const DEFAULT_SEEDS: u64 = 10_000;
 

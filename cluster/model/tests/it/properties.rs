@@ -2,10 +2,6 @@
 //!
 //! How long a property takes is set by its number of cases: `PROPTEST_CASES` raises all of them together.
 
-mod invariants;
-mod naive;
-mod sequence;
-
 use std::collections::BTreeSet;
 
 use holdfast_model::{
@@ -16,9 +12,9 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 
-use invariants::Witness;
-use naive::Naive;
-use sequence::{Scale, Step, Writer, rows, steps};
+use crate::invariants::Witness;
+use crate::naive::Naive;
+use crate::sequence::{Scale, Step, Writer, rows, steps};
 
 /// Steps of the longest sequences.
 const LONG: usize = 100;

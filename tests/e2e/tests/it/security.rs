@@ -245,7 +245,7 @@ async fn routes_of_order(order: &Http) -> Vec<Access> {
     routes.map(known).collect()
 }
 
-/// `cargo test -p holdfast-e2e --test security every_route -- --nocapture` prints the table.
+/// `cargo test --workspace --test it security::every_route -- --nocapture` prints the table.
 #[tokio::test]
 async fn every_route_lets_in_who_may_and_nobody_else() {
     let issuer = Issuer::make();

@@ -5,7 +5,7 @@ mod stored_data;
 // The program is frozen, so later lints and deprecations must not force an edit.
 #[rustfmt::skip]
 #[allow(deprecated, clippy::all, clippy::pedantic)]
-#[path = "../../../fixtures/42a3f96/sdk_program.rs"]
+#[path = "../../../../fixtures/42a3f96/sdk_program.rs"]
 mod sdk_program;
 
 use std::path::{Path, PathBuf};

@@ -6,8 +6,6 @@ mod distance;
 mod expiry;
 mod identity;
 mod member;
-#[path = "../log/memory_disk.rs"]
-mod memory_disk;
 mod reads;
 mod restart;
 mod snapshots;
@@ -24,7 +22,7 @@ use holdfast_replica::network::{Channel, Network};
 use holdfast_replica::types::Host;
 use openraft_rt_tokio::TokioRuntime;
 
-use memory_disk::{Crash, MemoryDisk};
+use crate::memory_disk::{Crash, MemoryDisk};
 
 /// A member on a disk that can fail, and lose what was not synced.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

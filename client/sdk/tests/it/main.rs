@@ -1,0 +1,8 @@
+//! Integration tests of the SDK against scripted nodes on real sockets.
+
+mod batches_and_pages;
+mod fast_path;
+mod feed;
+mod leader;
+mod retries;
+mod support;

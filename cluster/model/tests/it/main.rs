@@ -1,0 +1,11 @@
+//! Integration tests of the model. The golden scripts and the planted bug have test targets of their own.
+
+mod chain;
+mod chain_driver;
+mod invariants;
+mod late_counts;
+mod limits;
+mod naive;
+mod properties;
+mod sequence;
+mod shelves;

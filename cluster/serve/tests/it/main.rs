@@ -1,0 +1,5 @@
+//! Integration tests of the HTTP listener on real sockets.
+
+mod common;
+mod connections;
+mod converse;

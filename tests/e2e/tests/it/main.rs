@@ -1,0 +1,37 @@
+//! End-to-end tests with real processes.
+
+mod abuse;
+mod api;
+mod api_doc;
+mod backup;
+mod calls;
+mod commands;
+mod compatibility;
+mod damage;
+mod dashboard;
+mod dashboard_session;
+mod deadlines;
+mod failures;
+mod feed;
+mod feed_failures;
+mod forwarding;
+mod full_disk;
+mod kills;
+mod late_facts;
+mod metrics;
+mod order_service;
+mod order_survives;
+mod orders;
+mod quota;
+mod registry;
+mod runbook;
+mod security;
+mod shelves;
+mod sinks;
+mod snapshot_transfer;
+mod sync;
+mod sync_events;
+mod sync_streams;
+mod sync_survives;
+mod tls;
+mod traces;
