@@ -6,8 +6,8 @@
 use std::fmt;
 use std::marker::PhantomData;
 
-use bincode::de::BorrowDecoder;
-use bincode::de::read::Reader;
+use bincode::de::read::{Reader, SliceReader};
+use bincode::de::{BorrowDecoder, Decoder, DecoderImpl};
 use bincode::enc::Encoder;
 use bincode::enc::write::Writer;
 use bincode::error::{DecodeError, EncodeError};
@@ -34,16 +34,25 @@ const LARGEST: usize = 256 << 20;
 
 const CONFIG: bincode::config::Configuration = bincode::config::standard();
 
-/// Reads `$body` with `$read` and a limit for its length.
-macro_rules! limited {
-    ($body:expr, $read:path) => {
-        match $body.len() {
-            ..=SMALL => $read($body, CONFIG.with_limit::<{ SMALL * COUNTED_PER_BYTE }>()),
-            ..=MEDIUM => $read($body, CONFIG.with_limit::<{ MEDIUM * COUNTED_PER_BYTE }>()),
-            ..=LARGE => $read($body, CONFIG.with_limit::<{ LARGE * COUNTED_PER_BYTE }>()),
-            _ => $read($body, CONFIG.with_limit::<{ LARGEST * COUNTED_PER_BYTE }>()),
-        }
-    };
+/// The decoder's limit is part of its type, and each type compiles its own copy of every `decode` function. So there is one
+/// limit, and a shorter record starts with part of it already used.
+const LIMIT: usize = LARGEST * COUNTED_PER_BYTE;
+
+/// Decodes all of a record, within the limit for its length.
+fn decode_whole<'de, T: BorrowDecode<'de, ()>>(bytes: &'de [u8]) -> Result<T, CodecError> {
+    let body = body_of(bytes)?;
+    let size_class = [SMALL, MEDIUM, LARGE].into_iter().find(|class| body.len() <= *class).unwrap_or(LARGEST);
+    let mut decoder = DecoderImpl::new(SliceReader::new(body), CONFIG.with_limit::<LIMIT>(), ());
+    decoder.claim_bytes_read(LIMIT - size_class * COUNTED_PER_BYTE)?;
+    let value = T::borrow_decode(&mut decoder)?;
+    let reader = decoder.reader();
+    if reader.peek_read(1).is_none() {
+        return Ok(value);
+    }
+    // The reader does not expose its remaining length, so find it bit by bit.
+    let bits = (0..usize::BITS).rev().map(|bit| 1 << bit);
+    let trailing = bits.fold(0, |known, bit| reader.peek_read(known | bit).map_or(known, <[u8]>::len));
+    Err(CodecError::Trailing(trailing))
 }
 
 /// What is rare is read and written by serde also as a part of what [`encode_fast`] writes.
@@ -155,8 +164,7 @@ pub(crate) fn encode_in<'a, T: Serialize>(value: &T, buffer: &'a mut [u8]) -> &'
 /// # Errors
 /// When the bytes are empty, of another format, damaged, or longer than the value.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
-    let body = body_of(bytes)?;
-    whole(body, limited!(body, bincode::serde::decode_from_slice))
+    decode_whole(bytes).map(|bincode::serde::BorrowCompat(value)| value)
 }
 
 /// What [`decode`] makes of `bytes`, without serde: see [`encode_fast`].
@@ -164,8 +172,7 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
 /// # Errors
 /// As [`decode`].
 pub fn decode_fast<T: for<'de> BorrowDecode<'de, ()>>(bytes: &[u8]) -> Result<T, CodecError> {
-    let body = body_of(bytes)?;
-    whole(body, limited!(body, bincode::borrow_decode_from_slice))
+    decode_whole(bytes)
 }
 
 /// What follows the format byte.
@@ -174,15 +181,6 @@ fn body_of(bytes: &[u8]) -> Result<&[u8], CodecError> {
         None => Err(CodecError::Empty),
         Some((&FORMAT, body)) => Ok(body),
         Some((&found, _)) => Err(CodecError::Format { found }),
-    }
-}
-
-/// The value, when it took all bytes of `body`.
-fn whole<T>(body: &[u8], read: Result<(T, usize), DecodeError>) -> Result<T, CodecError> {
-    let (value, used) = read?;
-    match body.len() - used {
-        0 => Ok(value),
-        trailing => Err(CodecError::Trailing(trailing)),
     }
 }
 
@@ -269,6 +267,7 @@ mod tests {
         assert!(matches!(decode::<u64>(&[9, 1]), Err(CodecError::Format { found: 9 })));
         assert!(matches!(decode::<u64>(&[FORMAT]), Err(CodecError::Decode(_))));
         assert!(matches!(decode::<u64>(&[FORMAT, 1, 2]), Err(CodecError::Trailing(1))));
+        assert!(matches!(decode::<u64>(&[FORMAT, 1, 2, 3, 4, 5, 6]), Err(CodecError::Trailing(5))));
     }
 
     #[test]
