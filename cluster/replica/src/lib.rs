@@ -1,63 +1,36 @@
-//! Raft around the model: log, vote, snapshots, ledger, cluster clock and peers.
+//! Replicates the inventory model through Raft. `node` calls [`Replica`]; no other product crate names an openraft type, and nothing
+//! here knows HTTP. A replica runs on a [`host::Host`], so the simulator can run the same code.
 //!
-//! No other crate names a type of the consensus library. `node` calls [`Replica`]; nothing here knows HTTP. What runs a
-//! replica is a [`types::Host`]: a runtime, a disk and a network, so that a simulator can be one.
+//! The files beside this one are the facade and start-up. Below them, each folder imports only from those after it:
+//! `backup`, `membership`, `raft`, `transport`, `storage`, `types`, `host`.
 
-mod appends;
 pub mod backup;
-mod clock;
-mod clock_sync;
-mod commits;
-mod compare;
-pub mod disk;
-mod error;
-pub mod file_disk;
-mod followers;
-mod founding;
-mod fresh;
-pub mod identity;
-pub mod ledger;
-mod live;
-pub mod log;
-mod machine;
-mod members;
-mod meters;
-mod moment;
-pub mod network;
-mod options;
-mod peers;
-mod places;
-mod proposer;
-mod queue;
-mod reads;
-mod rebuild;
-mod recover;
+pub mod host;
+mod membership;
+mod open;
+mod raft;
 mod replica;
-mod service;
-pub mod snapshot;
+mod runtime;
 mod start;
-mod state;
-mod status;
-mod stop;
+pub mod storage;
 mod tail;
-mod tcp;
 #[cfg(test)]
 mod tests;
+pub mod transport;
 pub mod types;
-mod window;
-pub mod wire;
 pub mod workbench;
 
-pub use error::{AdminError, LedgerError, ReadError, StartError, SubmitError, Submitted};
-pub use live::{Live, recover_alone, wall_clock};
-pub use meters::Meters;
-pub use moment::Moment;
-pub use options::{Member, NodeId, Options, Timing};
+pub use host::tcp::Detours;
+pub use host::{Host, Live, Moment, Random, wall_clock};
+pub use open::recover_alone;
 pub use replica::Replica;
-pub use start::{Parts, Random};
-pub use state::Witness;
-pub use status::{MemberStatus, Role, Status};
-pub use tcp::Detours;
+pub use start::Parts;
+pub use storage::applied_state::Witness;
+pub use storage::meters::Meters;
+pub use types::{
+    AdminError, LedgerError, Member, MemberStatus, NodeId, Options, ReadError, Role, StartError, Status,
+    SubmitError, Submitted, Timing,
+};
 
 /// Log directives that quieten the libraries below: what an operator acts on is told by this crate.
 pub const LIBRARY_LOG_DIRECTIVES: &str = "openraft=off,sled=warn";

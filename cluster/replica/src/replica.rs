@@ -6,56 +6,27 @@ use std::time::Duration;
 
 use holdfast_metrics::Histogram;
 use holdfast_model::{ClusterTime, Inventory, Movement, Record, Request, Seq};
-use openraft::alias::InstantOf;
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::{AsyncRuntime, Raft, ServerState};
+use openraft::{AsyncRuntime, ServerState};
 
-use crate::clock::Clock;
-use crate::disk::Disk as _;
-use crate::ledger::Reader;
-use crate::machine::Machine;
-use crate::members;
-use crate::peers::Peers;
-use crate::queue::{Fate, Queue};
-use crate::reads::ReadRounds;
-use crate::service::Service;
-use crate::state::State;
-use crate::stop::Stop;
-use crate::types::{Host, Types};
-use crate::{
-    AdminError, LedgerError, Live, Member, MemberStatus, Meters, Moment, NodeId, ReadError, Role, Status,
-    SubmitError, Submitted,
+use crate::backup::{Backup, BackupError};
+use crate::host::disk::Disk as _;
+use crate::host::{Host, Live};
+use crate::membership::change;
+use crate::raft::{LEADER_POLL, RaftNode};
+use crate::storage::ledger::Reader;
+use crate::storage::meters::Meters;
+use crate::types::{
+    AdminError, LedgerError, Member, MemberStatus, NodeId, ReadError, Role, Status, SubmitError, Submitted,
 };
 
-/// Between two looks at whether a leader is there, or fit to take commands.
-const LEADER_POLL: Duration = Duration::from_millis(10);
-
 /// One member's share of the replicated store. Cheap to clone: a handle.
-pub struct Replica<H: Host = Live>(pub(crate) Arc<Inner<H>>);
+pub struct Replica<H: Host = Live>(pub(crate) Arc<RaftNode<H>>);
 
 impl<H: Host> Clone for Replica<H> {
     fn clone(&self) -> Self {
         Self(self.0.clone())
     }
-}
-
-pub(crate) struct Inner<H: Host> {
-    pub raft: Raft<Types<H>, Machine<H>>,
-    pub peers: Peers<H>,
-    pub service: Service<H>,
-    pub state: Arc<State>,
-    pub queue: Arc<Queue>,
-    pub clock: Arc<Clock<InstantOf<Types<H>>>>,
-    pub reads: Arc<ReadRounds<H>>,
-    pub stop: Arc<Stop>,
-    pub files: crate::start::Files<H>,
-}
-
-/// Who leads, as far as this member knows.
-enum Leader {
-    Me,
-    Other(Member),
-    Nobody,
 }
 
 impl<H: Host> Replica<H> {
@@ -73,50 +44,7 @@ impl<H: Host> Replica<H> {
         requests: &mut Vec<Request>,
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
-        let mut ticket = None;
-        let attempt = self.submit_until_handed(requests, &mut ticket, timeout);
-        match H::Runtime::timeout(timeout, attempt).await {
-            Ok(done) => done,
-            Err(_) => match ticket.as_ref().map(crate::queue::Ticket::cancel) {
-                Some(false) => Err(SubmitError::OutcomeUnknown),
-                Some(true) | None => Err(SubmitError::NoLeader),
-            },
-        }
-    }
-
-    async fn submit_until_handed(
-        &self,
-        requests: &mut Vec<Request>,
-        ticket: &mut Option<crate::queue::Ticket>,
-        timeout: Duration,
-    ) -> Result<Submitted, SubmitError> {
-        let start = Moment::<H>::now();
-        loop {
-            self.check_running().map_err(SubmitError::Stopped)?;
-            match self.leader() {
-                Leader::Other(leader) => return Err(SubmitError::NotLeader { leader }),
-                Leader::Nobody => H::Runtime::sleep(LEADER_POLL).await,
-                Leader::Me => {
-                    let bytes = self.read(|inventory| inventory.memory_bytes(requests));
-                    // Computed for each attempt, because cluster time can jump while this member takes over as leader.
-                    let deadline = self.0.clock.after(timeout.saturating_sub(start.elapsed()));
-                    let queued = self.0.queue.push(std::mem::take(requests), bytes, deadline);
-                    let mine =
-                        ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
-                    match mine.fate().await {
-                        Fate::Applied(replies) => {
-                            return Ok(Submitted { replies, applied_seq: self.0.state.applied_seq() });
-                        }
-                        Fate::Unknown => return Err(SubmitError::OutcomeUnknown),
-                        Fate::NotHanded(given_back) => {
-                            *requests = given_back;
-                            *ticket = None;
-                            H::Runtime::sleep(LEADER_POLL).await;
-                        }
-                    }
-                }
-            }
-        }
+        self.0.submit(requests, timeout).await
     }
 
     /// Waits until this member's state includes all that was acknowledged anywhere before the call.
@@ -124,22 +52,12 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// When that cannot be had before `timeout`.
     pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
-        let wait = async {
-            loop {
-                self.check_running().map_err(ReadError::Stopped)?;
-                if let Some(index) = self.0.reads.next_index().await {
-                    self.0.state.wait_until(|state| state.applied_index() >= index).await;
-                    return Ok(());
-                }
-                H::Runtime::sleep(LEADER_POLL).await;
-            }
-        };
-        H::Runtime::timeout(timeout, wait).await.unwrap_or(Err(ReadError::NoLeader))
+        self.0.read_barrier(timeout).await
     }
 
     /// Looks at the state as this member has it.
     pub fn read<T>(&self, look: impl FnOnce(&Inventory) -> T) -> T {
-        self.0.state.look(|at| look(&at.inventory))
+        self.0.read(look)
     }
 
     /// Records of the ledger after `after`, at most `limit`, oldest first.
@@ -192,7 +110,7 @@ impl<H: Host> Replica<H> {
     /// The first movement that is to be had of this member: the same on every member, unless this one has lost a part
     /// of its ledger that no other has either.
     pub fn ledger_start(&self) -> Seq {
-        self.read(Inventory::ledger_start).max(self.0.state.ledger.start())
+        self.0.ledger_start()
     }
 
     /// The ledger is trimmed block by block, but what is to be seen of it starts at one sequence.
@@ -208,11 +126,7 @@ impl<H: Host> Replica<H> {
 
     /// Who leads, as far as this member knows.
     pub fn leading(&self) -> Option<Member> {
-        match self.leader() {
-            Leader::Me => Some(self.0.peers.me().member.clone()),
-            Leader::Other(member) => Some(member),
-            Leader::Nobody => None,
-        }
+        self.0.leading()
     }
 
     /// Whether this member leads.
@@ -319,7 +233,7 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`].
     pub async fn add_member(&self, member: Member, voter: bool, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, members::add(self, member, voter)).await
+        self.within(timeout, change::add(&self.0, member, voter)).await
     }
 
     /// Makes a learner a voter.
@@ -327,7 +241,7 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`].
     pub async fn promote(&self, id: NodeId, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, members::promote(self, id)).await
+        self.within(timeout, change::promote(&self.0, id)).await
     }
 
     /// Takes a member out for good.
@@ -335,7 +249,7 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`].
     pub async fn remove_member(&self, id: NodeId, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, members::remove(self, id)).await
+        self.within(timeout, change::remove(&self.0, id)).await
     }
 
     /// Hands leadership to `to`, or to the most up-to-date voter.
@@ -343,7 +257,7 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`].
     pub async fn transfer_leadership(&self, to: Option<NodeId>, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, members::transfer(self, to)).await
+        self.within(timeout, change::transfer(&self.0, to)).await
     }
 
     /// Raises the version of the rules to `to`, or to the highest that this member knows. It never goes back.
@@ -351,7 +265,7 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// See [`AdminError`]; [`AdminError::ModelVersion`] names the members that do not know it, or do not say so.
     pub async fn raise_model_version(&self, to: Option<u32>, timeout: Duration) -> Result<(), AdminError> {
-        self.within(timeout, members::raise_model_version(self, to)).await
+        self.within(timeout, change::raise_model_version(&self.0, to)).await
     }
 
     /// Takes a snapshot now; returns its index.
@@ -366,7 +280,7 @@ impl<H: Host> Replica<H> {
                 let trigger = self.0.raft.trigger().snapshot().await;
                 trigger.map_err(|error| AdminError::Stopped(error.to_string()))?;
                 H::Runtime::sleep(LEADER_POLL).await;
-                self.check_running().map_err(AdminError::Stopped)?;
+                self.0.check_running().map_err(AdminError::Stopped)?;
                 let newest = self.0.files.snapshots.newest().and_then(|file| file.head.last);
                 if let Some(last) = newest.filter(|last| last.index >= upto) {
                     return Ok(last.index);
@@ -374,6 +288,15 @@ impl<H: Host> Replica<H> {
             }
         };
         self.within(timeout, take).await
+    }
+
+    /// Begins a backup of what this member has applied, that goes on from the backup whose first line is `since`; a full
+    /// one when there is none. Blocks.
+    ///
+    /// # Errors
+    /// When it cannot go on from that, or this member lacks a part of the ledger.
+    pub fn backup(&self, since: Option<&str>) -> Result<Backup<H>, BackupError> {
+        Backup::begin(&self.0, since)
     }
 
     /// Hands over leadership, stops, and makes everything durable.
@@ -397,20 +320,5 @@ impl<H: Host> Replica<H> {
         work: impl Future<Output = Result<T, AdminError>> + Send,
     ) -> Result<T, AdminError> {
         H::Runtime::timeout(timeout, work).await.unwrap_or(Err(AdminError::OutcomeUnknown))
-    }
-
-    fn check_running(&self) -> Result<(), String> {
-        self.0.stop.reason().map_or(Ok(()), |reason| Err(reason.to_owned()))
-    }
-
-    fn leader(&self) -> Leader {
-        if self.0.raft.is_leader() {
-            return Leader::Me;
-        }
-        let leader = self.0.raft.metrics().borrow_watched().current_leader;
-        match leader.and_then(|id| self.0.peers.peer(id)) {
-            Some(peer) if peer.member.id != self.0.peers.me().member.id => Leader::Other(peer.member),
-            _ => Leader::Nobody,
-        }
     }
 }

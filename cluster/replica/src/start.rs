@@ -1,7 +1,6 @@
 //! How a replica comes up: opens the directory, recovers, joins the others, and sets its tasks going.
 
 use std::error::Error as _;
-use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -11,35 +10,27 @@ use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft, SnapshotPolicy};
 use parking_lot::Mutex;
 
-use crate::clock::Clock;
-use crate::compare;
-use crate::disk::Disk;
-use crate::followers::Followers;
-use crate::founding;
-use crate::identity::Identity;
-use crate::ledger::{Ledger, Place};
-use crate::log::{Limits, Log};
-use crate::machine::Machine;
-use crate::moment::Moment;
-use crate::peers::{self, Peers};
-use crate::places::Places;
-use crate::proposer::{Proposer, WallClock};
-use crate::queue::{MAX_ENTRY_BYTES, Queue};
-use crate::reads::ReadRounds;
-use crate::rebuild;
-use crate::replica::{Inner, Replica};
-use crate::service::{self, Service};
-use crate::snapshot::Snapshots;
-use crate::state::{At, State, Witness};
-use crate::stop::Stop;
-use crate::types::{ClusterId, Host, Peer};
-use crate::{Options, StartError};
-
-/// Between two looks at whether the log has outgrown the last snapshot, and at what else runs in the background.
-const HOUSEKEEPING: Duration = Duration::from_millis(200);
-
-/// Makes random 128-bit numbers, for the ids of clusters and directories.
-pub type Random = Arc<dyn Fn() -> u128 + Send + Sync>;
+use crate::host::disk::Disk;
+use crate::host::{Host, Moment, Random, WallClock, detach};
+use crate::membership::bootstrap;
+use crate::raft::cluster_clock::Clock;
+use crate::raft::peer_service::{self, Service};
+use crate::raft::proposal_queue::{MAX_ENTRY_BYTES, Queue};
+use crate::raft::proposer::Proposer;
+use crate::raft::read_index::ReadRounds;
+use crate::raft::state_machine::Machine;
+use crate::raft::{RaftNode, clock_sync, compaction, consistency_check, ledger_repair};
+use crate::replica::Replica;
+use crate::storage::Files;
+use crate::storage::applied_state::{At, State, Witness};
+use crate::storage::identity::Identity;
+use crate::storage::ledger::{Ledger, Place};
+use crate::storage::log::{Limits, Log};
+use crate::storage::snapshot::Snapshots;
+use crate::transport::follower_acks::Followers;
+use crate::transport::inflight_limiter::Places;
+use crate::transport::peer_client::{self, Peers};
+use crate::types::{Options, Peer, StartError, Stop};
 
 /// What a host gives to a replica.
 pub struct Parts<H: Host> {
@@ -59,14 +50,6 @@ pub struct Parts<H: Host> {
     pub random: Random,
     /// Sees what is applied; nobody does in production.
     pub witness: Option<Arc<dyn Witness>>,
-}
-
-/// What a replica keeps on disk.
-pub(crate) struct Files<H: Host> {
-    pub disk: H::Disk,
-    pub identity: Arc<Identity<H::Disk>>,
-    pub snapshots: Arc<Snapshots<H::Disk>>,
-    pub log: Log<H>,
 }
 
 impl<H: Host> Replica<H> {
@@ -92,7 +75,7 @@ impl<H: Host> Replica<H> {
         let state = recovered.state;
         let snapshots = recovered.snapshots;
         let log = recovered.log;
-        let peers = Peers::new(peers::Inner {
+        let peers = Peers::new(peer_client::Inner {
             network: parts.network.clone(),
             disk: disk.clone(),
             identity: identity.clone(),
@@ -126,7 +109,7 @@ impl<H: Host> Replica<H> {
         }
         raft.run();
         let reads = Arc::new(ReadRounds::new(options.read_lease, peers.clone()));
-        let service = Service::new(service::Inner {
+        let service = Service::new(peer_service::Inner {
             raft: raft.clone(),
             me,
             identity: identity.clone(),
@@ -152,7 +135,8 @@ impl<H: Host> Replica<H> {
             places: Places::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
         };
         let files = Files { disk, identity, snapshots, log };
-        let replica = Self(Arc::new(Inner { raft, peers, service, state, queue, clock, reads, stop, files }));
+        let replica =
+            Self(Arc::new(RaftNode { raft, peers, service, state, queue, clock, reads, stop, files }));
         replica.set_going(options, proposer, suspect, parts.random);
         Ok(replica)
     }
@@ -163,27 +147,22 @@ impl<H: Host> Replica<H> {
     }
 
     fn set_going(&self, options: Options, proposer: Proposer<H>, suspect: Arc<AtomicBool>, random: Random) {
-        let inner = &self.0;
+        let node = &self.0;
         detach::<H>(proposer.run());
-        detach::<H>(inner.reads.clone().run(inner.raft.clone()));
-        detach::<H>(watch_for_end(self.clone()));
-        detach::<H>(keep_house(self.clone(), options.snapshot_min_log_bytes));
-        detach::<H>(rebuild::run(self.clone()));
-        detach::<H>(crate::clock_sync::run(self.clone()));
-        detach::<H>(drop_trimmed(self.clone()));
+        detach::<H>(node.reads.clone().run(node.raft.clone()));
+        detach::<H>(watch_for_end(node.clone()));
+        detach::<H>(compaction::keep_house(node.clone(), options.snapshot_min_log_bytes));
+        detach::<H>(ledger_repair::run(node.clone()));
+        detach::<H>(clock_sync::run(node.clone()));
+        detach::<H>(compaction::drop_trimmed(node.clone()));
         if let Some(every) = options.compare_every {
-            detach::<H>(compare::run(self.clone(), every));
+            detach::<H>(consistency_check::run(node.clone(), every));
         }
         if suspect.load(Ordering::Acquire) {
-            detach::<H>(clear_suspicion(self.clone(), suspect));
+            detach::<H>(clear_suspicion(node.clone(), suspect));
         }
-        detach::<H>(find_cluster(self.clone(), options, random));
+        detach::<H>(bootstrap::find_cluster(node.clone(), options, random));
     }
-}
-
-/// Sets a task going that ends by itself.
-pub fn detach<H: Host>(task: impl Future<Output = ()> + Send + 'static) {
-    drop(H::Runtime::spawn(task));
 }
 
 /// Waits until no lease can last that this member granted before it ended: a leader that it answered just then may answer
@@ -280,8 +259,8 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
 }
 
 /// Tells why, when the consensus library ends by itself; counts leaders until then.
-async fn watch_for_end<H: Host>(replica: Replica<H>) {
-    let mut metrics = replica.0.raft.metrics();
+async fn watch_for_end<H: Host>(node: Arc<RaftNode<H>>) {
+    let mut metrics = node.raft.metrics();
     let mut last_leader = None;
     loop {
         let (state, leader) = {
@@ -289,119 +268,37 @@ async fn watch_for_end<H: Host>(replica: Replica<H>) {
             (seen.running_state.clone(), seen.current_leader)
         };
         if leader.is_some() && leader != last_leader {
-            holdfast_metrics::one(&replica.0.state.meters.leader_changes);
+            holdfast_metrics::one(&node.state.meters.leader_changes);
             last_leader = leader;
         }
         if let Err(fatal) = state {
             // The library says at length what it was doing; what went wrong there is what an operator acts on.
             let cause = fatal.source().map_or_else(|| fatal.to_string(), ToString::to_string);
-            replica.0.stop.halt(cause);
+            node.stop.halt(cause);
             return;
         }
         if metrics.changed().await.is_err() {
-            replica.0.stop.halt("the replica has ended".to_owned());
+            node.stop.halt("the replica has ended".to_owned());
             return;
-        }
-    }
-}
-
-/// Takes a snapshot when the log since the last one has outgrown it, and cuts the log behind the older of the two.
-async fn keep_house<H: Host>(replica: Replica<H>, min_log_bytes: u64) {
-    let inner = &replica.0;
-    while inner.stop.reason().is_none() {
-        H::Runtime::sleep(HOUSEKEEPING).await;
-        inner.service.drop_stale_incoming().await;
-        let newest = inner.files.snapshots.newest();
-        let outgrown = newest.map_or(0, |file| file.size_bytes).max(min_log_bytes);
-        if inner.state.log_bytes_since_snapshot() > outgrown && inner.raft.trigger().snapshot().await.is_err()
-        {
-            return;
-        }
-        let floor = inner.files.snapshots.purge_floor();
-        if let Some(floor) = floor.filter(|floor| Some(*floor) > inner.files.log.last_purged())
-            && inner.raft.trigger().purge_log(floor.index).await.is_err()
-        {
-            return;
-        }
-    }
-}
-
-/// Drops what was trimmed from the ledger, for as long as that can be done.
-async fn drop_trimmed<H: Host>(replica: Replica<H>) {
-    let inner = &replica.0;
-    while inner.stop.reason().is_none() {
-        let ledger = inner.state.ledger.clone();
-        match inner.files.disk.run(move || ledger.drop_trimmed()).await {
-            Ok(true) => {}
-            Ok(false) => H::Runtime::sleep(HOUSEKEEPING).await,
-            Err(error) => {
-                tracing::warn!(%error, "what was trimmed from the ledger stays on disk until the next start");
-                return;
-            }
         }
     }
 }
 
 /// Lets a member vote again once it has applied everything that was committed when it came back.
-async fn clear_suspicion<H: Host>(replica: Replica<H>, suspect: Arc<AtomicBool>) {
-    let inner = &replica.0;
-    while inner.stop.reason().is_none() {
-        if replica.read_barrier(Duration::from_secs(5)).await.is_err() {
+async fn clear_suspicion<H: Host>(node: Arc<RaftNode<H>>, suspect: Arc<AtomicBool>) {
+    while node.stop.reason().is_none() {
+        if node.read_barrier(Duration::from_secs(5)).await.is_err() {
             continue;
         }
-        let log = inner.files.log.clone();
-        match inner.files.disk.run(move || log.clear_suspect()).await {
+        let log = node.files.log.clone();
+        match node.files.disk.run(move || log.clear_suspect()).await {
             Ok(()) => {
                 suspect.store(false, Ordering::Release);
-                inner.raft.runtime_config().elect(true);
+                node.raft.runtime_config().elect(true);
                 tracing::info!("this member has caught up past the damage and votes again");
             }
-            Err(error) => inner.stop.halt(error.to_string()),
+            Err(error) => node.stop.halt(error.to_string()),
         }
         return;
     }
-}
-
-/// Founds or joins a cluster when this member has none.
-async fn find_cluster<H: Host>(replica: Replica<H>, options: Options, random: Random) {
-    let outcome = if options.join.is_empty() {
-        found_with_peers(&replica, &options, &random).await
-    } else {
-        let me = options.me.id;
-        let is_voter = || replica.0.state.look(|at| at.membership.voters.iter().any(|set| set.contains(&me)));
-        founding::join(&replica.0.peers, &options.join, is_voter).await
-    };
-    if let Err(reason) = outcome {
-        replica.0.stop.halt(reason);
-        let _ = replica.0.raft.shutdown().await;
-    }
-}
-
-async fn found_with_peers<H: Host>(
-    replica: &Replica<H>,
-    options: &Options,
-    random: &Random,
-) -> Result<(), String> {
-    let inner = &replica.0;
-    let initialized = inner.raft.is_initialized().await.map_err(|error| error.to_string())?;
-    if initialized {
-        return Ok(());
-    }
-    if options.cluster.is_empty() {
-        tracing::info!(
-            "this member has no cluster and was told of none: it waits to be added by the leader of one"
-        );
-        return Ok(());
-    }
-    let is_founder = options.cluster[0].id == options.me.id;
-    let taken = || !is_founder && inner.files.identity.cluster().is_some();
-    let Some(members) = founding::await_founders(&inner.peers, &options.cluster, taken).await? else {
-        return Ok(());
-    };
-    if inner.files.identity.cluster().is_none() {
-        let (identity, cluster) = (inner.files.identity.clone(), ClusterId(random()));
-        inner.files.disk.run(move || identity.found(cluster)).await.map_err(|error| error.to_string())?;
-        tracing::info!(%cluster, "founded a cluster");
-    }
-    founding::found(&inner.raft, members).await
 }

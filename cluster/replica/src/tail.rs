@@ -3,8 +3,9 @@
 
 use holdfast_model::{Record, Seq};
 
-use crate::types::{ClusterId, Host};
-use crate::{LedgerError, Replica};
+use crate::host::Host;
+use crate::replica::Replica;
+use crate::types::{ClusterId, LedgerError};
 
 impl<H: Host> Replica<H> {
     /// The epoch of the feed: names the cluster's history. None while this member has no cluster.
@@ -66,7 +67,9 @@ impl<H: Host> Replica<H> {
         if after != self.applied_seq() || !planted::is(planted::Bug::FeedBeyondCommitted) {
             return None;
         }
-        let look = |at: &crate::state::At| (at.inventory.freeze(), at.last.map_or(0, |last| last.index + 1));
+        let look = |at: &crate::storage::applied_state::At| {
+            (at.inventory.freeze(), at.last.map_or(0, |last| last.index + 1))
+        };
         let (frozen, next) = self.0.state.look(look);
         let mut inventory = Inventory::restore(frozen.chunks()).ok()?;
         let mut found = Vec::new();

@@ -15,11 +15,12 @@ use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt_tokio::TokioRuntime;
 
-use crate::disk::{Disk, Job, Lane};
-use crate::file_disk::FileDisk;
-use crate::log::{Limits, Log};
-use crate::network::{Channel, Network};
-use crate::types::{Host, LogIdRecord, Proposal, Types, VoteRecord};
+use crate::host::Host;
+use crate::host::disk::{Disk, Job, Lane};
+use crate::host::file_disk::FileDisk;
+use crate::host::network::{Channel, Network};
+use crate::storage::log::{Limits, Log};
+use crate::types::{LogIdRecord, Proposal, Types, VoteRecord};
 
 /// A log in a directory, to which entries are appended one after another.
 pub struct Workbench {

@@ -8,8 +8,8 @@ use std::time::Duration;
 use holdfast_model::{Request, UtcMillis};
 use holdfast_node::FeedOptions;
 use holdfast_node::feed::Feed;
-use holdfast_replica::disk::Disk as _;
-use holdfast_replica::log::Limits;
+use holdfast_replica::host::disk::Disk as _;
+use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{
     Member, NodeId, Options, Parts, Replica, Role, StartError, Status, SubmitError, Submitted, Timing,
 };

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
-use holdfast_replica::disk::{Disk, DiskFile, Job, Lane};
+use holdfast_replica::host::disk::{Disk, DiskFile, Job, Lane};
 use openraft_rt::AsyncRuntime;
 use parking_lot::Mutex;
 use tokio::sync::Notify;

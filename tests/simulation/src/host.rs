@@ -1,6 +1,6 @@
 //! What a simulated member runs on.
 
-use holdfast_replica::types::Host;
+use holdfast_replica::host::Host;
 
 use crate::disk::SimDisk;
 use crate::network::SimNetwork;

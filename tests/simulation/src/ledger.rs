@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::Seq;
-use holdfast_replica::ledger::{Blocks, Place, Store};
+use holdfast_replica::storage::ledger::{Blocks, Place, Store};
 use parking_lot::Mutex;
 
 use crate::coverage::Fault;

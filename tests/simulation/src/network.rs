@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_model::codec;
-use holdfast_replica::network::{Channel, Network};
-use holdfast_replica::wire::{Answer, Ask, Envelope};
+use holdfast_replica::host::network::{Channel, Network};
+use holdfast_replica::transport::message::{Answer, Ask, Envelope};
 use holdfast_replica::{NodeId, Replica};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use holdfast_model::{Digest, Record, Seq};
 use holdfast_replica::NodeId;
-use holdfast_replica::log::Limits;
+use holdfast_replica::storage::log::Limits;
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 

@@ -8,8 +8,8 @@ use holdfast_model::Seq;
 use super::broken;
 use super::head::{Head, Point};
 use super::record::{self, Counts, Item, StateHead};
-use crate::LedgerError;
-use crate::ledger::Ledger;
+use crate::storage::ledger::Ledger;
+use crate::types::LedgerError;
 
 /// One file of a chain.
 pub(super) struct BackupFile {

@@ -7,8 +7,7 @@ use std::fmt;
 use holdfast_model::{Seq, UtcMillis};
 use serde::{Deserialize, Serialize};
 
-use crate::NodeId;
-use crate::types::ClusterId;
+use crate::types::{ClusterId, NodeId};
 
 /// What the line begins with.
 const MAGIC: &str = "holdfast-backup";

@@ -11,13 +11,12 @@ use holdfast_model::{Frozen, Seq, UtcMillis};
 
 use super::chain::Chain;
 use super::state::{Target, at_utc};
-use crate::Member;
-use crate::file_disk::FileDisk;
-use crate::identity::Identity;
-use crate::ledger::Ledger;
-use crate::live::LEDGER_DIR;
-use crate::snapshot::{SnapshotHead, Snapshots};
-use crate::types::{ClusterId, LogIdRecord, MembershipRecord, Peer};
+use crate::host::file_disk::FileDisk;
+use crate::storage::LEDGER_DIR;
+use crate::storage::identity::Identity;
+use crate::storage::ledger::Ledger;
+use crate::storage::snapshot::{SnapshotHead, Snapshots};
+use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer};
 
 /// Blocks are put into a ledger in turns of about so many bytes, each of which is made durable.
 const FILL_BYTES: usize = 8 << 20;

@@ -11,12 +11,12 @@ use openraft::EntryPayload;
 
 use super::head::{Head, Point};
 use super::record::{Counts, Item, StateHead};
-use crate::ledger::Ledger;
-use crate::log::Log;
-use crate::replica::Replica;
-use crate::snapshot::{Chunks, SnapshotHead};
-use crate::types::Host;
-use crate::{LedgerError, Live};
+use crate::host::{Host, Live};
+use crate::raft::RaftNode;
+use crate::storage::ledger::Ledger;
+use crate::storage::log::Log;
+use crate::storage::snapshot::{Chunks, SnapshotHead};
+use crate::types::LedgerError;
 
 /// About how many bytes are made at a time.
 const PART_BYTES: usize = 1 << 20;
@@ -58,7 +58,7 @@ enum Source<H: Host> {
     /// It is the one before the first entry.
     Nothing,
     /// A snapshot.
-    Snapshot(Box<SnapshotHead>, Chunks<<H::Disk as crate::disk::Disk>::File>),
+    Snapshot(Box<SnapshotHead>, Chunks<<H::Disk as crate::host::disk::Disk>::File>),
 }
 
 /// What comes next.
@@ -73,16 +73,11 @@ enum Next {
     Nothing,
 }
 
-impl<H: Host> Replica<H> {
-    /// Begins a backup of what this member has applied, that goes on from the backup whose first line is `since`; a full
-    /// one when there is none. Blocks.
-    ///
-    /// # Errors
-    /// When it cannot go on from that, or this member lacks a part of the ledger.
-    pub fn backup(&self, since: Option<&str>) -> Result<Backup<H>, BackupError> {
-        let inner = &self.0;
-        let cluster = inner.files.identity.cluster().ok_or(BackupError::NoCluster)?;
-        let (end, at) = inner.state.look(|at| {
+impl<H: Host> Backup<H> {
+    /// Fixes the end point of a backup of `node`.
+    pub(crate) fn begin(node: &RaftNode<H>, since: Option<&str>) -> Result<Self, BackupError> {
+        let cluster = node.files.identity.cluster().ok_or(BackupError::NoCluster)?;
+        let (end, at) = node.state.look(|at| {
             let inventory = &at.inventory;
             let offset = inventory.utc_offset_ms().unwrap_or_default();
             let index = at.last.map_or(0, |last| last.index);
@@ -100,15 +95,22 @@ impl<H: Host> Replica<H> {
             let text = format!("that backup ends at entry {}, and this cluster at {}", base.index, end.index);
             return Err(BackupError::Base(text));
         }
-        let ledger_start = self.ledger_start();
+        let ledger_start = node.ledger_start();
         let after = base.map_or(Seq(ledger_start.0.saturating_sub(1)), |base| base.seq);
         if after.next() < ledger_start {
             return Err(LedgerError::Compacted { oldest: ledger_start }.into());
         }
-        let (first_entry, state) = self.state_for(base)?;
-        let head =
-            Head { cluster, member: self.me().id, at, base, has_state: state.is_some(), ledger_start, end };
-        let (log, ledger) = (inner.files.log.clone(), inner.state.ledger.clone());
+        let (first_entry, state) = Self::state_for(node, base)?;
+        let head = Head {
+            cluster,
+            member: node.peers.me().member.id,
+            at,
+            base,
+            has_state: state.is_some(),
+            ledger_start,
+            end,
+        };
+        let (log, ledger) = (node.files.log.clone(), node.state.ledger.clone());
         let counts = Counts::default();
         let backup = Backup { head, log, ledger, state, first_entry, next: Next::Head, counts };
         backup.check_ledger(after)?;
@@ -116,8 +118,8 @@ impl<H: Host> Replica<H> {
     }
 
     /// The first entry that is needed, and the state before it, when that is not the base's.
-    fn state_for(&self, base: Option<Point>) -> io::Result<(u64, Option<Source<H>>)> {
-        let files = &self.0.files;
+    fn state_for(node: &RaftNode<H>, base: Option<Point>) -> io::Result<(u64, Option<Source<H>>)> {
+        let files = &node.files;
         for _ in 0..OPEN_TRIES {
             let purged = files.log.last_purged().map(|purged| purged.index);
             let reaches = |index: u64| purged.is_none_or(|purged| purged <= index);
@@ -139,9 +141,7 @@ impl<H: Host> Replica<H> {
         }
         Err(io::Error::other("no snapshot reaches back to where the log begins: try again"))
     }
-}
 
-impl<H: Host> Backup<H> {
     /// What it says of itself.
     pub fn head(&self) -> &Head {
         &self.head

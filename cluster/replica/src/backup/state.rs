@@ -10,7 +10,7 @@ use super::broken;
 use super::chain::{BackupFile, Chain, Reach};
 use super::head::Point;
 use super::record::{self, Item};
-use crate::ledger::Ledger;
+use crate::storage::ledger::Ledger;
 
 /// The moment that is wanted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -6,9 +6,9 @@ use holdfast_model::Seq;
 use tempfile::TempDir;
 
 use super::inventory;
-use crate::file_disk::FileDisk;
-use crate::identity::{DirLock, Identity};
-use crate::snapshot::{SnapshotHead, Snapshots};
+use crate::host::file_disk::FileDisk;
+use crate::storage::identity::{DirLock, Identity};
+use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::types::{ClusterId, LogIdRecord, MembershipRecord};
 
 fn snapshots(dir: &TempDir) -> Arc<Snapshots<FileDisk>> {

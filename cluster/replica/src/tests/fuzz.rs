@@ -12,16 +12,15 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::inventory;
-use crate::Member;
-use crate::file_disk::FileDisk;
-use crate::identity::Identity;
-use crate::network::{Channel, Network};
-use crate::snapshot::{SnapshotHead, Snapshots};
-use crate::tcp::{self, Detours, TcpNetwork};
-use crate::types::{ClusterId, LogIdRecord, MembershipRecord, PayloadRecord, Peer, VoteRecord};
-use crate::wire::{
-    Answer, Append, AppendAnswer, Ask, Blob, EntryRecord, Envelope, ProbeAnswer, Refused, VoteAsk,
+use crate::host::file_disk::FileDisk;
+use crate::host::network::{Channel, Network};
+use crate::host::tcp::{self, Detours, TcpNetwork};
+use crate::storage::identity::Identity;
+use crate::storage::snapshot::{SnapshotHead, Snapshots};
+use crate::transport::message::{
+    Answer, Append, AppendAnswer, Ask, EntryRecord, Envelope, ProbeAnswer, Refused, VoteAsk,
 };
+use crate::types::{Blob, ClusterId, LogIdRecord, Member, MembershipRecord, PayloadRecord, Peer, VoteRecord};
 
 /// Memory for each byte of a message.
 const FACTOR: u64 = 32;

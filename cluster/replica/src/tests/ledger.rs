@@ -12,10 +12,9 @@ use proptest::prelude::*;
 use tempfile::TempDir;
 
 use super::{entry, inventory};
-use crate::LedgerError;
-use crate::ledger::{Blocks, Ledger, Place, SledPlace, Store};
-use crate::state::{At, State};
-use crate::types::{LogIdRecord, MembershipRecord};
+use crate::storage::applied_state::{At, State};
+use crate::storage::ledger::{Blocks, Ledger, Place, SledPlace, Store};
+use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
 
 fn filled(dir: &TempDir, count: u64) -> Ledger {
     let (ledger, aside) = Ledger::open(&dir.path().join("ledger")).unwrap();

@@ -9,13 +9,14 @@ use openraft::type_config::TypeConfigExt;
 use tempfile::TempDir;
 
 use super::{entry, inventory};
-use crate::file_disk::FileDisk;
-use crate::identity::Identity;
-use crate::ledger::Ledger;
-use crate::live::{LEDGER_DIR, Live};
-use crate::log::Log;
-use crate::types::{ClusterId, LogIdRecord, Proposal, Types, VoteRecord};
-use crate::{Member, StartError, recover_alone};
+use crate::host::Live;
+use crate::host::file_disk::FileDisk;
+use crate::recover_alone;
+use crate::storage::LEDGER_DIR;
+use crate::storage::identity::Identity;
+use crate::storage::ledger::Ledger;
+use crate::storage::log::Log;
+use crate::types::{ClusterId, LogIdRecord, Member, Proposal, StartError, Types, VoteRecord};
 
 /// A row's entry in the log.
 fn logged(row: u64) -> EntryOf<Types<Live>> {

@@ -7,14 +7,14 @@ use openraft::StorageError;
 use openraft::testing::log::{StoreBuilder, Suite};
 use tempfile::TempDir;
 
-use crate::clock::Clock;
-use crate::file_disk::FileDisk;
-use crate::ledger::Ledger;
-use crate::live::Live;
-use crate::log::Log;
-use crate::machine::Machine;
-use crate::snapshot::Snapshots;
-use crate::state::{At, State};
+use crate::host::Live;
+use crate::host::file_disk::FileDisk;
+use crate::raft::cluster_clock::Clock;
+use crate::raft::state_machine::Machine;
+use crate::storage::applied_state::{At, State};
+use crate::storage::ledger::Ledger;
+use crate::storage::log::Log;
+use crate::storage::snapshot::Snapshots;
 use crate::types::{MembershipRecord, Types};
 
 /// Stores share one directory for snapshots: the suite hands a snapshot of one store to another, as a network would.

@@ -9,8 +9,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Barrier;
 use tokio::time::timeout;
 
-use crate::network::{Channel, Network};
-use crate::tcp::{self, Detours, TcpNetwork};
+use crate::host::network::{Channel, Network};
+use crate::host::tcp::{self, Detours, TcpNetwork};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 

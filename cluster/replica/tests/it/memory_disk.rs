@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_replica::disk::{Disk, DiskFile, Job, Lane};
+use holdfast_replica::host::disk::{Disk, DiskFile, Job, Lane};
 use parking_lot::Mutex;
 
 /// The disk. Clones are handles on the same one.

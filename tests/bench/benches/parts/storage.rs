@@ -6,9 +6,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::ledger::Ledger;
-use holdfast_replica::snapshot::{SnapshotHead, Snapshots};
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::ledger::Ledger;
+use holdfast_replica::storage::snapshot::{SnapshotHead, Snapshots};
 use holdfast_replica::types::{LogIdRecord, MembershipRecord};
 use holdfast_replica::workbench::Workbench;
 use holdfast_sdk::model::{Entry, Inventory, Piece, Record, codec};

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 
 /// The files whose texts say why a node does not start, or has stopped.
 const LAST_WORDS: [&str; 8] = [
-    "compare.rs",
-    "founding.rs",
-    "identity.rs",
-    "live.rs",
-    "log/vote.rs",
-    "machine.rs",
-    "peers.rs",
+    "membership/bootstrap.rs",
+    "open.rs",
+    "raft/consistency_check.rs",
+    "raft/state_machine.rs",
+    "storage/identity.rs",
+    "storage/log/vote.rs",
+    "transport/peer_client.rs",
     "start.rs",
 ];
 

@@ -17,8 +17,8 @@ mod votes;
 use std::sync::Arc;
 
 use holdfast_model::{Applied, Digest, Entry, Inventory, Movement, Record, Reply, RowKey, RowView, Seq};
+use holdfast_replica::transport::message::{Answer, Envelope};
 use holdfast_replica::types::LogIdRecord;
-use holdfast_replica::wire::{Answer, Envelope};
 use holdfast_replica::{NodeId, Witness};
 use parking_lot::Mutex;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_replica::NodeId;
-use holdfast_replica::wire::{Answer, AppendAnswer, Ask, Envelope};
+use holdfast_replica::transport::message::{Answer, AppendAnswer, Ask, Envelope};
 
 /// What members have promised.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 
 use holdfast_model::{Command, Entry, ItemId, Key, Reason, Request, StoreId};
 use holdfast_replica::Replica;
-use holdfast_replica::snapshot::Snapshots;
+use holdfast_replica::storage::snapshot::Snapshots;
 
 use super::MemoryDisk;
 use super::wired::{Exchange, PATIENCE, Three, Wired, live, until};

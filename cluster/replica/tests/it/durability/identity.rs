@@ -2,8 +2,8 @@
 
 use std::sync::Barrier;
 
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::identity::Identity;
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::identity::Identity;
 use holdfast_replica::types::ClusterId;
 use tempfile::TempDir;
 

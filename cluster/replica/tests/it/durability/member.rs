@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_model::{Replay, Seq, UtcMillis};
-use holdfast_replica::disk::Disk;
-use holdfast_replica::ledger::SledPlace;
-use holdfast_replica::log::Limits;
+use holdfast_replica::host::disk::Disk;
+use holdfast_replica::storage::ledger::SledPlace;
+use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{LedgerError, Member, Options, Parts, Replica, StartError, Timing};
 use tempfile::TempDir;
 

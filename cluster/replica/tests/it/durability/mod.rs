@@ -17,9 +17,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_model::{Command, Entry, Inventory, ItemId, Request, StoreId};
-use holdfast_replica::disk::Disk;
-use holdfast_replica::network::{Channel, Network};
-use holdfast_replica::types::Host;
+use holdfast_replica::host::Host;
+use holdfast_replica::host::disk::Disk;
+use holdfast_replica::host::network::{Channel, Network};
 use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::{Crash, MemoryDisk};

@@ -3,8 +3,8 @@
 use std::io;
 use std::sync::Arc;
 
-use holdfast_replica::disk::Disk;
-use holdfast_replica::snapshot::{SnapshotFile, SnapshotHead, Snapshots};
+use holdfast_replica::host::disk::Disk;
+use holdfast_replica::storage::snapshot::{SnapshotFile, SnapshotHead, Snapshots};
 use holdfast_replica::types::{LogIdRecord, MembershipRecord};
 
 use super::{CRASHES, MemoryDisk, inventory, partial};

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis};
-use holdfast_replica::ledger::SledPlace;
-use holdfast_replica::log::Limits;
+use holdfast_replica::storage::ledger::SledPlace;
+use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{Member, Options, Parts, Replica, Timing};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep, sleep_until, timeout};

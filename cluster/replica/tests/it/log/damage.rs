@@ -3,8 +3,8 @@
 
 use std::fs;
 
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::{Damage, Limits, Log};
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::log::{Damage, Limits, Log};
 use tempfile::TempDir;
 
 use super::{

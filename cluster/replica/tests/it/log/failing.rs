@@ -3,7 +3,7 @@
 use std::io;
 
 use futures_util::FutureExt;
-use holdfast_replica::log::Log;
+use holdfast_replica::storage::log::Log;
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;
 

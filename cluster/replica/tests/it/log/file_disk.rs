@@ -3,8 +3,8 @@
 use std::io;
 use std::path::Path;
 
-use holdfast_replica::disk::{Disk, DiskFile, Lane, read_whole, replace};
-use holdfast_replica::file_disk::FileDisk;
+use holdfast_replica::host::disk::{Disk, DiskFile, Lane, read_whole, replace};
+use holdfast_replica::host::file_disk::FileDisk;
 use tempfile::TempDir;
 
 fn disk() -> (TempDir, FileDisk) {

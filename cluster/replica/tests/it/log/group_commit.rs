@@ -1,8 +1,8 @@
 //! What gathers while the disk is busy is written at once, with one sync for all of it, and told in order.
 
 use futures_util::FutureExt;
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::{Limits, Log};
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::log::{Limits, Log};
 use holdfast_replica::types::{LogIdRecord, VoteRecord};
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;

@@ -14,11 +14,12 @@ use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_replica::disk::Disk;
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::{Limits, Log};
-use holdfast_replica::network::{Channel, Network};
-use holdfast_replica::types::{Host, LogIdRecord, Proposal, Types, VoteRecord};
+use holdfast_replica::host::Host;
+use holdfast_replica::host::disk::Disk;
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::host::network::{Channel, Network};
+use holdfast_replica::storage::log::{Limits, Log};
+use holdfast_replica::types::{LogIdRecord, Proposal, Types, VoteRecord};
 use openraft::alias::{EntryOf, LogIdOf, OneshotReceiverOf};
 use openraft::entry::RaftEntry;
 use openraft::storage::{IOFlushed, RaftLogStorage};

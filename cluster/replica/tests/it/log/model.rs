@@ -1,7 +1,7 @@
 //! Random sequences of everything that can be done to a log, against a plain vector: with reopenings in between, and
 //! with the power going at any change of the disk.
 
-use holdfast_replica::log::{Limits, Log};
+use holdfast_replica::storage::log::{Limits, Log};
 use holdfast_replica::types::{LogIdRecord, VoteRecord};
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::TryStreamExt;
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::Limits;
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::log::Limits;
 use holdfast_replica::types::{Peer, Proposal, Types};
 use holdfast_replica::{Member, types::LogIdRecord};
 use openraft::alias::EntryOf;

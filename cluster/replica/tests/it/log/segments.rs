@@ -1,7 +1,7 @@
 //! Segments are started, left behind and removed, and what was cut or purged stays so.
 
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::{Limits, Log};
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::log::{Limits, Log};
 use openraft::storage::RaftLogStorage;
 use tempfile::TempDir;
 

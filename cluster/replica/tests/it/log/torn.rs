@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use holdfast_replica::file_disk::FileDisk;
-use holdfast_replica::log::{Limits, Log};
+use holdfast_replica::host::file_disk::FileDisk;
+use holdfast_replica::storage::log::{Limits, Log};
 use tempfile::TempDir;
 
 use super::{

@@ -1,6 +1,6 @@
 //! A vote is never forgotten: it is in two files, and a member that has lost both does not take part.
 
-use holdfast_replica::log::Log;
+use holdfast_replica::storage::log::Log;
 use holdfast_replica::types::VoteRecord;
 use openraft::RaftLogReader;
 use openraft::storage::RaftLogStorage;

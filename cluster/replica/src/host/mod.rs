@@ -1,0 +1,43 @@
+//! What a replica runs on: an async runtime, a disk, a network and clocks.
+//!
+//! Each is a seam. [`Live`] fills them with tokio, files and TCP, and the simulator substitutes deterministic versions.
+
+pub mod disk;
+pub mod file_disk;
+mod moment;
+pub mod network;
+mod production;
+pub(crate) mod tcp;
+
+use std::fmt;
+use std::future::Future;
+use std::sync::Arc;
+
+use holdfast_model::UtcMillis;
+use openraft::AsyncRuntime;
+
+pub use self::moment::Moment;
+pub use self::production::{Live, wall_clock};
+
+/// The environment of a replica.
+pub trait Host:
+    fmt::Debug + Clone + Copy + Default + PartialEq + Eq + PartialOrd + Ord + Send + Sync + 'static
+{
+    /// Tasks, timers and the monotonic clock.
+    type Runtime: AsyncRuntime + Send + Sync;
+    /// The files of one data directory.
+    type Disk: disk::Disk;
+    /// RPCs to peers.
+    type Network: network::Network;
+}
+
+/// Reads the wall clock. It timestamps movements and never expires a hold.
+pub type WallClock = Arc<dyn Fn() -> UtcMillis + Send + Sync>;
+
+/// Generates random 128-bit IDs for clusters and data directories.
+pub type Random = Arc<dyn Fn() -> u128 + Send + Sync>;
+
+/// Spawns a task that nothing joins, so it must end by itself.
+pub(crate) fn detach<H: Host>(task: impl Future<Output = ()> + Send + 'static) {
+    drop(H::Runtime::spawn(task));
+}

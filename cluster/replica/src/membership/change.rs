@@ -1,0 +1,269 @@
+//! Changes of who is in the cluster, of who leads it, and of the version of its rules. Only the leader makes them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use holdfast_model::{Command, Inventory, MODEL_VERSION, Request};
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
+use openraft::{AsyncRuntime, ChangeMembers, Instant as _};
+
+use crate::host::{Host, Moment};
+use crate::raft::RaftNode;
+use crate::transport::PROBE_TIMEOUT;
+use crate::transport::message::{Answer, Refused};
+use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
+
+/// Between two looks at whether a change has come about.
+const POLL: Duration = Duration::from_millis(50);
+
+/// Another member leads within so many leases, or none can: the voters wait for one of them, and then for as long at most
+/// before each of their elections.
+const ELECTIONS: u32 = 4;
+
+/// Admits an empty member that waits at `member.peer`.
+pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
+    check_leading(node)?;
+    let answer = node
+        .peers
+        .probe(&member.peer, Vec::new(), PROBE_TIMEOUT)
+        .await
+        .map_err(|error| AdminError::Invalid(format!("no member answers at {}: {error}", member.peer)))?;
+    if answer.me.member.id != member.id {
+        let found = answer.me.member.id;
+        return Err(AdminError::Invalid(format!("{} is member {found}, not {}", member.peer, member.id)));
+    }
+    let known = node.peers.peer(member.id);
+    if known.is_some_and(|known| known.incarnation != answer.me.incarnation) {
+        return Err(AdminError::Invalid(format!(
+            "number {} is another member's: choose a new one",
+            member.id
+        )));
+    }
+    let cluster = node.files.identity.cluster();
+    if answer.cluster.is_some() && answer.cluster != cluster {
+        return Err(AdminError::Invalid(format!("member {} belongs to another cluster", member.id)));
+    }
+    let id = member.id;
+    let peer = Peer { member, incarnation: answer.me.incarnation };
+    loop {
+        match node.service.admit(peer.clone(), voter).await {
+            Ok(Answer::Admitted) if !voter || is_voter(node, id) => return Ok(()),
+            Ok(Answer::NotLeader(_)) => return Err(not_leading(node)),
+            Ok(_) | Err(Refused::Stopped) => {}
+            Err(refused) => return Err(AdminError::Invalid(refused.to_string())),
+        }
+        H::Runtime::sleep(POLL).await;
+    }
+}
+
+/// Makes a learner a voter.
+pub async fn promote<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), AdminError> {
+    check_leading(node)?;
+    if node.peers.peer(id).is_none() {
+        return Err(AdminError::Invalid(format!("there is no member {id}")));
+    }
+    if is_voter(node, id) {
+        return Ok(());
+    }
+    change(node, ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await
+}
+
+/// Takes a member out: its vote first, then the rest of it.
+pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), AdminError> {
+    check_leading(node)?;
+    if node.peers.peer(id).is_none() {
+        return Err(AdminError::Invalid(format!("there is no member {id}")));
+    }
+    check_ledgers(node, id).await?;
+    if is_voter(node, id) {
+        let voters = node.state.look(|at| at.membership.voters.iter().flatten().count());
+        if voters == 1 {
+            return Err(AdminError::Invalid("the last voter cannot be removed".to_owned()));
+        }
+        // A leader that goes hands over first: its place is filled before it is empty.
+        if node.peers.me().member.id == id {
+            transfer(node, None).await?;
+            return Err(not_leading(node));
+        }
+        return change(node, ChangeMembers::RemoveVoters(BTreeSet::from([id]))).await;
+    }
+    change(node, ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
+}
+
+/// Whether the others do without what the ledger of a member has. One that does not answer has nothing to give.
+async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(), AdminError> {
+    let (peers, ledger) = (&node.peers, &node.state.ledger);
+    let me = peers.me().member.id;
+    if let Some(peer) = peers.peer(leaving).filter(|_| leaving != me)
+        && peers.ledger_gap(&peer, PROBE_TIMEOUT).await.is_err()
+    {
+        return Ok(());
+    }
+    let mut lacking = Vec::new();
+    if leaving != me && ledger.gap().is_some() {
+        lacking.push(me.to_string());
+    }
+    for peer in peers.others().iter().filter(|peer| peer.member.id != leaving) {
+        if let Ok(Some(_)) = peers.ledger_gap(peer, PROBE_TIMEOUT).await {
+            lacking.push(peer.member.id.to_string());
+        }
+    }
+    if lacking.is_empty() {
+        return Ok(());
+    }
+    Err(AdminError::LedgerNeeded(format!(
+        "member {leaving} may be the only one with movements that are still being fetched by member {}: try again when they \
+         are there, or stop it first",
+        lacking.join(" and ")
+    )))
+}
+
+/// Hands leadership on and waits until another member leads.
+pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result<(), AdminError> {
+    check_leading(node)?;
+    let me = node.peers.me().member.id;
+    let wanted = to;
+    let to = match to {
+        Some(to) if to == me => return Ok(()),
+        Some(to) if !is_voter(node, to) => {
+            return Err(AdminError::Invalid(format!("member {to} has no vote")));
+        }
+        Some(to) => to,
+        None => most_up_to_date(node, me)
+            .ok_or_else(|| AdminError::Invalid("there is no other voter to hand over to".to_owned()))?,
+    };
+    // Whoever begins to hand over leads no more: not for an election that nobody can win.
+    let lease = Duration::from_millis(node.raft.config().election_timeout_max);
+    let asked = Moment::<H>::now();
+    while !hears_a_majority(node, lease) {
+        // It may have stood still itself, and not have heard them yet.
+        if asked.elapsed() > lease {
+            return Err(AdminError::NoLeader);
+        }
+        H::Runtime::sleep(POLL).await;
+    }
+    let began = Moment::<H>::now();
+    while began.elapsed() < lease * ELECTIONS {
+        node.raft
+            .trigger()
+            .transfer_leader(to)
+            .await
+            .map_err(|error| AdminError::Stopped(error.to_string()))?;
+        for _ in 0..10 {
+            let leader = node.raft.metrics().borrow_watched().current_leader;
+            match leader.filter(|&leader| leader != me) {
+                // Somebody else may have come first: then the one who leads now hands over.
+                Some(leader) if wanted.is_some_and(|wanted| wanted != leader) => {
+                    return Err(not_leading(node));
+                }
+                Some(_) => return Ok(()),
+                None => {}
+            }
+            H::Runtime::sleep(POLL).await;
+        }
+    }
+    Err(AdminError::OutcomeUnknown)
+}
+
+/// Whether a majority of the voters has answered this leader within the last `lease`, or it is new and has asked nobody yet.
+fn hears_a_majority<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
+    let answered = node.raft.metrics().borrow_watched().last_quorum_acked;
+    answered.is_none_or(|at| at.elapsed() <= lease)
+}
+
+/// Raises the version of the rules to `to`, or to the highest that this member knows, once every member says that it knows it.
+pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -> Result<(), AdminError> {
+    let to = to.unwrap_or(MODEL_VERSION);
+    loop {
+        check_leading(node)?;
+        let current = node.read(Inventory::model_version);
+        if to == current {
+            return Ok(());
+        }
+        if to < current {
+            let why = format!("the rules are of version {current}, and never go back");
+            return Err(AdminError::ModelVersion(why));
+        }
+        check_all_know(node, to).await?;
+        let request = Request { command: Command::RaiseModelVersion { to }, key: None, actor: None };
+        match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
+            Ok(_) => continue,
+            // Repeated, unless it has come about.
+            Err(SubmitError::Overloaded { .. } | SubmitError::OutcomeUnknown) => {}
+            Err(SubmitError::NotLeader { leader }) => return Err(AdminError::NotLeader { leader }),
+            Err(SubmitError::NoLeader) => return Err(AdminError::NoLeader),
+            Err(SubmitError::Stopped(reason)) => return Err(AdminError::Stopped(reason)),
+        }
+        H::Runtime::sleep(POLL).await;
+    }
+}
+
+/// Whether every member knows the rules of a version: one that does not would decide otherwise, or stop.
+async fn check_all_know<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
+    let peers = &node.peers;
+    let knows = |known: u32| format!("knows the rules up to version {known}");
+    let mut without = BTreeMap::new();
+    if MODEL_VERSION < version {
+        without.insert(peers.me().member.id, knows(MODEL_VERSION));
+    }
+    for peer in peers.others() {
+        let told = match peers.model_version(&peer, PROBE_TIMEOUT).await {
+            Ok(known) if known >= version => continue,
+            Ok(known) => knows(known),
+            Err(error) => format!("does not say which rules it knows: {error}"),
+        };
+        without.insert(peer.member.id, told);
+    }
+    if without.is_empty() {
+        return Ok(());
+    }
+    let without: Vec<String> = without.iter().map(|(id, told)| format!("member {id} {told}")).collect();
+    Err(AdminError::ModelVersion(without.join("; ")))
+}
+
+fn most_up_to_date<H: Host>(node: &RaftNode<H>, me: NodeId) -> Option<NodeId> {
+    let voters: BTreeSet<NodeId> =
+        node.state.look(|at| at.membership.voters.iter().flatten().copied().collect());
+    let metrics = node.raft.metrics();
+    let metrics = metrics.borrow_watched();
+    let progress = metrics.replication.as_ref()?;
+    let candidates = progress.iter().filter(|(id, _)| **id != me && voters.contains(id));
+    candidates.max_by_key(|(_, matched)| matched.as_ref().map(openraft::LogId::index)).map(|(id, _)| *id)
+}
+
+fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {
+    node.state.look(|at| at.membership.voters.iter().any(|set| set.contains(&id)))
+}
+
+async fn change<H: Host>(node: &RaftNode<H>, change: ChangeMembers<NodeId, Peer>) -> Result<(), AdminError> {
+    match node.raft.change_membership(change, false).await {
+        Ok(_) => Ok(()),
+        Err(RaftError::Fatal(error)) => Err(AdminError::Stopped(error.to_string())),
+        Err(RaftError::APIError(error)) => Err(write_error(node, error)),
+    }
+}
+
+fn write_error<H: Host>(node: &RaftNode<H>, error: ClientWriteError<Types<H>>) -> AdminError {
+    match error {
+        ClientWriteError::ForwardToLeader(_) => not_leading(node),
+        ClientWriteError::LogEntryDiscarded(_) => AdminError::OutcomeUnknown,
+        ClientWriteError::ChangeMembershipError(ChangeMembershipError::InProgress(_)) => {
+            AdminError::InProgress
+        }
+        error => AdminError::Invalid(error.to_string()),
+    }
+}
+
+fn check_leading<H: Host>(node: &RaftNode<H>) -> Result<(), AdminError> {
+    if node.raft.is_leader() { Ok(()) } else { Err(not_leading(node)) }
+}
+
+fn not_leading<H: Host>(node: &RaftNode<H>) -> AdminError {
+    let leader = node.raft.metrics().borrow_watched().current_leader;
+    let other = leader.filter(|&id| id != node.peers.me().member.id);
+    match other.and_then(|id| node.peers.peer(id)) {
+        Some(peer) => AdminError::NotLeader { leader: peer.member },
+        None => AdminError::NoLeader,
+    }
+}

@@ -1,0 +1,5 @@
+//! Cluster membership: bootstrap and join, changes by an operator, and forcing a new cluster after quorum loss.
+
+pub mod bootstrap;
+pub mod change;
+pub mod force_new_cluster;

@@ -1,0 +1,76 @@
+//! Entry points for the node process: locks a real data directory, then starts a replica on it or forces a new cluster.
+
+use std::sync::Arc;
+
+use holdfast_tls::Tls;
+use tokio::net::TcpListener;
+
+use crate::host::file_disk::FileDisk;
+use crate::host::tcp::{self, Detours, TcpNetwork};
+use crate::host::{Live, wall_clock};
+use crate::replica::Replica;
+use crate::start::Parts;
+use crate::storage::LEDGER_DIR;
+use crate::storage::identity::DirLock;
+use crate::storage::ledger::SledPlace;
+use crate::storage::log::Limits;
+use crate::types::{Member, Options, StartError};
+
+/// How much of a snapshot travels in one message, in bytes.
+const SNAPSHOT_PART_BYTES: usize = 1 << 20;
+
+impl Replica<Live> {
+    /// Opens the directory, recovers, listens for peers, and takes part; members speak TLS where `tls` is given.
+    ///
+    /// # Errors
+    /// When the directory, the address or the files do not allow it: one line that says what to do.
+    pub async fn start(options: Options, detours: Detours, tls: Option<Tls>) -> Result<Self, StartError> {
+        let lock = lock_dir(&options.dir)?;
+        let listener = TcpListener::bind(&options.listen)
+            .await
+            .map_err(|error| StartError(format!("cannot listen for peers on {}: {error}", options.listen)))?;
+        let parts = Parts {
+            disk: FileDisk::open(&options.dir).map_err(|error| StartError(error.to_string()))?,
+            ledger: Arc::new(SledPlace::new(&options.dir.join(LEDGER_DIR))),
+            log_limits: Limits::default(),
+            snapshot_part_bytes: SNAPSHOT_PART_BYTES,
+            network: TcpNetwork::new(detours, tls.clone()),
+            wall: Arc::new(wall_clock),
+            random: Arc::new(|| uuid::Uuid::new_v4().as_u128()),
+            witness: None,
+        };
+        let replica = Self::start_on(options, parts).await?;
+        let (service, stop) = (replica.clone(), replica.clone());
+        tokio::spawn(async move {
+            let answer = move |message| {
+                let service = service.clone();
+                async move { service.answer_peer(message).await }
+            };
+            tcp::serve(listener, tls, answer, async move { drop(stop.stopped().await) }).await;
+            drop(lock);
+        });
+        Ok(replica)
+    }
+}
+
+fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
+    std::fs::create_dir_all(dir)
+        .map_err(|error| StartError(format!("cannot make the data directory {}: {error}", dir.display())))?;
+    DirLock::acquire(dir).map_err(|error| StartError(error.to_string()))
+}
+
+/// Makes the only survivor of a lost majority a cluster of its own: new cluster id, new epoch. For a person to
+/// decide, on a stopped member. Returns what was done, in words.
+///
+/// # Errors
+/// When the directory is in use, or not a member's, in one line.
+pub fn recover_alone(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
+    let _lock = lock_dir(dir)?;
+    let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
+    crate::membership::force_new_cluster::alone::<Live>(
+        &disk,
+        &dir.join(LEDGER_DIR),
+        me,
+        uuid::Uuid::new_v4().as_u128(),
+    )
+}

@@ -1,0 +1,158 @@
+//! Cluster time as one member reads it: the last stamp that it saw, and its own steady clock since then.
+//!
+//! Members see a stamp at different times, so their clocks differ by that. Each follows the stamps of whoever leads, also
+//! back: if it kept its own reading where that is ahead, time would leap by the difference once it leads, and end holds
+//! that are not over. Only its own stamps change nothing, since they come back later than they were made.
+
+use std::time::Duration;
+
+use holdfast_model::ClusterTime;
+use openraft::Instant;
+use parking_lot::Mutex;
+
+use crate::transport::message::ClockReading;
+
+/// Reads cluster time. No wall clock takes part, so no jump of one moves it.
+pub struct Clock<I> {
+    seen: Mutex<Seen<I>>,
+}
+
+struct Seen<I> {
+    stamp: ClusterTime,
+    at: I,
+    /// The latest stamp that was applied, whichever member made it.
+    latest_stamp: ClusterTime,
+    /// This clock has stamped an entry since it last followed another leader. It must not jump then, or holds would end early.
+    has_stamped: bool,
+}
+
+impl<I: Instant> Clock<I> {
+    /// A clock that stands at `stamp` now. Time in which this process did not run does not count.
+    pub fn starting_at(stamp: ClusterTime) -> Self {
+        Self { seen: Mutex::new(Seen { stamp, at: I::now(), latest_stamp: stamp, has_stamped: false }) }
+    }
+
+    /// Cluster time now.
+    pub fn now(&self) -> ClusterTime {
+        let seen = self.seen.lock();
+        reading(&seen)
+    }
+
+    /// The stamp for a new entry.
+    pub fn stamp(&self) -> ClusterTime {
+        let mut seen = self.seen.lock();
+        seen.has_stamped = true;
+        reading(&seen)
+    }
+
+    /// The current time, for a peer's [`Self::catch_up`].
+    pub fn reading(&self) -> ClockReading {
+        let seen = self.seen.lock();
+        ClockReading { latest_stamp: seen.latest_stamp, now: reading(&seen) }
+    }
+
+    /// Moves forward to a peer's reading, and returns whether the two were comparable.
+    ///
+    /// They are if both have applied the same latest stamp. The peer has then measured time that really passed since that stamp.
+    pub fn catch_up(&self, peer: ClockReading) -> bool {
+        let mut seen = self.seen.lock();
+        let is_comparable = peer.latest_stamp == seen.latest_stamp;
+        if is_comparable && !seen.has_stamped && peer.now > reading(&seen) {
+            (seen.stamp, seen.at) = (peer.now, I::now());
+        }
+        is_comparable
+    }
+
+    /// Takes note of a stamp of the log; `is_own` when this clock gave it. One that is older than another seen before changes
+    /// nothing.
+    pub fn observe(&self, stamp: ClusterTime, is_own: bool) {
+        let mut seen = self.seen.lock();
+        if (!is_own && stamp >= seen.latest_stamp) || stamp > reading(&seen) {
+            *seen = Seen { stamp, at: I::now(), has_stamped: is_own, ..*seen };
+        }
+        seen.latest_stamp = seen.latest_stamp.max(stamp);
+    }
+
+    /// The cluster time at which `duration` will have passed.
+    pub fn after(&self, duration: Duration) -> ClusterTime {
+        self.now().plus(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
+    }
+
+    /// How long it is until `deadline`; zero when it has come.
+    pub fn until(&self, deadline: ClusterTime) -> Duration {
+        Duration::from_millis(deadline.since(self.now()))
+    }
+}
+
+fn reading<I: Instant>(seen: &Seen<I>) -> ClusterTime {
+    let elapsed = I::now().saturating_duration_since(seen.at);
+    seen.stamp.plus(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use openraft::alias::InstantOf;
+    use tokio::time::advance;
+
+    use super::*;
+    use crate::host::Live;
+    use crate::types::Types;
+
+    type TestClock = Clock<InstantOf<Types<Live>>>;
+
+    const fn ms(ms: u64) -> Duration {
+        Duration::from_millis(ms)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_new_leader_goes_on_from_the_last_stamp_of_the_old_one() {
+        let early = TestClock::starting_at(ClusterTime(0));
+        // The other was started later, so that it is behind; and it leads.
+        advance(ms(5000)).await;
+        let leader = TestClock::starting_at(ClusterTime(0));
+        advance(ms(1000)).await;
+        let stamp = leader.now();
+        assert_eq!(stamp, ClusterTime(1000));
+        assert_eq!(early.now(), ClusterTime(6000));
+        advance(ms(3)).await;
+        early.observe(stamp, false);
+        leader.observe(stamp, true);
+        advance(ms(700)).await;
+        assert_eq!(early.now(), ClusterTime(1700), "no leap, but for what the entry took to come");
+        assert_eq!(leader.now(), ClusterTime(1703), "its own stamp does not hold it up");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_later_stamp_sets_the_clock_and_an_earlier_one_does_not() {
+        let clock = TestClock::starting_at(ClusterTime(0));
+        clock.observe(ClusterTime(500), false);
+        assert_eq!(clock.now(), ClusterTime(500));
+        advance(ms(10)).await;
+        clock.observe(ClusterTime(400), false);
+        assert_eq!(clock.now(), ClusterTime(510));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_restarted_member_catches_up_with_a_peer_at_the_same_stamp_unless_it_has_stamped() {
+        let peer = TestClock::starting_at(ClusterTime(500));
+        advance(ms(8000)).await;
+        let [restarted, behind, leading] =
+            [500, 400, 500].map(|stamp| TestClock::starting_at(ClusterTime(stamp)));
+        leading.stamp();
+        let comparable = [&restarted, &behind, &leading].map(|clock| clock.catch_up(peer.reading()));
+        assert_eq!(comparable, [true, false, true]);
+        assert_eq!([&restarted, &behind, &leading].map(|clock| clock.now().0), [8500, 400, 500]);
+        restarted.observe(ClusterTime(600), false);
+        assert_eq!(restarted.now(), ClusterTime(600), "it still follows a leader that is behind");
+    }
+
+    /// A leader that was started again gives the last stamp that it found once more, when no millisecond has passed since.
+    #[tokio::test(start_paused = true)]
+    async fn the_same_stamp_of_another_sets_the_clock_too() {
+        let clock = TestClock::starting_at(ClusterTime(0));
+        clock.observe(ClusterTime(500), false);
+        advance(ms(5000)).await;
+        clock.observe(ClusterTime(500), false);
+        assert_eq!(clock.now(), ClusterTime(500));
+    }
+}

@@ -1,0 +1,47 @@
+//! Background tasks that reclaim disk space: log compaction, and deletion of trimmed ledger blocks.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::AsyncRuntime;
+
+use super::RaftNode;
+use crate::host::Host;
+use crate::host::disk::Disk as _;
+
+/// How often an idle task checks for work.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Takes a snapshot when the log since the last one has outgrown it, and cuts the log behind the older of the two.
+pub async fn keep_house<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
+    while node.stop.reason().is_none() {
+        H::Runtime::sleep(POLL_INTERVAL).await;
+        node.service.drop_stale_incoming().await;
+        let newest = node.files.snapshots.newest();
+        let outgrown = newest.map_or(0, |file| file.size_bytes).max(min_log_bytes);
+        if node.state.log_bytes_since_snapshot() > outgrown && node.raft.trigger().snapshot().await.is_err() {
+            return;
+        }
+        let floor = node.files.snapshots.purge_floor();
+        if let Some(floor) = floor.filter(|floor| Some(*floor) > node.files.log.last_purged())
+            && node.raft.trigger().purge_log(floor.index).await.is_err()
+        {
+            return;
+        }
+    }
+}
+
+/// Drops what was trimmed from the ledger, for as long as that can be done.
+pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
+    while node.stop.reason().is_none() {
+        let ledger = node.state.ledger.clone();
+        match node.files.disk.run(move || ledger.drop_trimmed()).await {
+            Ok(true) => {}
+            Ok(false) => H::Runtime::sleep(POLL_INTERVAL).await,
+            Err(error) => {
+                tracing::warn!(%error, "what was trimmed from the ledger stays on disk until the next start");
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Compares this member's state with the others', on a schedule. Members at one entry must have one digest: one that differs
+//! from a majority takes itself out and says so, and where no majority agrees all stop, since nobody knows who is right.
+//!
+//! It sees what nothing else can: a bit that turned in memory, and a rule that two members followed in two ways.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::AsyncRuntime;
+
+use crate::host::Host;
+use crate::raft::RaftNode;
+use crate::types::NodeId;
+
+/// How long a peer may take to answer.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+/// What a comparison comes to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    /// Nothing speaks against this member.
+    Fine,
+    /// Some differ, and those who could tell who is right have not answered.
+    Open,
+    /// A majority has another state.
+    Minority,
+    /// All have answered, and no majority has one state.
+    Torn,
+}
+
+/// `mine` counts among the voters' digests when this member is a voter.
+fn judge(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
+    let voters = others.len() + usize::from(is_voter);
+    let known = || others.iter().copied().flatten().chain(is_voter.then_some(mine));
+    if known().all(|digest| digest == mine) {
+        return Verdict::Fine;
+    }
+    let agreeing = |digest: u128| known().filter(|other| *other == digest).count();
+    match known().find(|digest| agreeing(*digest) * 2 > voters) {
+        Some(digest) if digest == mine => Verdict::Fine,
+        Some(_) => Verdict::Minority,
+        None if known().count() == voters => Verdict::Torn,
+        None => Verdict::Open,
+    }
+}
+
+/// Compares for as long as the member runs: in each round the entry that was the last one in the round before, which the
+/// others have applied by now.
+pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
+    let mut last = None;
+    while node.stop.reason().is_none() {
+        H::Runtime::sleep(every).await;
+        if let Some(index) = last
+            && let Some((verdict, reason)) = compare(&node, index).await
+        {
+            if verdict == Verdict::Torn {
+                // The others find that out by this member's answers as well.
+                H::Runtime::sleep(every * 2 + PATIENCE).await;
+            }
+            node.stop.halt(reason);
+            // Its own tasks do not fail by being asked to stop.
+            let _ = node.raft.shutdown().await;
+            return;
+        }
+        last = Some(node.state.applied_index());
+    }
+}
+
+/// Why this member must stop, as judged and in words; none when it need not.
+async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, String)> {
+    let mine = node.state.digest_at(index)?;
+    let voters: Vec<NodeId> =
+        node.state.look(|at| at.membership.voters.last().into_iter().flatten().copied().collect());
+    let me = node.peers.me().member.id;
+    let mut answers = Vec::new();
+    for peer in node.peers.others().into_iter().filter(|peer| voters.contains(&peer.member.id)) {
+        answers.push((peer.member.id, node.peers.digest_at(&peer, index, PATIENCE).await));
+    }
+    let digests: Vec<Option<u128>> = answers.iter().map(|(_, digest)| *digest).collect();
+    let differing: Vec<NodeId> = answers
+        .iter()
+        .filter(|(_, digest)| digest.is_some_and(|digest| digest != mine))
+        .map(|(id, _)| *id)
+        .collect();
+    let verdict = judge(mine, voters.contains(&me), &digests);
+    let reason = match verdict {
+        Verdict::Fine if differing.is_empty() => None,
+        Verdict::Fine => {
+            tracing::error!(index, members = ?differing, "members differ from the majority: they take themselves out");
+            None
+        }
+        Verdict::Open => {
+            tracing::error!(index, members = ?differing, "the state differs from that of members; who is right is not known yet");
+            None
+        }
+        Verdict::Minority => Some(format!(
+            "the state of member {me} differs from that of a majority at entry {index}: start it again, and when it says \
+             so again, take it out and let another join with an empty directory, a new id and --join"
+        )),
+        Verdict::Torn => Some(format!(
+            "no majority has the same state at entry {index}: all members stop, since nobody knows which is right; \
+             restore a backup"
+        )),
+    };
+    reason.map(|reason| (verdict, reason))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_minority_stops_and_without_a_majority_all_do() {
+        let cases = [
+            (&[Some(7), Some(7)][..], Verdict::Fine),
+            (&[None, None], Verdict::Fine),
+            (&[Some(7), Some(8)], Verdict::Fine),
+            (&[Some(8), Some(8)], Verdict::Minority),
+            (&[Some(8), None], Verdict::Open),
+            (&[Some(8), Some(9)], Verdict::Torn),
+            (&[Some(8)], Verdict::Torn),
+            (&[Some(8), Some(8), Some(7), None], Verdict::Open),
+            (&[Some(8), Some(8), Some(8), None], Verdict::Minority),
+            (&[Some(8), Some(8), Some(7), Some(9)], Verdict::Torn),
+            (&[], Verdict::Fine),
+        ];
+        for (others, verdict) in cases {
+            assert_eq!(judge(7, true, others), verdict, "{others:?}");
+        }
+        assert_eq!(judge(7, false, &[Some(8), Some(8), None]), Verdict::Minority);
+        assert_eq!(judge(7, false, &[Some(8), None, None]), Verdict::Open);
+    }
+}

@@ -1,0 +1,144 @@
+//! The running parts of one member, and the operations that the facade and the background tasks share.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_model::{Inventory, Request, Seq};
+use openraft::alias::InstantOf;
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::{AsyncRuntime, Raft};
+
+use super::cluster_clock::Clock;
+use super::peer_service::Service;
+use super::proposal_queue::{Fate, Queue, Ticket};
+use super::read_index::ReadRounds;
+use super::state_machine::Machine;
+use crate::host::{Host, Moment};
+use crate::storage::Files;
+use crate::storage::applied_state::State;
+use crate::transport::peer_client::Peers;
+use crate::types::{Member, ReadError, Stop, SubmitError, Submitted, Types};
+
+/// Between two looks at whether a leader is there, or fit to take commands.
+pub const LEADER_POLL: Duration = Duration::from_millis(10);
+
+pub struct RaftNode<H: Host> {
+    pub raft: Raft<Types<H>, Machine<H>>,
+    pub peers: Peers<H>,
+    pub service: Service<H>,
+    pub state: Arc<State>,
+    pub queue: Arc<Queue>,
+    pub clock: Arc<Clock<InstantOf<Types<H>>>>,
+    pub reads: Arc<ReadRounds<H>>,
+    pub stop: Arc<Stop>,
+    pub files: Files<H>,
+}
+
+/// Who leads, as far as this member knows.
+enum Leader {
+    Me,
+    Other(Member),
+    Nobody,
+}
+
+impl<H: Host> RaftNode<H> {
+    /// Proposes `requests` and waits until they are applied.
+    pub async fn submit(
+        &self,
+        requests: &mut Vec<Request>,
+        timeout: Duration,
+    ) -> Result<Submitted, SubmitError> {
+        let mut ticket = None;
+        let attempt = self.submit_until_handed(requests, &mut ticket, timeout);
+        match H::Runtime::timeout(timeout, attempt).await {
+            Ok(done) => done,
+            Err(_) => match ticket.as_ref().map(Ticket::cancel) {
+                Some(false) => Err(SubmitError::OutcomeUnknown),
+                Some(true) | None => Err(SubmitError::NoLeader),
+            },
+        }
+    }
+
+    async fn submit_until_handed(
+        &self,
+        requests: &mut Vec<Request>,
+        ticket: &mut Option<Ticket>,
+        timeout: Duration,
+    ) -> Result<Submitted, SubmitError> {
+        let start = Moment::<H>::now();
+        loop {
+            self.check_running().map_err(SubmitError::Stopped)?;
+            match self.leader() {
+                Leader::Other(leader) => return Err(SubmitError::NotLeader { leader }),
+                Leader::Nobody => H::Runtime::sleep(LEADER_POLL).await,
+                Leader::Me => {
+                    let bytes = self.read(|inventory| inventory.memory_bytes(requests));
+                    // Computed for each attempt, because cluster time can jump while this member takes over as leader.
+                    let deadline = self.clock.after(timeout.saturating_sub(start.elapsed()));
+                    let queued = self.queue.push(std::mem::take(requests), bytes, deadline);
+                    let mine =
+                        ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
+                    match mine.fate().await {
+                        Fate::Applied(replies) => {
+                            return Ok(Submitted { replies, applied_seq: self.state.applied_seq() });
+                        }
+                        Fate::Unknown => return Err(SubmitError::OutcomeUnknown),
+                        Fate::NotHanded(given_back) => {
+                            *requests = given_back;
+                            *ticket = None;
+                            H::Runtime::sleep(LEADER_POLL).await;
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// Waits until a local read is linearizable.
+    pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
+        let wait = async {
+            loop {
+                self.check_running().map_err(ReadError::Stopped)?;
+                if let Some(index) = self.reads.next_index().await {
+                    self.state.wait_until(|state| state.applied_index() >= index).await;
+                    return Ok(());
+                }
+                H::Runtime::sleep(LEADER_POLL).await;
+            }
+        };
+        H::Runtime::timeout(timeout, wait).await.unwrap_or(Err(ReadError::NoLeader))
+    }
+
+    pub fn read<T>(&self, look: impl FnOnce(&Inventory) -> T) -> T {
+        self.state.look(|at| look(&at.inventory))
+    }
+
+    /// The oldest movement that this member can serve.
+    pub fn ledger_start(&self) -> Seq {
+        self.read(Inventory::ledger_start).max(self.state.ledger.start())
+    }
+
+    /// The current leader, as far as this member knows.
+    pub fn leading(&self) -> Option<Member> {
+        match self.leader() {
+            Leader::Me => Some(self.peers.me().member.clone()),
+            Leader::Other(member) => Some(member),
+            Leader::Nobody => None,
+        }
+    }
+
+    pub fn check_running(&self) -> Result<(), String> {
+        self.stop.reason().map_or(Ok(()), |reason| Err(reason.to_owned()))
+    }
+
+    fn leader(&self) -> Leader {
+        if self.raft.is_leader() {
+            return Leader::Me;
+        }
+        let leader = self.raft.metrics().borrow_watched().current_leader;
+        match leader.and_then(|id| self.peers.peer(id)) {
+            Some(peer) if peer.member.id != self.peers.me().member.id => Leader::Other(peer.member),
+            _ => Leader::Nobody,
+        }
+    }
+}

@@ -1,0 +1,355 @@
+//! Makes log entries of waiting commands, on the leader: everything that has gathered becomes one entry, so that many
+//! commands share one record, one sync and one message to each peer. The next entry does not wait until the last one is
+//! committed, which takes long where members are far apart. On an idle cluster it proposes empty entries: when a hold is due
+//! or many are about to be, and once a second while any hold has a deadline.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use holdfast_model::{
+    Applied, ClusterTime, Command, ConfigChange, Entry, MODEL_VERSION, Reply, Request, Setting, codec,
+};
+use openraft::alias::{InstantOf, OneshotReceiverOf};
+use openraft::async_runtime::watch::WatchReceiver as _;
+use openraft::errors::ClientWriteError;
+use openraft::impls::OneshotResponder;
+use openraft::raft::ClientWriteResponse;
+use openraft::{AsyncRuntime, Raft};
+use parking_lot::Mutex;
+use tokio::sync::OwnedSemaphorePermit;
+
+use crate::host::{Host, WallClock, detach};
+use crate::raft::cluster_clock::Clock;
+use crate::raft::proposal_queue::{Fate, Queue, Waiting};
+use crate::raft::state_machine::Machine;
+use crate::storage::applied_state::State;
+use crate::transport::PROBE_TIMEOUT;
+use crate::transport::inflight_limiter::Places;
+use crate::transport::peer_client::Peers;
+use crate::types::{Proposal, Types};
+
+/// How far UTC as the state knows it may be from the leader's wall clock, in milliseconds, before it is set anew.
+const UTC_TOLERANCE_MS: u64 = 1000;
+
+/// The longest gap between entries while a hold has a deadline, in milliseconds. A restarted member resumes cluster time from the
+/// last stamp in the log, so this bounds the time that a hold gets back when no peer kept the time: see `clock_sync`.
+const CLOCK_CHECKPOINT_MS: u64 = 1000;
+
+/// How long the proposer waits at most before it looks again whether a hold is due.
+const LOOK_AGAIN: Duration = Duration::from_millis(250);
+
+/// How long an entry waits at most until those before it are committed. Each costs every member something, whatever it carries,
+/// so commands that come meanwhile had better travel together; where the network or a disk is slow, several are under way.
+/// The runtime's timers go off by whole milliseconds: this is until the next one.
+///
+/// While more holds are over than an entry ends, they go one by one: each ends as many as it may, and what it carries beside
+/// that would wait for all those before it.
+const PACE: Duration = Duration::from_micros(10);
+
+/// How often the callers are heard once more before an entry is made, as long as more commands come each time. Those that were just
+/// answered have more to ask: what the leader and both followers did for a reservation fell by a tenth.
+const HEARD_AGAIN: usize = 3;
+
+/// What a new cluster has in place of a default of the model. Those can never change, since members that replay an old log
+/// begin with them. So few holds take an entry little longer; to end a million takes longer for it, which costs no sale.
+const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
+
+/// What the proposer works with.
+pub struct Proposer<H: Host> {
+    /// The consensus library's handle.
+    pub raft: Raft<Types<H>, Machine<H>>,
+    /// The other members.
+    pub peers: Peers<H>,
+    /// Commands that wait.
+    pub queue: Arc<Queue>,
+    /// What was applied.
+    pub state: Arc<State>,
+    /// Cluster time.
+    pub clock: Arc<Clock<InstantOf<Types<H>>>>,
+    /// UTC.
+    pub wall: WallClock,
+    /// The most commands in one entry.
+    pub max_entry_commands: usize,
+    /// Places for entries that are proposed and not committed yet.
+    pub places: Places,
+}
+
+/// What the consensus library says of an entry.
+type Written<H> = Result<ClientWriteResponse<Types<H>>, ClientWriteError<Types<H>>>;
+
+/// What became of an entry.
+enum Ended {
+    /// It was committed, and did this.
+    Applied(Box<Applied>),
+    /// It is not in the log, and these are its commands: this member does not lead, or not safely.
+    NotTaken(Vec<Request>),
+    /// It may be in the log.
+    Unknown,
+}
+
+impl<H: Host> Proposer<H> {
+    /// Proposes for as long as the consensus library runs.
+    pub async fn run(self) {
+        let proposer = Arc::new(self);
+        loop {
+            let mut place = proposer.places.take(1).await;
+            proposer.keep_apart().await;
+            proposer.hear_more().await;
+            let mut callers = proposer.next().await;
+            let needed = proposer.places.needed(callers.iter().map(Waiting::bytes).sum());
+            place.merge(proposer.places.take(needed - 1).await);
+            proposer.take_over().await;
+            proposer.set_up().await;
+            if !proposer.raft.is_leader() {
+                callers.into_iter().for_each(Waiting::give_back);
+                continue;
+            }
+            let now = proposer.clock.now();
+            callers.extract_if(.., |caller| caller.is_expired(now)).for_each(Waiting::give_back);
+            callers.retain(Waiting::hand_over);
+            if callers.is_empty() && !proposer.tick_is_due() {
+                continue;
+            }
+            if !proposer.propose(callers, place).await {
+                return;
+            }
+        }
+    }
+
+    /// Leaves time between the last entry and the next one, so that fewer carry as much.
+    async fn keep_apart(&self) {
+        let at_most = if self.is_sweeping() { LOOK_AGAIN } else { PACE };
+        // After it the next one goes, whatever has become of the others.
+        let _ = H::Runtime::timeout(at_most, self.places.others()).await;
+    }
+
+    /// Lets everything else that is due go first, so that commands that have come already travel along.
+    async fn hear_more(&self) {
+        let mut heard = 0;
+        for _ in 0..HEARD_AGAIN {
+            let waiting = self.queue.len();
+            if waiting == heard {
+                return;
+            }
+            heard = waiting;
+            tokio::task::yield_now().await;
+        }
+    }
+
+    /// Waits until this member has applied what leaders before it left in the log, when it leads. Its clock knows their stamps
+    /// only then: an earlier one of its own would set no other member's clock, and time would leap with the next leader.
+    async fn take_over(&self) {
+        let has_taken_over = || {
+            let term = self.raft.metrics().borrow_watched().current_term;
+            self.state.look(|at| at.last.is_some_and(|last| last.term == term))
+        };
+        while self.raft.is_leader() && !has_taken_over() {
+            // Whether it still leads is looked up now and then.
+            let _ = H::Runtime::timeout(LOOK_AGAIN, self.state.wait_until(|_| has_taken_over())).await;
+        }
+    }
+
+    /// Proposes the first entry of a new cluster, and waits for it, so that what somebody sets comes later.
+    async fn set_up(&self) {
+        while self.raft.is_leader() && self.is_new_cluster() {
+            let mut commands = vec![Command::Configure { changes: vec![FIRST_SETTING] }];
+            if !self.has_older_member().await {
+                commands.push(Command::RaiseModelVersion { to: MODEL_VERSION });
+            }
+            let requests = commands.into_iter().map(|command| Request { command, key: None, actor: None });
+            let proposal = self.proposal(requests.collect());
+            let (is_proposed, written) = self.write(proposal).await;
+            if !is_proposed {
+                // The consensus library has stopped, as the next entry will show.
+                return;
+            }
+            if !matches!(written.await, Ok(Ok(_))) {
+                H::Runtime::sleep(LOOK_AGAIN).await;
+            }
+        }
+    }
+
+    fn is_new_cluster(&self) -> bool {
+        self.state.look(|at| at.inventory.utc_offset_ms().is_none())
+    }
+
+    /// Whether a member reports an older model version, which happens when a cluster is upgraded before its first write. A member
+    /// that does not respond is assumed to run this release: one crash must not leave a new cluster on the oldest rules.
+    async fn has_older_member(&self) -> bool {
+        for peer in self.peers.others() {
+            if self
+                .peers
+                .model_version(&peer, PROBE_TIMEOUT)
+                .await
+                .is_ok_and(|version| version < MODEL_VERSION)
+            {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// The callers whose commands make the next entry; none when only time has to pass.
+    async fn next(&self) -> Vec<Waiting> {
+        loop {
+            let callers = self.queue.take(self.max_entry_commands);
+            if !callers.is_empty() || self.tick_is_due() {
+                return callers;
+            }
+            let wait = self.until_tick();
+            // A time-out is the other way on: time has passed.
+            let _ = H::Runtime::timeout(wait, self.queue.arrived()).await;
+        }
+    }
+
+    fn next_tick(&self) -> Option<ClusterTime> {
+        if self.is_new_cluster() {
+            return Some(ClusterTime(0));
+        }
+        self.state
+            .look(|at| Some(at.inventory.next_tick()?.min(at.inventory.now().plus(CLOCK_CHECKPOINT_MS))))
+    }
+
+    /// Whether time must pass, and no entry is under way that lets it pass.
+    fn tick_is_due(&self) -> bool {
+        self.raft.is_leader()
+            && self.next_tick().is_some_and(|at| at <= self.clock.now())
+            && self.places.taken() <= 1
+    }
+
+    /// Whether the last entry left holds that were over by its own time.
+    fn is_sweeping(&self) -> bool {
+        self.state
+            .look(|at| at.inventory.next_deadline().is_some_and(|deadline| deadline <= at.inventory.now()))
+    }
+
+    fn until_tick(&self) -> Duration {
+        let least = Duration::from_millis(1);
+        self.next_tick().map_or(LOOK_AGAIN, |at| self.clock.until(at).clamp(least, LOOK_AGAIN))
+    }
+
+    /// Proposes one entry; its callers are told of its fate when that is known. False when the consensus library has stopped.
+    async fn propose(self: &Arc<Self>, mut callers: Vec<Waiting>, place: OwnedSemaphorePermit) -> bool {
+        let requests = match &mut callers[..] {
+            // A large batch comes alone, and is not copied.
+            [caller] => std::mem::take(&mut caller.requests),
+            callers => callers.iter_mut().flat_map(|caller| std::mem::take(&mut caller.requests)).collect(),
+        };
+        let start = Instant::now();
+        let proposal = self.proposal(requests);
+        let made = proposal.entry.clone();
+        let (is_proposed, written) = self.write(proposal).await;
+        let proposer = self.clone();
+        detach::<H>(async move {
+            let ended = match written.await {
+                Ok(Ok(response)) => Ended::Applied(response.data.unwrap_or_default()),
+                Ok(Err(ClientWriteError::ForwardToLeader(_))) => {
+                    match made.and_then(|made| made.lock().take()) {
+                        Some(entry) => Ended::NotTaken(entry.requests),
+                        None => Ended::Unknown,
+                    }
+                }
+                Ok(Err(_)) | Err(_) => Ended::Unknown,
+            };
+            proposer.settle(ended, callers, start).await;
+            drop(place);
+        });
+        is_proposed
+    }
+
+    /// An entry of these commands, for now.
+    fn proposal(&self, requests: Vec<Request>) -> Proposal {
+        let stamp = self.clock.stamp();
+        #[cfg(feature = "planted-bugs")]
+        let stamp = self.stamp_by_wall().unwrap_or(stamp);
+        let entry = Entry { stamp, utc_offset_ms: self.new_utc_offset(stamp, &requests), requests };
+        let bytes = Bytes::from(codec::encode_fast(&entry));
+        Proposal { bytes, entry: Some(Arc::new(Mutex::new(Some(entry)))) }
+    }
+
+    /// Hands an entry to the consensus library. False when that has stopped; what became of the entry comes later.
+    async fn write(&self, proposal: Proposal) -> (bool, OneshotReceiverOf<Types<H>, Written<H>>) {
+        let (responder, written) = OneshotResponder::new_pair();
+        (self.raft.client_write_ff(proposal, Some(responder)).await.is_ok(), written)
+    }
+
+    /// Tells callers what became of their entry.
+    async fn settle(&self, ended: Ended, callers: Vec<Waiting>, start: Instant) {
+        let is_tick = callers.is_empty();
+        self.note(&ended, callers.iter().map(Waiting::commands).sum(), start);
+        match ended {
+            Ended::Applied(applied) => {
+                let is_one = callers.len() == 1;
+                let mut replies = applied.replies.into_iter();
+                for caller in callers {
+                    // Those of a large batch, which comes alone, are handed on as they are.
+                    let own: Vec<Reply> = if is_one {
+                        std::mem::take(&mut replies).collect()
+                    } else {
+                        replies.by_ref().take(caller.commands()).collect()
+                    };
+                    caller.settle(Fate::Applied(own));
+                }
+            }
+            Ended::NotTaken(requests) => {
+                let mut requests = requests.into_iter();
+                for caller in callers {
+                    let own = requests.by_ref().take(caller.commands()).collect();
+                    caller.settle(Fate::NotHanded(own));
+                }
+                if is_tick {
+                    // The lease is gone, or leadership is being handed over: not before the next heartbeat.
+                    H::Runtime::sleep(LOOK_AGAIN).await;
+                }
+            }
+            Ended::Unknown => {
+                for caller in callers {
+                    caller.settle(Fate::Unknown);
+                }
+            }
+        }
+    }
+
+    fn note(&self, ended: &Ended, commands: usize, start: Instant) {
+        let meters = &self.state.meters;
+        let count = |counter: &AtomicU64| holdfast_metrics::add(counter, commands as u64);
+        match ended {
+            Ended::Applied(_) => {
+                meters.commit.since(start);
+                meters.entry_commands.observe(commands as u64);
+                count(&meters.applied_here);
+            }
+            Ended::NotTaken(_) => count(&meters.not_handed),
+            Ended::Unknown => count(&meters.unknown),
+        }
+    }
+
+    /// A new offset from cluster time to UTC, if the one in the state has drifted beyond the tolerance, or lags by just enough that
+    /// a fact from the past would appear to be in the future.
+    fn new_utc_offset(&self, stamp: ClusterTime, requests: &[Request]) -> Option<i64> {
+        let wall = (self.wall)();
+        let offset = wall.0.saturating_sub_unsigned(stamp.0);
+        let known = self.state.look(|at| at.inventory.utc_offset_ms());
+        let misdates_a_fact = |known: i64| {
+            let mut times = requests.iter().filter_map(|request| request.command.occurred_at());
+            times.any(|time| stamp.to_utc(known) < time && time <= wall)
+        };
+        match known {
+            Some(known) if known.abs_diff(offset) <= UTC_TOLERANCE_MS && !misdates_a_fact(known) => None,
+            _ => Some(offset),
+        }
+    }
+}
+
+#[cfg(feature = "planted-bugs")]
+impl<H: Host> Proposer<H> {
+    /// Cluster time as the wall clock has it: right until that jumps.
+    fn stamp_by_wall(&self) -> Option<ClusterTime> {
+        let offset = self.state.look(|at| at.inventory.utc_offset_ms())?;
+        let since = u64::try_from((self.wall)().0 - offset).unwrap_or(0);
+        holdfast_model::planted::is(holdfast_model::planted::Bug::WallClockInStamp)
+            .then_some(ClusterTime(since))
+    }
+}

@@ -1,0 +1,49 @@
+//! State digests after the most recent entries, which peers request for the consistency check.
+
+use std::collections::VecDeque;
+
+/// Digests of so many entries are remembered: a peer that is further behind than that is compared in the next round.
+const REMEMBERED: usize = 4096;
+
+/// The digests after the last entries.
+#[derive(Default)]
+pub struct Recent(VecDeque<(u64, u128)>);
+
+impl Recent {
+    /// Takes note of the digest after entry `index`.
+    pub fn note(&mut self, index: u64, digest: u128) {
+        if self.0.len() == REMEMBERED {
+            self.0.pop_front();
+        }
+        self.0.push_back((index, digest));
+    }
+
+    /// Another state has taken the place of the one that these are of.
+    pub fn clear(&mut self) {
+        self.0.clear();
+    }
+
+    /// The digest after entry `index`, if it is remembered.
+    pub fn at(&self, index: u64) -> Option<u128> {
+        let place = self.0.binary_search_by_key(&index, |(index, _)| *index).ok()?;
+        self.0.get(place).map(|(_, digest)| *digest)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_digests_are_remembered() {
+        let mut recent = Recent::default();
+        for index in 0..2 * REMEMBERED as u64 {
+            recent.note(index, u128::from(index));
+        }
+        assert_eq!(recent.at(REMEMBERED as u64), Some(REMEMBERED as u128));
+        assert_eq!(recent.at(REMEMBERED as u64 - 1), None);
+        assert_eq!(recent.at(2 * REMEMBERED as u64), None);
+        recent.clear();
+        assert_eq!(recent.at(REMEMBERED as u64), None);
+    }
+}

@@ -1,0 +1,90 @@
+//! Blocks as they lie in the database: some that follow each other under one key, since sled takes about as long for a small
+//! value as for a large one. They are compressed together, since they say much of the same.
+
+use std::io;
+
+use bytes::Bytes;
+use holdfast_model::{Seq, codec};
+use lz4_flex::block::{compress_prepend_size, decompress_size_prepended};
+
+use crate::types::Blob;
+
+/// Blocks that follow each other, each with its first sequence.
+pub type Group = Vec<(Seq, Blob)>;
+
+/// The first byte: LZ4, with the length of what was compressed before it. That is one block, which begins with the key.
+const BLOCK: u8 = 1;
+/// The same of a group.
+const GROUP: u8 = 2;
+
+/// What a group comes to at most, in bytes. It has one record at least, and that is far smaller: a length above this is damage,
+/// and no memory is taken for it.
+const MAX_BYTES: u32 = 1 << 20;
+
+/// A group, compressed.
+pub fn pack(group: &[(Seq, Blob)]) -> Vec<u8> {
+    let mut packed = compress_prepend_size(&codec::encode(group));
+    packed.insert(0, GROUP);
+    packed
+}
+
+/// The group that was compressed and lies under `key`.
+///
+/// # Errors
+/// When it is damaged.
+pub fn unpack(key: Seq, packed: &[u8]) -> io::Result<Group> {
+    let Some((&format, rest)) = packed.split_first() else { return Err(damaged("it is empty")) };
+    let length = rest.first_chunk().map(|length| u32::from_le_bytes(*length));
+    if length.is_none_or(|length| length > MAX_BYTES) {
+        return Err(damaged("its length cannot be"));
+    }
+    let bytes = decompress_size_prepended(rest).map_err(damaged)?;
+    match format {
+        BLOCK => Ok(vec![(key, Blob(Bytes::from(bytes)))]),
+        GROUP => codec::decode(&bytes).map_err(damaged),
+        _ => Err(damaged("its format is unknown")),
+    }
+}
+
+fn damaged(why: impl std::fmt::Display) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, format!("compressed blocks: {why}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn group() -> Group {
+        let record = |number: u64| [&number.to_le_bytes()[..], b"the same store and the same item"].concat();
+        let block = |first: u64| (first..first + 10).flat_map(record).collect::<Vec<u8>>();
+        (0..10).map(|place| (Seq(10 * place), Blob(block(10 * place).into()))).collect()
+    }
+
+    #[test]
+    fn a_group_comes_back_as_it_was_and_takes_less() {
+        let (group, packed) = (group(), pack(&group()));
+        let whole: usize = group.iter().map(|(_, block)| block.0.len()).sum();
+        assert!(packed.len() < whole / 3, "{} of {whole}", packed.len());
+        assert_eq!(unpack(Seq(0), &packed).unwrap(), group);
+    }
+
+    #[test]
+    fn a_block_that_lies_there_by_itself_is_read() {
+        let mut packed = compress_prepend_size(b"a block");
+        packed.insert(0, BLOCK);
+        assert_eq!(unpack(Seq(7), &packed).unwrap(), [(Seq(7), Blob(Bytes::from_static(b"a block")))]);
+    }
+
+    #[test]
+    fn a_damaged_group_is_an_error_and_takes_no_memory() {
+        let packed = pack(&group());
+        let with = |place: usize, byte: u8| {
+            let mut damaged = packed.clone();
+            damaged[place] = byte;
+            damaged
+        };
+        for damaged in [&[][..], &packed[..3], &packed[..packed.len() - 1], &with(0, 3), &with(4, 255)] {
+            assert_eq!(unpack(Seq(0), damaged).unwrap_err().kind(), io::ErrorKind::InvalidData);
+        }
+    }
+}

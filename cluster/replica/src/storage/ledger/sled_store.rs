@@ -1,0 +1,328 @@
+//! A ledger's database on real files: sled, with the syncs that it lacks.
+
+use std::fs::File;
+use std::io;
+use std::ops::RangeInclusive;
+use std::panic::AssertUnwindSafe;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use holdfast_model::Seq;
+use parking_lot::Mutex;
+
+use super::packed::{Group, pack, unpack};
+use super::store::{Blocks, Place, Store, is_broken};
+use crate::types::Blob;
+
+/// Memory that sled may keep blocks in, in bytes.
+const CACHE_BYTES: u64 = 64 << 20;
+
+/// The newest blocks gather until they have so many bytes, and are then written together. Whoever looks for one record reads as
+/// much.
+const GROUP_BYTES: usize = 12 << 10;
+
+/// How often a lock that somebody else has is tried, and the pause between: 2 s in all. Threads of sled's own let go of it
+/// a moment after its last handle, and a process a moment after it was ended.
+const LOCK_TRIES: u32 = 200;
+const LOCK_PAUSE: Duration = Duration::from_millis(10);
+
+/// A file beside the database's own that says that it was found damaged while it was in use: it is not used again.
+const DAMAGED: &str = "found-damaged";
+
+/// The trees of a database: one of blocks, and one of notes.
+type Trees = [&'static str; 2];
+const TREES: Trees = ["packed-blocks", "packed-notes"];
+/// Those of a database that the release before has made. They stay as they are, so that it can read them when the member goes
+/// back to it; in another database it finds nothing, and fetches everything from the other members.
+const TREES_BEFORE: Trees = ["blocks", "notes"];
+
+/// A directory with a sled database.
+pub struct SledPlace(PathBuf);
+
+impl SledPlace {
+    /// The database in `dir`.
+    #[must_use]
+    pub fn new(dir: &Path) -> Self {
+        Self(dir.to_owned())
+    }
+}
+
+#[derive(Clone)]
+struct SledStore {
+    dir: PathBuf,
+    db: sled::Db,
+    blocks: sled::Tree,
+    notes: sled::Tree,
+    /// Held by whoever writes blocks.
+    newest: Arc<Mutex<Newest>>,
+    /// Whether blocks are grouped and compressed.
+    is_packed: bool,
+}
+
+/// The newest blocks.
+#[derive(Default)]
+struct Newest {
+    /// Those that are not in the database yet.
+    open: Group,
+    /// No block in the database begins later.
+    written: Option<Seq>,
+}
+
+fn failed(error: sled::Error) -> io::Error {
+    let text = format!("sled: {error}");
+    match error {
+        sled::Error::Io(error) => io::Error::new(error.kind(), text),
+        _ => io::Error::new(io::ErrorKind::InvalidData, text),
+    }
+}
+
+/// What sled does; it panics on some damage where it should return an error. Each time is logged, since the panic itself
+/// has left a line that looks worse than it is.
+fn caught<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
+    let done = std::panic::catch_unwind(AssertUnwindSafe(work));
+    let panicked = |_| {
+        tracing::warn!("a panic of sled was caught: the ledger is damaged");
+        io::Error::new(io::ErrorKind::InvalidData, "sled panicked")
+    };
+    done.map_err(panicked)?.map_err(failed)
+}
+
+fn key(seq: Seq) -> [u8; 8] {
+    seq.0.to_be_bytes()
+}
+
+impl Place for SledPlace {
+    fn open(&self) -> io::Result<Arc<dyn Store>> {
+        if self.0.join(DAMAGED).exists() {
+            return Err(io::Error::new(
+                io::ErrorKind::InvalidData,
+                "it was found damaged while it was in use",
+            ));
+        }
+        let config = sled::Config::new().path(&self.0).cache_capacity(CACHE_BYTES).flush_every_ms(None);
+        let opened = caught(|| {
+            let db = open_unlocked(&config)?;
+            let [old, _] = TREES_BEFORE;
+            let is_packed = !db.tree_names().iter().any(|name| name == old.as_bytes());
+            let [blocks, notes] = if is_packed { TREES } else { TREES_BEFORE };
+            let (blocks, notes) = (db.open_tree(blocks)?, db.open_tree(notes)?);
+            // Reading both ends finds a database that opens but cannot be read.
+            blocks.first()?;
+            Ok(SledStore { dir: self.0.clone(), db, blocks, notes, newest: Arc::default(), is_packed })
+        })?;
+        let last = opened.group_upto(Seq(u64::MAX))?;
+        opened.newest.lock().written = last.and_then(|(_, group)| group.last().map(|(first, _)| *first));
+        Ok(Arc::new(opened))
+    }
+
+    fn set_aside(&self) -> io::Result<String> {
+        let aside = free_name(&self.0);
+        std::fs::rename(&self.0, &aside)?;
+        Ok(aside.display().to_string())
+    }
+}
+
+impl SledStore {
+    /// Does something with the database. Damage that shows only now is noted, so that the next start sets it aside.
+    fn run<T>(&self, work: impl FnOnce(&Self) -> sled::Result<T>) -> io::Result<T> {
+        self.noted(caught(|| work(self)))
+    }
+
+    fn noted<T>(&self, done: io::Result<T>) -> io::Result<T> {
+        if done.as_ref().is_err_and(is_broken)
+            && let Err(error) = self.note_damage()
+        {
+            tracing::error!(%error, "cannot note that the ledger is damaged");
+        }
+        done
+    }
+
+    /// What lies under a key, and the key.
+    fn group(&self, (key, value): (sled::IVec, sled::IVec)) -> io::Result<(Seq, Group)> {
+        let key = Seq(key.as_ref().try_into().map_or(0, u64::from_be_bytes));
+        let alone = |value| vec![(key, Blob(Bytes::from_owner(value)))];
+        Ok((key, if self.is_packed { self.noted(unpack(key, &value))? } else { alone(value) }))
+    }
+
+    /// The last group under a key at or before `seq`. Every block of it begins there or later, and before the next key.
+    fn group_upto(&self, seq: Seq) -> io::Result<Option<(Seq, Group)>> {
+        let last = self.run(|store| store.blocks.range(..=key(seq)).next_back().transpose())?;
+        last.map(|entry| self.group(entry)).transpose()
+    }
+
+    /// Puts a group there, or takes away what was there when it is empty.
+    fn put(&self, place: Seq, group: &[(Seq, Blob)]) -> io::Result<()> {
+        let insert = |value: &[u8]| self.run(|store| store.blocks.insert(key(place), value)).map(drop);
+        match group {
+            [] => self.run(|store| store.blocks.remove(key(place))).map(drop),
+            [(_, block)] if !self.is_packed => insert(&block.0),
+            group => insert(&pack(group)),
+        }
+    }
+
+    /// Writes the newest blocks: before anything else is written, so that a crash loses the newest first.
+    fn close(&self, newest: &mut Newest) -> io::Result<()> {
+        if let [(first, _), ..] = newest.open[..] {
+            self.put(first, &newest.open)?;
+            newest.written = newest.open.pop().map(|(last, _)| last);
+            newest.open.clear();
+        }
+        Ok(())
+    }
+
+    fn note_damage(&self) -> io::Result<()> {
+        File::create(self.dir.join(DAMAGED))?.sync_all()?;
+        File::open(&self.dir)?.sync_all()
+    }
+}
+
+impl Store for SledStore {
+    fn first(&self) -> io::Result<Option<(Seq, Bytes)>> {
+        self.from(Seq(0)).next().transpose()
+    }
+
+    fn upto(&self, seq: Seq) -> io::Result<Option<(Seq, Bytes)>> {
+        let last = |group: &[(Seq, Blob)]| group.iter().rfind(|(first, _)| *first <= seq).cloned();
+        let mut found = last(&self.newest.lock().open);
+        let mut place = Some(seq);
+        // The first blocks of a group may have been taken away.
+        while found.is_none()
+            && let Some((key, group)) = place.map(|place| self.group_upto(place)).transpose()?.flatten()
+        {
+            found = last(&group);
+            place = key.0.checked_sub(1).map(Seq);
+        }
+        Ok(found.map(|(first, block)| (first, block.0)))
+    }
+
+    fn from(&self, seq: Seq) -> Blocks {
+        // Looked at first: what is written from now on is found in the database.
+        let newest = self.newest.lock().open.clone();
+        let start = self.run(|store| store.blocks.range(..=key(seq)).next_back().transpose());
+        let start = start.map(|found| found.map_or(sled::IVec::from(&key(seq)), |(key, _)| key));
+        let mut entries = match start {
+            Ok(start) => self.blocks.range(start..),
+            Err(error) => return Box::new(std::iter::once(Err(error))),
+        };
+        let store = self.clone();
+        let groups = std::iter::from_fn(move || {
+            let entry = store.run(|_| entries.next().transpose()).transpose()?;
+            Some(entry.and_then(|entry| store.group(entry)).map(|(_, group)| group))
+        });
+        let mut next = seq;
+        let blocks = groups.chain([Ok(newest)]).flat_map(|group| match group {
+            Ok(group) => group.into_iter().map(Ok).collect(),
+            Err(error) => vec![Err(error)],
+        });
+        Box::new(blocks.filter_map(move |block| match block {
+            Ok((first, _)) if first < next => None,
+            Ok((first, block)) => {
+                next = first.next();
+                Some(Ok((first, block.0)))
+            }
+            Err(error) => Some(Err(error)),
+        }))
+    }
+
+    fn insert(&self, first: Seq, block: &[u8]) -> io::Result<()> {
+        let mut newest = self.newest.lock();
+        let block = (first, Blob(Bytes::copy_from_slice(block)));
+        let last = newest.open.last().map(|(last, _)| *last).or(newest.written);
+        if last.is_none_or(|last| last < first) {
+            newest.open.push(block);
+            let size: usize = newest.open.iter().map(|(_, block)| block.0.len()).sum();
+            return if self.is_packed && size < GROUP_BYTES { Ok(()) } else { self.close(&mut newest) };
+        }
+        // It is applied again after a crash, or fills a gap.
+        self.close(&mut newest)?;
+        let around = self.group_upto(first)?;
+        let around = around.filter(|(_, group)| group.last().is_some_and(|(last, _)| *last >= first));
+        let (key, mut group) = around.unwrap_or((first, Vec::new()));
+        if place(&mut group, block) { self.put(key, &group) } else { Ok(()) }
+    }
+
+    fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()> {
+        self.close(&mut self.newest.lock())?;
+        let mut place = Some(*firsts.end());
+        while let Some(seq) = place {
+            // Whoever applies entries waits for one group, not for all that goes. What is added meanwhile is in the log, should a
+            // crash lose it.
+            let _held = self.newest.lock();
+            let Some((key, mut group)) = self.group_upto(seq)? else { break };
+            if group.last().is_none_or(|(last, _)| last < firsts.start()) {
+                break;
+            }
+            group.retain(|(first, _)| !firsts.contains(first));
+            self.put(key, &group)?;
+            place = key.0.checked_sub(1).map(Seq);
+        }
+        Ok(())
+    }
+
+    fn note(&self, name: &str) -> io::Result<Option<Bytes>> {
+        Ok(self.run(|store| store.notes.get(name))?.map(Bytes::from_owner))
+    }
+
+    fn put_notes(&self, notes: &[(&str, Vec<u8>)]) -> io::Result<()> {
+        self.close(&mut self.newest.lock())?;
+        let mut batch = sled::Batch::default();
+        for (name, bytes) in notes {
+            batch.insert(*name, bytes.as_slice());
+        }
+        self.run(|store| store.notes.apply_batch(batch))
+    }
+
+    /// sled's own flush does not survive a loss of power, so its file is synced too.
+    fn flush(&self) -> io::Result<()> {
+        self.close(&mut self.newest.lock())?;
+        self.run(|store| store.db.flush())?;
+        let sync = |path: &Path| File::open(path)?.sync_all();
+        for path in [self.dir.join("db"), self.dir.join("conf"), self.dir.clone()] {
+            match sync(&path) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                    let text = format!("cannot sync {}: {error}", path.display());
+                    return Err(io::Error::new(error.kind(), text));
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn size_bytes(&self) -> u64 {
+        self.db.size_on_disk().unwrap_or_default()
+    }
+}
+
+/// Puts a block into a group, in place of the one that begins with the same sequence. False when the same one is there already.
+fn place(group: &mut Group, block: (Seq, Blob)) -> bool {
+    match group.binary_search_by_key(&block.0, |(first, _)| *first) {
+        Ok(at) if group[at] == block => return false,
+        Ok(at) => group[at] = block,
+        Err(at) => group.insert(at, block),
+    }
+    true
+}
+
+/// Opens a database, once nobody else has it.
+fn open_unlocked(config: &sled::Config) -> sled::Result<sled::Db> {
+    let mut opened = config.open();
+    for _ in 1..LOCK_TRIES {
+        match &opened {
+            Err(sled::Error::Io(error)) if error.to_string().contains("could not acquire lock") => {
+                std::thread::sleep(LOCK_PAUSE);
+                opened = config.open();
+            }
+            _ => break,
+        }
+    }
+    opened
+}
+
+/// A name beside `dir` that nothing has yet.
+fn free_name(dir: &Path) -> PathBuf {
+    let name = |number: u32| dir.with_extension(format!("damaged-{number}"));
+    (1..).map(name).find(|path| !path.exists()).unwrap_or_else(|| name(0))
+}

@@ -1,0 +1,186 @@
+//! What a member counts and measures of its own work, for operators. Nothing here decides anything, and times are those
+//! of the machine, whatever the replica runs on.
+
+use std::collections::{BTreeMap, HashMap};
+use std::mem::discriminant;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use holdfast_metrics::{Histogram, SIZES};
+use holdfast_model::{Applied, Refusal, RowKey};
+use parking_lot::Mutex;
+
+use crate::host::network::Channel;
+use crate::types::NodeId;
+
+/// Rows whose refusals stay counted when there are twice as many: enough to tell those that are refused most from the others.
+const REFUSED_ROWS: usize = 1024;
+
+/// What a member counts and measures.
+pub struct Meters {
+    /// Commands that were handed to the log and applied.
+    pub applied_here: AtomicU64,
+    /// Commands that were not handed to the log, since this member did not lead, or not safely; they were tried again.
+    pub not_handed: AtomicU64,
+    /// Commands that were handed to the log, and whose fate is not known.
+    pub unknown: AtomicU64,
+    /// Commands of all entries that were applied, whoever proposed them.
+    pub commands: AtomicU64,
+    /// How often this member learned of another leader.
+    pub leader_changes: AtomicU64,
+    /// Commands in an entry.
+    pub entry_commands: Histogram,
+    /// From when an entry is handed to the log until it is applied, on the leader.
+    pub commit: Histogram,
+    /// Applying an entry, its part of the ledger included.
+    pub apply: Histogram,
+    round_trips: Mutex<BTreeMap<(NodeId, Channel), Arc<Histogram>>>,
+    refused: Mutex<Refused>,
+}
+
+#[derive(Default)]
+struct Refused {
+    /// One refusal stands for all of its kind.
+    kinds: Vec<(Refusal, u64)>,
+    rows: HashMap<RowKey, u64>,
+    /// No row that is not counted was refused more often.
+    dropped: u64,
+}
+
+impl Default for Meters {
+    fn default() -> Self {
+        Self {
+            applied_here: AtomicU64::new(0),
+            not_handed: AtomicU64::new(0),
+            unknown: AtomicU64::new(0),
+            commands: AtomicU64::new(0),
+            leader_changes: AtomicU64::new(0),
+            entry_commands: Histogram::new(SIZES),
+            commit: Histogram::of_times(),
+            apply: Histogram::of_times(),
+            round_trips: Mutex::default(),
+            refused: Mutex::default(),
+        }
+    }
+}
+
+impl Meters {
+    /// Takes note of what an entry of so many commands did.
+    pub(crate) fn applied(&self, commands: usize, applied: &Applied) {
+        self.commands.fetch_add(commands as u64, Ordering::Relaxed);
+        let refusals = || applied.replies.iter().filter_map(|reply| reply.result.as_ref().err());
+        if refusals().next().is_none() {
+            return;
+        }
+        let mut refused = self.refused.lock();
+        refusals().for_each(|refusal| refused.add(refusal));
+    }
+
+    /// The histogram of the calls to a peer.
+    pub(crate) fn round_trips_to(&self, peer: NodeId, channel: Channel) -> Arc<Histogram> {
+        let new = || Arc::new(Histogram::of_times());
+        self.round_trips.lock().entry((peer, channel)).or_insert_with(new).clone()
+    }
+
+    /// Calls that were answered, by peer and by what they were for.
+    #[must_use]
+    pub fn round_trips(&self) -> Vec<(NodeId, &'static str, Arc<Histogram>)> {
+        let name = |channel| match channel {
+            Channel::Entries => "entries",
+            Channel::Control => "control",
+            Channel::Bulk => "bulk",
+        };
+        let calls = self.round_trips.lock();
+        calls.iter().map(|((peer, channel), times)| (*peer, name(*channel), times.clone())).collect()
+    }
+
+    /// Commands that were refused since this member started, a refusal for each kind, and how many of it there were. It is
+    /// the same on members that have applied the same since.
+    #[must_use]
+    pub fn refusals(&self) -> Vec<(Refusal, u64)> {
+        self.refused.lock().kinds.clone()
+    }
+
+    /// The rows of which there was too little most often since this member started, at most `limit`, most refused first.
+    #[must_use]
+    pub fn most_refused(&self, limit: usize) -> Vec<(RowKey, u64)> {
+        let mut rows: Vec<(RowKey, u64)> =
+            self.refused.lock().rows.iter().map(|(row, count)| (row.clone(), *count)).collect();
+        rows.sort_by(|one, other| other.1.cmp(&one.1).then_with(|| one.0.cmp(&other.0)));
+        rows.truncate(limit);
+        rows
+    }
+}
+
+impl Refused {
+    fn add(&mut self, refusal: &Refusal) {
+        match self.kinds.iter_mut().find(|(kind, _)| discriminant(kind) == discriminant(refusal)) {
+            Some((_, count)) => *count += 1,
+            None => self.kinds.push((refusal.clone(), 1)),
+        }
+        if let Refusal::InsufficientStock { lines, .. } = refusal {
+            lines.iter().for_each(|line| self.add_row(&line.row));
+        }
+    }
+
+    /// A row that is new begins with as much as any that was dropped had: so no row is counted too low, and those that are refused
+    /// often stay.
+    fn add_row(&mut self, row: &RowKey) {
+        if let Some(count) = self.rows.get_mut(row) {
+            *count += 1;
+            return;
+        }
+        if self.rows.len() >= 2 * REFUSED_ROWS {
+            self.drop_rows();
+        }
+        self.rows.insert(row.clone(), self.dropped + 1);
+    }
+
+    /// Drops the half that was refused least, and all that were refused no more often than one of it.
+    fn drop_rows(&mut self) {
+        let mut counts: Vec<u64> = self.rows.values().copied().collect();
+        let (_, most, _) = counts.select_nth_unstable(REFUSED_ROWS);
+        self.dropped = *most;
+        self.rows.retain(|_, count| *count > self.dropped);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_model::{Reply, Seq, ShortLine};
+
+    use super::*;
+
+    fn row(item: usize) -> RowKey {
+        RowKey { store: "S1".parse().unwrap(), item: format!("I{item}").parse().unwrap() }
+    }
+
+    fn short_of(items: impl IntoIterator<Item = usize>) -> Applied {
+        let line = |item| ShortLine { row: row(item), requested: 2, available: 1 };
+        let refused = |item| Reply {
+            result: Err(Refusal::InsufficientStock { lines: vec![line(item)], omitted: 0 }),
+            seq: Seq(0),
+            replayed: false,
+        };
+        Applied { replies: items.into_iter().map(refused).collect(), ..Applied::default() }
+    }
+
+    #[test]
+    fn what_is_refused_most_is_found_among_more_rows_than_are_counted() {
+        let meters = Meters::default();
+        for round in 0..4 {
+            meters.applied(50, &short_of(std::iter::repeat_n(7, 50)));
+            meters.applied(
+                REFUSED_ROWS,
+                &short_of((0..REFUSED_ROWS).map(|item| 1000 + item + round * REFUSED_ROWS)),
+            );
+        }
+        let most = meters.most_refused(2);
+        assert_eq!(most[0].0, row(7));
+        assert!(most[0].1 >= 200 && most[0].1 > most[1].1, "{most:?}");
+        assert!(meters.refused.lock().rows.len() <= 2 * REFUSED_ROWS);
+        let refusals = meters.refusals();
+        assert_eq!(refusals.len(), 1);
+        assert_eq!(refusals[0].1, 4 * (50 + REFUSED_ROWS as u64));
+    }
+}

@@ -1,0 +1,18 @@
+//! Value types that every layer above the host shares: options, errors, status, and the records of Raft.
+
+mod blob;
+mod error;
+mod options;
+mod records;
+mod status;
+mod stop;
+
+pub use self::blob::Blob;
+pub use self::error::{AdminError, LedgerError, ReadError, StartError, SubmitError, Submitted};
+pub use self::options::{Member, NodeId, Options, Timing};
+pub use self::records::{
+    Cause, ClusterId, LogIdRecord, MAX_MEMBERS, Made, MembershipRecord, PayloadRecord, Peer, Proposal, Types,
+    VoteRecord, is_heavy,
+};
+pub use self::status::{MemberStatus, Role, Status};
+pub(crate) use self::stop::Stop;
