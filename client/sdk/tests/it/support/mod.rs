@@ -55,7 +55,6 @@ impl Act {
 /// A request as a node saw it.
 #[derive(Debug, Clone)]
 pub struct Seen {
-    pub method: String,
     pub path: String,
     pub headers: Vec<(String, String)>,
     pub body: Vec<u8>,
@@ -155,8 +154,7 @@ async fn read_request(stream: &mut TcpStream, buffer: &mut Vec<u8>) -> Option<Se
         if let Some(end) = buffer.windows(4).position(|four| four == b"\r\n\r\n") {
             let head = String::from_utf8(buffer[..end].to_vec()).ok()?;
             let mut lines = head.split("\r\n");
-            let mut start = lines.next()?.split(' ').map(str::to_owned);
-            let (method, path) = (start.next()?, start.next()?);
+            let path = lines.next()?.split(' ').nth(1)?.to_owned();
             let headers: Vec<(String, String)> = lines
                 .filter_map(|line| line.split_once(": "))
                 .map(|(name, value)| (name.to_ascii_lowercase(), value.to_owned()))
@@ -166,7 +164,7 @@ async fn read_request(stream: &mut TcpStream, buffer: &mut Vec<u8>) -> Option<Se
             if buffer.len() >= end + 4 + length {
                 let body = buffer[end + 4..end + 4 + length].to_vec();
                 buffer.drain(..end + 4 + length);
-                return Some(Seen { method, path, headers, body });
+                return Some(Seen { path, headers, body });
             }
         }
         if stream.read_buf(buffer).await.ok()? == 0 {
