@@ -13,7 +13,7 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 
 use crate::invariants::Witness;
-use crate::naive::Naive;
+use crate::naive::{self, Naive};
 use crate::sequence::{Scale, Step, Writer, rows, steps};
 
 /// Steps of the longest sequences.

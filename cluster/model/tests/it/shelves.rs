@@ -7,6 +7,7 @@ use crate::chain_driver as driver;
 const DEFAULT_SEEDS: u64 = 10_000;
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "the variable sets the length of the test, not an outcome")]
 fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
     let seeds =
         std::env::var("HOLDFAST_SHELF_SEEDS").map_or(DEFAULT_SEEDS, |text| text.parse().expect("a number"));

@@ -62,10 +62,10 @@ impl Naive {
         match fact.kind {
             FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, who)?,
             FactKind::Receipt(qty, kind) => {
-                self.timed_change(fact, row, qty.get().into(), Some(kind), who)?
+                self.timed_change(fact, row, qty.get().into(), Some(kind), who)?;
             }
             FactKind::Count { counted, as_of_seq } => {
-                self.timed_count(fact, row, counted.into(), as_of_seq, who)?
+                self.timed_count(fact, row, counted.into(), as_of_seq, who)?;
             }
             other => unreachable!("{other:?}"),
         }
