@@ -11,6 +11,7 @@
 
 mod api_key;
 pub mod codec;
+mod collections;
 mod command;
 mod config;
 mod entry;

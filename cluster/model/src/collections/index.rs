@@ -1,0 +1,93 @@
+//! A hash index from a record's key to its slot. The records themselves are stored elsewhere.
+//!
+//! The slab, the interner, the row, timeline and dedup tables and the ledger replay all find their records through it.
+
+use hashbrown::HashTable;
+
+/// Tables that share the places, by the first bits of their hashes. A table that is full is copied into one of twice its
+/// size, and nothing else happens meanwhile: this many small ones never hold up anybody for as long as one large one would.
+const TABLES: usize = 256;
+
+/// Places of records that lie elsewhere, all over the memory. Half of each hash is kept here, so that neither a search for
+/// what is not there nor a growing table looks at them.
+#[derive(Clone, Default)]
+pub struct Index(Vec<HashTable<Found>>);
+
+#[derive(Clone, Copy)]
+struct Found {
+    hash: u32,
+    place: u32,
+}
+
+/// The half of a hash that is kept, as the whole that a table needs: it looks at both ends.
+fn whole(half: u32) -> u64 {
+    u64::from(half) << 32 | u64::from(half)
+}
+
+/// The table that a hash belongs to, and the half that is kept there.
+#[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+fn parts(hash: u64) -> (usize, u32) {
+    ((hash >> 56) as usize % TABLES, hash as u32)
+}
+
+impl Index {
+    /// The place of the record with this hash that `is` the one.
+    #[inline]
+    pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
+        let (table, half) = parts(hash);
+        let found = self.0.get(table)?.find(whole(half), |found| found.hash == half && is(found.place));
+        found.map(|found| found.place)
+    }
+
+    /// Where a record is if it is here at all, unless another one has the same half of its hash.
+    #[inline]
+    pub fn glance(&self, hash: u64) -> Option<u32> {
+        self.find(hash, |_| true)
+    }
+
+    /// Adds the place of a record that is not here yet.
+    pub fn insert(&mut self, hash: u64, place: u32) {
+        if self.0.is_empty() {
+            self.0.resize_with(TABLES, HashTable::new);
+        }
+        let (table, half) = parts(hash);
+        let found = Found { hash: half, place };
+        self.0[table].insert_unique(whole(half), found, |found| whole(found.hash));
+    }
+
+    /// Takes the place of a record away, when it is here.
+    pub fn remove(&mut self, hash: u64, place: u32) {
+        let (table, half) = parts(hash);
+        let Some(table) = self.0.get_mut(table) else { return };
+        if let Ok(found) = table.find_entry(whole(half), |found| found.place == place) {
+            found.remove();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use xxhash_rust::xxh3::xxh3_64;
+
+    use super::*;
+
+    #[test]
+    fn places_are_found_until_they_are_taken_away_also_with_the_same_half_of_a_hash() {
+        let mut index = Index::default();
+        let hash = |place: u32| xxh3_64(&(place / 2).to_le_bytes());
+        assert_eq!(index.find(hash(0), |_| true), None);
+        for place in 0..20_000 {
+            index.insert(hash(place), place);
+        }
+        for place in (0..20_000).step_by(3) {
+            index.remove(hash(place), place);
+            index.remove(hash(place), place);
+        }
+        for place in 0..20_000 {
+            let found = (place % 3 != 0).then_some(place);
+            assert_eq!(index.find(hash(place), |other| other == place), found);
+        }
+        assert_eq!(index.glance(hash(20_000)), None);
+        assert!(index.glance(hash(4)).is_some_and(|place| place == 4 || place == 5));
+    }
+}

@@ -1,0 +1,104 @@
+//! A string interner: each distinct string is stored once, and records refer to it by number.
+//!
+//! The state and the ledger replay use it for store and item ids, which many rows share.
+
+use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+
+use super::index::Index;
+use super::paged::Paged;
+
+/// Names of one kind, numbered in the order in which they first came. A name is never forgotten.
+#[derive(Clone)]
+pub struct Interner<T> {
+    names: Paged<Name<T>>,
+    index: Index,
+}
+
+#[derive(Clone)]
+struct Name<T> {
+    text: T,
+    /// Stands for the text in digests, which must not depend on numbers.
+    hash: u128,
+}
+
+/// The hash that stands for a name.
+pub fn hash_of(text: &str) -> u128 {
+    xxh3_128(text.as_bytes())
+}
+
+impl<T> Default for Interner<T> {
+    fn default() -> Self {
+        Self { names: Paged::default(), index: Index::default() }
+    }
+}
+
+impl<T: Clone + AsRef<str>> Interner<T> {
+    /// The number of a name, when it is known.
+    pub fn find(&self, text: &str) -> Option<u32> {
+        self.index.find(xxh3_64(text.as_bytes()), |ix| self.names.get(ix).text.as_ref() == text)
+    }
+
+    pub fn glance(&self, text: &str) -> Option<u32> {
+        self.index.glance(xxh3_64(text.as_bytes()))
+    }
+
+    /// The number of a name, which is known from now on.
+    pub fn intern(&mut self, text: &T) -> u32 {
+        if let Some(ix) = self.find(text.as_ref()) {
+            return ix;
+        }
+        let ix = self.names.push(Name { text: text.clone(), hash: hash_of(text.as_ref()) });
+        self.index.insert(xxh3_64(text.as_ref().as_bytes()), ix);
+        ix
+    }
+
+    /// The name with a number.
+    pub fn text(&self, ix: u32) -> &T {
+        &self.names.get(ix).text
+    }
+
+    /// The hash that stands for the name with a number.
+    pub fn hash(&self, ix: u32) -> u128 {
+        self.names.get(ix).hash
+    }
+
+    /// How many names there are.
+    pub fn len(&self) -> usize {
+        self.names.len()
+    }
+
+    /// All names in the order of their numbers.
+    pub fn iter(&self) -> impl Iterator<Item = &T> {
+        self.names.iter().map(|name| &name.text)
+    }
+
+    /// The names without the way to find them: enough for a frozen state.
+    pub fn frozen(&self) -> Self {
+        Self { names: self.names.clone(), index: Index::default() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::StoreId;
+
+    #[test]
+    fn a_name_keeps_its_number() {
+        let mut names = Interner::default();
+        let name = |number: u32| StoreId::new(format!("S{number}")).unwrap();
+        for number in 0..1000 {
+            assert_eq!(names.find(name(number).as_str()), None);
+            assert_eq!(names.intern(&name(number)), number);
+        }
+        for number in 0..1000 {
+            assert_eq!(names.intern(&name(number)), number);
+            assert_eq!(names.text(number), &name(number));
+        }
+        let frozen = names.frozen();
+        names.intern(&name(1000));
+        assert!(frozen.iter().cloned().eq((0..1000).map(name)));
+        assert_eq!((frozen.len(), names.len()), (1000, 1001));
+        assert_ne!(names.hash(1), names.hash(2));
+    }
+}

@@ -1,0 +1,10 @@
+//! Generic containers from which `inventory` builds its tables. They know nothing about the domain.
+//!
+//! They keep memory per record small and avoid long pauses, because `apply` blocks every request while it runs.
+
+pub mod index;
+pub mod interner;
+pub mod paged;
+pub mod slab;
+pub mod sorted;
+pub mod u56;

@@ -1,0 +1,114 @@
+//! A copy-on-write vector, whose pages are shared with snapshots. A page is copied on its first write after a snapshot.
+//!
+//! The tables store their records in it, directly or through a slab, so that freezing the state is cheap.
+
+use std::sync::Arc;
+
+/// Pages in a group. To take a snapshot is to count one more user of each group, while everybody waits; those of its pages are
+/// counted at the first write to it. Among millions of rows the one takes a fraction of a millisecond, the other microseconds.
+const GROUP: usize = 32;
+
+type Page<T, const PAGE: usize> = Arc<[T; PAGE]>;
+
+/// A vector in shared pages of `PAGE` elements. Few, so that the first write after a snapshot copies little: among many records
+/// nearly every write is the first one of a page. So many holds, of 120 bytes each, are 4 KiB with the counts of their users,
+/// which no allocator rounds up.
+#[derive(Debug, Clone)]
+pub struct Paged<T, const PAGE: usize = 34> {
+    /// Full groups of full pages.
+    groups: Vec<Arc<[Page<T, PAGE>; GROUP]>>,
+    /// Full pages that are too few for a group.
+    pages: Vec<Page<T, PAGE>>,
+    /// Elements that are too few for a page.
+    rest: Vec<T>,
+}
+
+impl<T, const PAGE: usize> Default for Paged<T, PAGE> {
+    fn default() -> Self {
+        Self { groups: Vec::new(), pages: Vec::new(), rest: Vec::new() }
+    }
+}
+
+impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
+    /// How many elements there are.
+    pub fn len(&self) -> usize {
+        (self.groups.len() * GROUP + self.pages.len()) * PAGE + self.rest.len()
+    }
+
+    /// The element at `ix`.
+    pub fn get(&self, ix: u32) -> &T {
+        let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
+        match self.groups.get(page / GROUP) {
+            Some(group) => &group[page % GROUP][place],
+            None => self.pages.get(page % GROUP).map_or_else(|| &self.rest[place], |page| &page[place]),
+        }
+    }
+
+    /// The element at `ix`, to be written.
+    pub fn get_mut(&mut self, ix: u32) -> &mut T {
+        let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
+        let page = match self.groups.get_mut(page / GROUP) {
+            Some(group) => &mut Arc::make_mut(group)[page % GROUP],
+            None if page % GROUP < self.pages.len() => &mut self.pages[page % GROUP],
+            None => return &mut self.rest[place],
+        };
+        &mut Arc::make_mut(page)[place]
+    }
+
+    /// Adds an element; returns its place.
+    ///
+    /// # Panics
+    /// When there are 2^32 elements already.
+    pub fn push(&mut self, value: T) -> u32 {
+        let ix = u32::try_from(self.len()).expect("fewer than 2^32 elements");
+        self.rest.push(value);
+        if self.rest.len() == PAGE {
+            self.pages.push(shared(&mut self.rest));
+        }
+        if self.pages.len() == GROUP {
+            self.groups.push(shared(&mut self.pages));
+        }
+        ix
+    }
+
+    /// All elements in order.
+    pub fn iter(&self) -> impl Iterator<Item = &T> {
+        let pages = self.groups.iter().flat_map(|group| group.iter()).chain(&self.pages);
+        pages.flat_map(|page| page.iter()).chain(&self.rest)
+    }
+}
+
+/// Takes `N` elements, which must be all there are, to where they are shared.
+fn shared<T, const N: usize>(all: &mut Vec<T>) -> Arc<[T; N]> {
+    // In one piece: one by one they would take several times as long.
+    let taken: Arc<[T]> = std::mem::replace(all, Vec::with_capacity(N)).into();
+    taken.try_into().unwrap_or_else(|_| unreachable!("it is full"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Enough for groups, pages and what is left.
+    const MANY: u32 = 3000;
+
+    #[test]
+    fn a_copy_does_not_see_later_writes() {
+        let mut live: Paged<u32> = Paged::default();
+        for number in 0..MANY {
+            assert_eq!((live.len(), live.push(number)), (number as usize, number));
+        }
+        assert!(live.groups.len() > 1 && !live.pages.is_empty() && !live.rest.is_empty());
+        let frozen = live.clone();
+        let written = |number: u32| if number.is_multiple_of(5) { MANY + number } else { number };
+        for number in 0..MANY {
+            *live.get_mut(number) = written(number);
+        }
+        live.push(0);
+        assert!(frozen.iter().copied().eq(0..MANY));
+        assert!(live.iter().copied().eq((0..MANY).map(written).chain([0])));
+        assert!(
+            (0..MANY).all(|number| (*live.get(number), *frozen.get(number)) == (written(number), number))
+        );
+    }
+}

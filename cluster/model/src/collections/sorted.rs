@@ -1,0 +1,177 @@
+//! An ordered set, optimised for inserting at the back and removing from the front.
+//!
+//! The hold table and its expiry index use it to order holds by time.
+
+use std::collections::VecDeque;
+
+/// Elements in order, in short lists that follow each other. Of holds with the same time to live each is due after the one
+/// before: on its way to the end of a tree it would be compared with nearly all that it meets, and leave behind nodes that are half
+/// empty. A list has `MOST` elements at most; a hundred turns of holds take 2 KB.
+#[derive(Debug, Clone)]
+pub struct Sorted<T, const MOST: usize = 100> {
+    /// None is empty, and two neighbours have more than half a list together.
+    lists: VecDeque<VecDeque<T>>,
+    len: usize,
+}
+
+impl<T, const MOST: usize> Default for Sorted<T, MOST> {
+    fn default() -> Self {
+        Self { lists: VecDeque::new(), len: 0 }
+    }
+}
+
+impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
+    /// How many elements there are.
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    /// The least element.
+    pub fn first(&self) -> Option<&T> {
+        self.lists.front()?.front()
+    }
+
+    /// The greatest element.
+    pub fn last(&self) -> Option<&T> {
+        self.lists.back()?.back()
+    }
+
+    /// All elements in order.
+    pub fn iter(&self) -> impl Iterator<Item = &T> {
+        self.lists.iter().flatten()
+    }
+
+    /// The elements above `least`, in order.
+    pub fn after(&self, least: T) -> impl Iterator<Item = &T> {
+        let mut lists = self.lists.range(self.list_of(&least)..);
+        let first = lists.next().map(|list| list.range(list.partition_point(|element| *element <= least)..));
+        first.unwrap_or_default().chain(lists.flatten())
+    }
+
+    /// The list in which an element is, if it is here.
+    fn list_of(&self, element: &T) -> usize {
+        self.lists.partition_point(|list| list[0] <= *element).saturating_sub(1)
+    }
+
+    /// Adds an element that is not here yet.
+    // Part of its caller, which has just made the element: to read it from memory in other pieces than it was written in takes
+    // until all writes before are done.
+    #[inline(always)]
+    pub fn insert(&mut self, element: T) {
+        match self.lists.back_mut() {
+            Some(last) if last.back() < Some(&element) && last.len() < MOST => last.push_back(element),
+            _ => self.insert_elsewhere(element),
+        }
+        self.len += 1;
+    }
+
+    #[inline(never)]
+    fn insert_elsewhere(&mut self, element: T) {
+        let Some(last) = self.lists.back() else {
+            // Many sets stay small.
+            self.lists = [[element].into()].into();
+            return;
+        };
+        if last.back() < Some(&element) {
+            self.lists.push_back(Self::list_with([element]));
+            return;
+        }
+        let mut at = self.list_of(&element);
+        if self.lists[at].len() == MOST {
+            let upper = Self::list_with(self.lists[at].drain(MOST / 2..));
+            let is_upper = upper[0] < element;
+            self.lists.insert(at + 1, upper);
+            at += usize::from(is_upper);
+        }
+        let list = &mut self.lists[at];
+        list.insert(list.partition_point(|other| *other < element), element);
+    }
+
+    /// Takes an element away, when it is here.
+    pub fn remove(&mut self, element: &T) {
+        let Some((at, place)) = self.find(element) else { return };
+        let list = &mut self.lists[at];
+        list.remove(place);
+        self.len -= 1;
+        if list.is_empty() {
+            self.lists.remove(at);
+        } else if list.len() <= MOST / 2 {
+            self.join(at);
+            self.join(at.wrapping_sub(1));
+        }
+    }
+
+    /// The list of an element and its place there. A sweep always asks for the first.
+    fn find(&self, element: &T) -> Option<(usize, usize)> {
+        if self.first()? == element {
+            return Some((0, 0));
+        }
+        let at = self.list_of(element);
+        Some((at, self.lists[at].binary_search(element).ok()?))
+    }
+
+    /// Makes one list of two that follow each other, when they have little together.
+    fn join(&mut self, at: usize) {
+        let len = |at: usize| self.lists.get(at).map(VecDeque::len);
+        if let (Some(one), Some(next)) = (len(at), len(at.wrapping_add(1)))
+            && one + next <= MOST / 2
+            && let Some(next) = self.lists.remove(at + 1)
+        {
+            self.lists[at].extend(next);
+        }
+    }
+
+    /// A list of some elements, with room for as many as there may be.
+    fn list_with(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
+        let mut list = VecDeque::with_capacity(MOST);
+        list.extend(elements);
+        list
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use xxhash_rust::xxh3::xxh3_64;
+
+    use super::*;
+
+    const MOST: usize = 100;
+
+    /// Makes both sets do the same, and compares them.
+    fn check(changes: impl Iterator<Item = u64>) {
+        let (mut sorted, mut tree) = (Sorted::<_, MOST>::default(), BTreeSet::new());
+        for (step, number) in changes.enumerate() {
+            if tree.remove(&number) {
+                sorted.remove(&number);
+            } else {
+                sorted.remove(&number);
+                tree.insert(number);
+                sorted.insert(number);
+            }
+            assert_eq!(
+                (sorted.len(), sorted.first(), sorted.last()),
+                (tree.len(), tree.first(), tree.last())
+            );
+            if step % 97 == 0 {
+                assert!(sorted.iter().eq(&tree));
+                assert!(sorted.after(number).eq(tree.range(number + 1..)), "{number}");
+                let lens: Vec<usize> = sorted.lists.iter().map(VecDeque::len).collect();
+                assert!(lens.iter().all(|len| (1..=MOST).contains(len)), "{lens:?}");
+                assert!(lens.windows(2).all(|two| two[0] + two[1] > MOST / 2), "{lens:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn it_has_what_a_tree_has_whatever_is_added_and_taken_away() {
+        let random = |number: u64| xxh3_64(&number.to_le_bytes());
+        check(0..3000);
+        check((0..3000).rev());
+        check((0..3000).chain(0..2900));
+        check((0..3000).chain((0..3000).rev()));
+        check((0..20_000).map(|step| random(step) % 3000));
+        check((0..20_000).map(|step| step / 2 + random(step) % 200));
+    }
+}

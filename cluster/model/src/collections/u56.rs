@@ -1,0 +1,81 @@
+//! An unsigned integer in seven bytes. It saves memory in rows and hold lines, of which there are millions.
+
+use std::ops::AddAssign;
+
+use serde::{Deserialize, Serialize};
+
+/// A whole number below 2^56. Totals have 53 bits; a version or a sequence would get there after two thousand years of a
+/// million changes every second. It is encoded as any other number.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "u64", try_from = "u64")]
+pub struct U56([u8; 7]);
+
+/// A number that does not fit.
+#[derive(Debug, thiserror::Error)]
+#[error("{0} is not below 2^56")]
+pub struct TooLarge(u64);
+
+impl U56 {
+    /// # Panics
+    /// When it does not fit.
+    pub fn of(number: u64) -> Self {
+        number.try_into().expect("it was checked, or takes two thousand years")
+    }
+
+    pub fn get(self) -> u64 {
+        let mut bytes = [0; 8];
+        bytes[..7].copy_from_slice(&self.0);
+        u64::from_le_bytes(bytes)
+    }
+}
+
+impl From<U56> for u64 {
+    fn from(number: U56) -> Self {
+        number.get()
+    }
+}
+
+impl From<U56> for i128 {
+    fn from(number: U56) -> Self {
+        number.get().into()
+    }
+}
+
+impl TryFrom<u64> for U56 {
+    type Error = TooLarge;
+
+    fn try_from(number: u64) -> Result<Self, TooLarge> {
+        match number.to_le_bytes() {
+            [bytes @ .., 0] => Ok(Self(bytes)),
+            _ => Err(TooLarge(number)),
+        }
+    }
+}
+
+impl AddAssign<u64> for U56 {
+    fn add_assign(&mut self, more: u64) {
+        *self = Self::of(self.get() + more);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec;
+
+    #[test]
+    fn it_is_encoded_as_any_other_number_and_refuses_what_does_not_fit() {
+        for number in [0, 1, 250, 1 << 20, (1 << 53) - 1, (1 << 56) - 1] {
+            let packed = U56::of(number);
+            assert_eq!(packed.get(), number);
+            let bytes = codec::encode(&number);
+            assert_eq!(codec::encode(&packed), bytes);
+            assert_eq!(codec::decode::<U56>(&bytes).unwrap(), packed);
+        }
+        assert!(U56::try_from(1 << 56).is_err());
+        assert!(codec::decode::<U56>(&codec::encode(&u64::MAX)).is_err());
+        let mut sum = U56::of(255);
+        sum += 1;
+        assert_eq!(sum.get(), 256);
+    }
+}

@@ -1,0 +1,139 @@
+//! Creates and revokes API keys. These commands move no stock, so they write nothing to the ledger. Called by
+//! [`Inventory::perform`].
+
+use super::done::{Decision, Done};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::api_keys::ApiKey;
+use crate::{
+    Actor, ApiKeyAction, MAX_API_KEYS, MAX_KEY_STORES, Outcome, Refusal, Roles, SecretHash, Seq, StoreId,
+};
+
+impl Inventory {
+    pub(super) fn act_on_api_key(&mut self, name: &Actor, action: &ApiKeyAction) -> Decision {
+        match action {
+            ApiKeyAction::Create { secret, roles, stores } => {
+                self.create_api_key(name, *secret, *roles, stores.as_deref())
+            }
+            ApiKeyAction::Revoke => {
+                let unknown = || Refusal::UnknownApiKey { name: name.clone() };
+                let key = self.api_keys.remove(name).ok_or_else(unknown)?;
+                self.sums.registry = self.sums.registry.wrapping_sub(key.digest());
+                Ok(Done::now(Outcome::ApiKeyRevoked(key.name)))
+            }
+        }
+    }
+
+    fn create_api_key(
+        &mut self,
+        name: &Actor,
+        secret: SecretHash,
+        roles: Roles,
+        stores: Option<&[StoreId]>,
+    ) -> Decision {
+        if stores.is_some_and(|stores| stores.len() > MAX_KEY_STORES) {
+            return Err(Refusal::TooManyStores { limit: MAX_KEY_STORES as u64 });
+        }
+        if let Some(known) = self.api_keys.get(name) {
+            let is_same = (known.secret, known.roles, known.stores.as_deref()) == (secret, roles, stores);
+            let exists = Refusal::ApiKeyExists { name: name.clone() };
+            return if is_same {
+                Ok(Done::before(Outcome::ApiKeyCreated(name.clone()), Seq(0)))
+            } else {
+                Err(exists)
+            };
+        }
+        if self.api_keys.len() >= MAX_API_KEYS {
+            return Err(Refusal::ApiKeysFull { limit: MAX_API_KEYS });
+        }
+        let stores = stores.map(<[StoreId]>::to_vec);
+        let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now };
+        // The same secret under two names would leave open who asked.
+        if !self.api_keys.has_room_for(&key) {
+            return Err(Refusal::ApiKeyExists { name: name.clone() });
+        }
+        self.sums.registry = self.sums.registry.wrapping_add(key.digest());
+        self.api_keys.insert(key);
+        Ok(Done::now(Outcome::ApiKeyCreated(name.clone())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ClusterTime, Command, Entry, Key, Reply, Request, Role};
+
+    fn name(text: &str) -> Actor {
+        Actor::new(text).unwrap()
+    }
+
+    fn create(of: &str, secret: u8, stores: Option<&[&str]>) -> Command {
+        let stores = stores.map(|stores| stores.iter().map(|store| StoreId::new(store).unwrap()).collect());
+        let (secret, roles) = (SecretHash::new([secret; 32]), Roles::of(&[Role::Sell]).unwrap());
+        Command::ApiKey { name: name(of), action: ApiKeyAction::Create { secret, roles, stores } }
+    }
+
+    fn revoke(of: &str) -> Command {
+        Command::ApiKey { name: name(of), action: ApiKeyAction::Revoke }
+    }
+
+    fn decide(inventory: &mut Inventory, command: Command, key: Option<u128>) -> Reply {
+        let key = key.map(|id| Key { id, fingerprint: 0 });
+        let requests = vec![Request { command, key, actor: None }];
+        let entry = Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests };
+        inventory.apply(&entry).replies.remove(0)
+    }
+
+    #[test]
+    fn a_key_is_found_by_its_secret_until_it_is_revoked() {
+        let mut inventory = Inventory::new();
+        // Time passes, which is in the digest as well.
+        decide(&mut inventory, Command::Tick, None);
+        let empty = inventory.digest();
+        let made = decide(&mut inventory, create("till", 1, Some(&["S1"])), None);
+        assert_eq!(made.result, Ok(Outcome::ApiKeyCreated(name("till"))));
+        assert_ne!(inventory.digest(), empty);
+        let found = inventory.api_key(&SecretHash::new([1; 32])).unwrap();
+        assert_eq!((found.name, found.stores), (name("till"), Some(vec![StoreId::new("S1").unwrap()])));
+        assert!(inventory.api_key(&SecretHash::new([2; 32])).is_none());
+        assert!(decide(&mut inventory, create("till", 1, Some(&["S1"])), None).replayed);
+        for other in [create("till", 2, Some(&["S1"])), create("till", 1, None), create("other", 1, None)] {
+            let result = decide(&mut inventory, other.clone(), None).result;
+            assert!(matches!(result, Err(Refusal::ApiKeyExists { .. })), "{other:?}");
+        }
+        let revoked = decide(&mut inventory, revoke("till"), None);
+        assert_eq!(revoked.result, Ok(Outcome::ApiKeyRevoked(name("till"))));
+        assert!(inventory.api_key(&SecretHash::new([1; 32])).is_none() && !inventory.has_api_keys());
+        assert_eq!(inventory.digest(), empty);
+        let unknown = Err(Refusal::UnknownApiKey { name: name("till") });
+        assert_eq!(decide(&mut inventory, revoke("till"), None).result, unknown);
+        assert!(decide(&mut inventory, create("other", 1, None), None).result.is_ok(), "the secret is free");
+    }
+
+    #[test]
+    fn what_an_idempotency_key_remembers_of_it_is_told_again() {
+        let mut inventory = Inventory::new();
+        for (key, command) in
+            [create("a", 1, None), create("b", 1, None), revoke("a"), revoke("a")].into_iter().enumerate()
+        {
+            let first = decide(&mut inventory, command.clone(), Some(key as u128));
+            let again = decide(&mut inventory, command.clone(), Some(key as u128));
+            assert_eq!((again.result, again.replayed), (first.result, true), "{command:?}");
+        }
+    }
+
+    #[test]
+    fn keys_are_in_snapshots_and_one_that_is_missing_is_seen() {
+        let mut inventory = Inventory::new();
+        let without: Vec<Vec<u8>> = inventory.freeze().chunks().collect();
+        decide(&mut inventory, create("till", 1, Some(&["S1", "S2"])), None);
+        let chunks: Vec<Vec<u8>> = inventory.freeze().chunks().collect();
+        assert_eq!(chunks.len(), without.len() + 1, "nothing is written where there is no key");
+        let restored = Inventory::restore(chunks.iter().cloned()).unwrap();
+        assert_eq!(restored.api_keys(), inventory.api_keys());
+        assert_eq!(restored.digest(), inventory.digest());
+        let last = chunks.len() - 1;
+        assert!(Inventory::restore(chunks[..last].iter().cloned()).is_err(), "without it");
+        let twice = chunks.iter().chain([&chunks[last]]).cloned();
+        assert!(Inventory::restore(twice).is_err(), "twice");
+    }
+}

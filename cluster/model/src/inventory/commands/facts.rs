@@ -1,0 +1,210 @@
+//! Sales, receipts and counts, called by [`Inventory::perform`]. Under model version 3, a balance depends on when facts occurred
+//! and not on their arrival order:
+//!
+//! > on hand = what the latest count saw + every change that occurred after that count
+//!
+//! `state::count_lookup` is the leader's part of a late count. `stock` keeps the rules of versions 1 and 2 for replay.
+
+use super::done::{Decision, Done, What};
+use super::step::{By, RowName, Step};
+use super::stock::out_of_range;
+use crate::fact::FactRef;
+use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::timeline::BeyondWindow;
+use crate::{
+    Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
+    Quantity, Reason, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
+};
+
+/// The reason on the correction that cancels a late sale or receipt.
+const ALREADY_COUNTED: &str = "the previous movement occurred before the latest count, which includes it";
+
+/// Where a count belongs in its row's history.
+enum Placement {
+    /// The count occurs now, after every change that is booked.
+    Now,
+    /// The count is the row's latest, and these net units changed after it.
+    Latest { time: CountTime, changed_after: i128 },
+    /// The row has a later count.
+    Superseded,
+}
+
+impl Inventory {
+    /// Applies a command that reports a fact, under the rules in force.
+    pub(super) fn report_fact(&mut self, step: &mut Step, by: By<'_>, command: &Command) -> Decision {
+        let fact = command.fact().expect("only facts are routed here");
+        let by = By { reason: fact.reason, reference: fact.reference, ..by };
+        let name = RowName { store: fact.store, item: fact.item };
+        if self.clock.model_version < TIMED_FACTS_VERSION {
+            return match command {
+                Command::Count { counted, as_of, .. } => {
+                    self.count_in_arrival_order(step, by, name, *counted, as_of.as_ref(), fact.event)
+                }
+                Command::RecordSale { qty, .. } => {
+                    self.sell_in_arrival_order(step, by, name, *qty, fact.event)
+                }
+                Command::Receive { qty, .. } => {
+                    self.receive_in_arrival_order(step, by, name, *qty, fact.event)
+                }
+                _ => Err(self.needs_newer_model()),
+            };
+        }
+        let ix = self.known_row(name)?;
+        match fact.kind {
+            FactKind::Sale(qty) => self.book_change(step, by, ix, &fact, qty, None)?,
+            FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, &fact, qty, Some(kind))?,
+            FactKind::Count { counted, as_of_seq } => {
+                self.book_count(step, by, ix, &fact, counted, as_of_seq)?;
+            }
+        }
+        Ok(Done::now(What::Row(ix)))
+    }
+
+    /// Books a sale, or a receipt of `receipt_kind`. If the latest count already includes it, a correction cancels it.
+    fn book_change(
+        &mut self,
+        step: &mut Step,
+        by: By<'_>,
+        ix: u32,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<(), Refusal> {
+        let (row, qty, clock) = (self.rows.get(ix), qty.get(), self.clock.utc());
+        let (kind, delta, total) = match receipt_kind {
+            None => (MovementKind::Sold, -signed(qty), row.sold.get() + qty),
+            Some(_) => (MovementKind::Received, signed(qty), row.received.get() + qty),
+        };
+        self.check_room(ix, delta, total)?;
+        let occurred_at = self.stated_time(fact);
+        let is_counted = occurred_at.is_some_and(|time| {
+            self.timeline.of_row(ix).latest_count.is_some_and(|count| time <= count.utc(clock))
+        });
+        #[cfg(feature = "planted-bugs")]
+        let is_counted = is_counted
+            && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
+        if is_counted {
+            self.check_room(ix, 0, (row.counted - delta).unsigned_abs())?;
+        }
+        let cause = self.cause_of_fact(ix, fact, occurred_at, receipt_kind);
+        self.book(step, by, ix, (kind, signed(qty), cause), |row| {
+            row.available += delta;
+            *(if delta < 0 { &mut row.sold } else { &mut row.received }) += qty;
+        });
+        if let Some(time) = occurred_at {
+            let row = (ix, self.row_names(ix));
+            self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
+        }
+        if is_counted {
+            let reason = Reason::new(ALREADY_COUNTED).ok();
+            self.book_correction(step, By { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
+        }
+        Ok(())
+    }
+
+    fn book_count(
+        &mut self,
+        step: &mut Step,
+        by: By<'_>,
+        ix: u32,
+        fact: &FactRef<'_>,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+    ) -> Result<(), Refusal> {
+        let lookup = match fact.lookup {
+            _ if as_of_seq.is_none() && fact.occurred_at.is_none() => CountLookup::OnArrival,
+            Some(lookup) => *lookup,
+            // The leader prepared the command just before the model version was raised.
+            None => return Err(Refusal::StaleLookup),
+        };
+        let (placement, occurred_at) = match lookup {
+            CountLookup::OnArrival => (Placement::Now, None),
+            CountLookup::SeqAhead => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            CountLookup::Past(past) => {
+                let occurred_at = fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)));
+                (self.place_count(ix, &past)?, occurred_at)
+            }
+        };
+        let row = self.rows.get(ix);
+        let difference = i128::from(counted) - i128::from(row.on_hand());
+        let (correction, time) = match placement {
+            Placement::Now => {
+                let (seq, at, (at_utc, _)) = (self.clock.last_seq.next(), self.clock.now, self.clock.utc());
+                (difference, Some(CountTime::Committed { seq, at, at_utc }))
+            }
+            Placement::Latest { time, changed_after } => (difference + changed_after, Some(time)),
+            Placement::Superseded => (0, None),
+        };
+        let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
+        let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix)))?;
+        self.check_room(ix, correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        let cause = self.cause_of_fact(ix, fact, occurred_at, None);
+        self.book_correction(step, by, ix, correction, cause);
+        if let Some(time) = time {
+            let row = (ix, self.row_names(ix));
+            self.timeline.set_latest_count(&mut self.sums.keys, row, time);
+        }
+        Ok(())
+    }
+
+    /// Completes the leader's look-up with the movements that were committed since.
+    fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
+        let (row, clock) = (self.rows.get(ix), self.clock.utc());
+        let history = match past.time {
+            _ if past.row_number == Some(row.number.get()) => past.history,
+            // The row was created after the look-up, so all its movements are newer than the look-up.
+            CountTime::Stated(_) => RowHistory::SeenByCount(0),
+            CountTime::Committed { .. } => RowHistory::CreatedLater,
+        };
+        let latest = self.timeline.of_row(ix).latest_count;
+        let seen = match history {
+            RowHistory::CreatedLater => {
+                return Err(Refusal::UnknownItem { rows: vec![self.row_key(ix)], omitted: 0 });
+            }
+            _ if latest.is_some_and(|latest| past.time.is_before(latest, clock)) => {
+                return Ok(Placement::Superseded);
+            }
+            RowHistory::Skipped => return Err(Refusal::StaleLookup),
+            RowHistory::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            RowHistory::SeenByCount(seen) => i128::from(seen),
+        };
+        let seen_since = if Seq(row.last_seq) <= past.read_at {
+            0
+        } else {
+            let since = self.timeline.stated_since(ix, past.read_at, past.time.recorded_utc());
+            since.map_err(|BeyondWindow| Refusal::StaleLookup)?
+        };
+        let changed_after = i128::from(row.net_changes()) - seen - seen_since;
+        Ok(Placement::Latest { time: past.time, changed_after })
+    }
+
+    fn book_correction(&mut self, step: &mut Step, by: By<'_>, ix: u32, correction: i64, cause: Cause) {
+        self.book(step, by, ix, (MovementKind::Counted, correction, cause), |row| {
+            row.available += correction;
+            row.counted += correction;
+        });
+    }
+
+    /// The stated time of a sale or receipt. A time in the future counts as unstated.
+    fn stated_time(&self, fact: &FactRef<'_>) -> Option<UtcMillis> {
+        let (now, _) = self.clock.utc();
+        fact.occurred_at.filter(|time| *time <= now)
+    }
+
+    fn cause_of_fact(
+        &self,
+        ix: u32,
+        fact: &FactRef<'_>,
+        occurred_at: Option<UtcMillis>,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Cause {
+        let event = fact.event.map(|event| event.id.clone());
+        if occurred_at.is_none() && receipt_kind.is_none() {
+            return event.map_or(Cause::Row, |event| Cause::Event { event });
+        }
+        let newest_before = occurred_at.and_then(|_| self.timeline.of_row(ix).newest_stated);
+        Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
+    }
+}

@@ -1,0 +1,132 @@
+//! Merges a command's lines by row and finds those rows. Used by `reserve`, `hold` and `order`.
+
+use std::collections::BTreeMap;
+
+use smallvec::{SmallVec, smallvec};
+
+use crate::inventory::state::Inventory;
+use crate::{Line, MAX_TOTAL, Refusal, RowKey};
+
+/// So many lines are compared with each other sooner than they are put in order.
+const FEW: usize = 16;
+
+/// A list of what mostly is one: that takes no memory of its own.
+pub type Few<T> = SmallVec<[T; 1]>;
+
+/// A line of a command, merged with the others of its row.
+pub struct Merged<'a> {
+    /// The first line of the row.
+    pub line: &'a Line,
+    /// The sum over all of them.
+    pub qty: u64,
+}
+
+impl Merged<'_> {
+    /// The row's names.
+    pub fn key(&self) -> RowKey {
+        key_of(self.line)
+    }
+}
+
+fn key_of(line: &Line) -> RowKey {
+    RowKey { store: line.store.clone(), item: line.item.clone() }
+}
+
+/// Lines of the same row become one, in the order in which each row first came.
+///
+/// # Errors
+/// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] for a sum that is too large.
+pub fn merge(lines: &[Line]) -> Result<Few<Merged<'_>>, Refusal> {
+    match lines {
+        [] => return Err(Refusal::NoLines),
+        [line] => return Ok(smallvec![Merged { line, qty: line.qty.get() }]),
+        _ => {}
+    }
+    let mut places = None;
+    let mut merged: Few<Merged<'_>> = SmallVec::with_capacity(lines.len());
+    for line in lines {
+        let next = merged.len();
+        let place = if lines.len() <= FEW {
+            let is_same = |other: &Merged<'_>| other.line.item == line.item && other.line.store == line.store;
+            merged.iter().position(is_same).unwrap_or(next)
+        } else {
+            let places = places.get_or_insert_with(BTreeMap::new);
+            *places.entry((line.store.as_str(), line.item.as_str())).or_insert(next)
+        };
+        if place == next {
+            merged.push(Merged { line, qty: 0 });
+        }
+        // Two numbers of 53 bits: their sum fits.
+        merged[place].qty += line.qty.get();
+        if merged[place].qty > MAX_TOTAL {
+            return Err(Refusal::QuantityOutOfRange { row: Some(key_of(line)) });
+        }
+    }
+    Ok(merged)
+}
+
+impl Inventory {
+    /// The rows of several lines, when all exist. Their memory is waited for together: one search after the other would wait for
+    /// each.
+    pub(super) fn find_rows(&self, lines: &[Merged<'_>]) -> Option<Vec<u32>> {
+        let rows: Vec<u32> =
+            lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;
+        self.prefetch_rows(rows.iter().copied());
+        if lines.iter().zip(&rows).all(|(merged, &row)| self.is_row_of(row, merged.line)) {
+            return Some(rows);
+        }
+        lines.iter().map(|merged| self.find_row(&merged.line.store, &merged.line.item)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ClusterTime, Command, Entry, ItemId, Quantity, Request, StoreId};
+
+    fn line(item: &str, qty: u64) -> Line {
+        Line {
+            store: StoreId::new("S1").unwrap(),
+            item: ItemId::new(item).unwrap(),
+            qty: Quantity::new(qty).unwrap(),
+        }
+    }
+
+    #[test]
+    fn lines_of_one_row_become_one_in_order_of_first_mention() {
+        let lines = [line("B", 1), line("A", 2), line("B", 3), line("C", 4)];
+        let merged = merge(&lines).unwrap();
+        let seen: Vec<(&str, u64)> =
+            merged.iter().map(|merged| (merged.line.item.as_str(), merged.qty)).collect();
+        assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)]);
+        let many = vec![lines.clone(); FEW].concat();
+        let merged = merge(&many).unwrap();
+        let seen: Vec<(&str, u64)> =
+            merged.iter().map(|merged| (merged.line.item.as_str(), merged.qty / FEW as u64)).collect();
+        assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)], "however many there are");
+    }
+
+    #[test]
+    fn rows_are_found_also_when_an_index_takes_one_for_another() {
+        // The same part of their hashes is kept.
+        let alike = [line("246159", 1), line("424221", 1)];
+        let mut inventory = Inventory::new();
+        let mut create = |line: &Line| {
+            let (store, item) = (line.store.clone(), line.item.clone());
+            let command = Command::CreateSku { store, item, opening: 5 };
+            let requests = vec![Request { command, key: None, actor: None }];
+            inventory.apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests });
+            merge(&alike).map(|both| inventory.find_rows(&both)).unwrap()
+        };
+        assert_eq!((create(&alike[0]), create(&alike[1])), (None, Some(vec![0, 1])));
+    }
+
+    #[test]
+    fn no_lines_and_sums_beyond_the_largest_total_are_refused() {
+        assert!(matches!(merge(&[]), Err(Refusal::NoLines)));
+        let lines = [line("A", MAX_TOTAL), line("A", 1)];
+        assert!(
+            matches!(merge(&lines), Err(Refusal::QuantityOutOfRange { row: Some(row) }) if row.item.as_str() == "A")
+        );
+    }
+}

@@ -1,0 +1,91 @@
+//! The rules of every command, one file per family. `apply` calls [`Inventory::perform`] for each request that the dedup
+//! tables do not answer, and `expiry` at the start of each entry.
+//!
+//! `step`, `done` and `lines` hold what the families share.
+
+mod admin;
+mod api_keys;
+mod done;
+mod expiry;
+mod facts;
+mod hold;
+mod lines;
+mod order;
+mod registry;
+mod reserve;
+mod step;
+mod stock;
+mod transfer;
+
+pub use done::Done;
+pub use step::Step;
+
+use self::done::{Decision, What};
+use self::step::{By, RowName};
+use super::state::Inventory;
+use crate::{Command, Request};
+
+impl Inventory {
+    /// Routes a request to its command's handler. The caller has already deduplicated it.
+    pub(super) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
+        let by = By { actor: request.actor.as_ref(), ..By::default() };
+        let has_key = request.key.is_some();
+        match &request.command {
+            Command::Tick => Ok(Done::now(What::Ticked)),
+            Command::CreateSku { store, item, opening } => {
+                self.create_sku(step, by, RowName { store, item }, *opening)
+            }
+            Command::Reserve { hold, lines, ttl_ms, allow_partial, owner } => {
+                let (hold, ttl_ms, allow_partial) = (*hold, *ttl_ms, *allow_partial);
+                let owner = owner.as_ref();
+                let ask = reserve::HoldRequest { hold, lines, ttl_ms, allow_partial, owner, order: None };
+                self.reserve(step, by, &ask)
+            }
+            Command::Confirm { hold, lines, reacquire } => {
+                self.confirm(step, by, *hold, lines.as_deref(), *reacquire, has_key)
+            }
+            Command::Release { hold, lines, reason } => {
+                let by = By { reason: reason.as_ref(), ..by };
+                self.release(step, by, *hold, lines.as_deref(), has_key)
+            }
+            Command::Extend { hold, ttl_ms } => self.extend(step, by, *hold, *ttl_ms),
+            Command::Adjust { store, item, delta, reason, reference, expected_version } => {
+                let by = By { reason: Some(reason), reference: reference.as_ref(), ..by };
+                self.adjust(step, by, RowName { store, item }, *delta, *expected_version)
+            }
+            Command::Count { .. }
+            | Command::RecordSale { .. }
+            | Command::Receive { .. }
+            | Command::Fact(_) => self.report_fact(step, by, &request.command),
+            Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference } => {
+                let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
+                let route = transfer::Route { item, from, to };
+                self.transfer_goods(step, by, *transfer, route, *qty, *at_once)
+            }
+            Command::ReceiveTransfer { transfer, qty } => {
+                self.receive_transfer(step, by, *transfer, *qty, has_key)
+            }
+            Command::CloseTransfer { transfer, reason } => {
+                self.close_transfer(step, By { reason: Some(reason), ..by }, *transfer)
+            }
+            Command::CancelTransfer { transfer, reason } => {
+                self.cancel_transfer(step, By { reason: reason.as_ref(), ..by }, *transfer)
+            }
+            Command::Order { order, action } => self.act_on_order(step, by, *order, action),
+            Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version } => {
+                let policy = (*safety_stock, *backorder_limit);
+                self.set_policy(step, by, RowName { store, item }, policy, *expected_version)
+            }
+            Command::RetireSku { store, item, remove } => {
+                self.retire_sku(step, by, RowName { store, item }, *remove)
+            }
+            Command::ReactivateSku { store, item } => self.reactivate_sku(step, by, RowName { store, item }),
+            Command::Subscription { subscription, action } => self.act_on_subscription(*subscription, action),
+            Command::DeadLetter { letter, action } => self.act_on_letter(*letter, action),
+            Command::Configure { changes } => self.configure(changes),
+            Command::TrimLedger { before } => self.trim_ledger(step, *before),
+            Command::RaiseModelVersion { to } => self.raise_model_version(*to),
+            Command::ApiKey { name, action } => self.act_on_api_key(name, action),
+        }
+    }
+}

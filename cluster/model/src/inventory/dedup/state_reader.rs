@@ -1,0 +1,25 @@
+//! The interface through which stored outcomes read the state. `state` implements it for `Inventory`.
+//!
+//! It is a trait because `Inventory` owns the dedup tables, so this folder cannot depend on that type.
+
+use crate::{Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, TransferId, TransferView};
+
+/// The reads that storing a reply and rebuilding it for a retry need.
+pub trait StateReader {
+    fn config(&self) -> &Config;
+
+    fn hold(&self, hold: HoldId) -> Option<HoldView>;
+
+    fn transfer(&self, transfer: TransferId) -> Option<TransferView>;
+
+    fn order(&self, order: OrderId) -> Option<OrderView>;
+
+    /// The current row, or an empty row with this key if it has been removed.
+    fn row_or_blank(&self, key: RowKey) -> RowView;
+
+    /// The rows of a hold in the order of its lines. Empty if the hold is unknown.
+    fn rows_of_hold(&self, hold: HoldId) -> Vec<RowKey>;
+
+    /// The source row of a transfer, then its destination row. Empty if the transfer is unknown.
+    fn rows_of_transfer(&self, transfer: TransferId) -> Vec<RowKey>;
+}

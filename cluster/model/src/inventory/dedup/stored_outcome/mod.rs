@@ -1,0 +1,54 @@
+//! Outcomes and refusals packed into 32 bytes for the dedup table. `apply` packs the first reply and unpacks it for a retry.
+//!
+//! A retry carries the same command, so only what the command does not contain is stored: numbers, and the ids of the records
+//! involved. The rest of the reply is rebuilt from the command and the state. These types are a storage format: snapshots and the
+//! digest include their encoding.
+
+mod done;
+mod named_rows;
+mod parts;
+mod refused;
+
+use serde::{Deserialize, Serialize};
+
+use self::done::Done;
+use self::named_rows::rows_named;
+use self::refused::Refused;
+use super::state_reader::StateReader;
+use crate::{Command, Reply, Seq};
+
+const _: () = assert!(size_of::<StoredOutcome>() <= 32);
+
+/// A stored outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredOutcome(Result<Done, Refused>);
+
+impl Default for StoredOutcome {
+    fn default() -> Self {
+        Self(Ok(Done::Ticked))
+    }
+}
+
+impl StoredOutcome {
+    /// What is remembered of `reply` to `command`; none of what only says that nothing could be remembered.
+    pub fn of(reply: &Reply, command: &Command, state: &impl StateReader) -> Option<Self> {
+        match &reply.result {
+            Ok(outcome) => Some(Self(Ok(Done::of(outcome, reply.seq)))),
+            Err(refusal) => {
+                Refused::of(refusal, command, &rows_named(command, state)).map(|refused| Self(Err(refused)))
+            }
+        }
+    }
+
+    /// The reply to a repeat of `command`; none when this cannot have been the reply to it.
+    pub fn reply(&self, command: &Command, state: &impl StateReader) -> Option<Reply> {
+        let (result, seq) = match &self.0 {
+            Ok(done) => {
+                let (outcome, seq) = done.outcome(command, state)?;
+                (Ok(outcome), seq)
+            }
+            Err(refused) => (Err(refused.refusal(command, state)?), Seq(0)),
+        };
+        Some(Reply { result, seq, replayed: true })
+    }
+}

@@ -1,0 +1,217 @@
+//! The dedup table: a FIFO queue of 64-byte records with a hash index.
+//!
+//! The state has one table for idempotency keys and one for store events. `apply` looks up and appends records, and
+//! `commands::expiry` evicts the oldest.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::stored_outcome::StoredOutcome;
+use crate::collections::index::Index;
+use crate::inventory::tables::digest::{self, Kind};
+use crate::{ClusterTime, Command, Key, codec, fingerprint};
+
+/// Bytes that one record takes: what the caps of the tables count.
+pub const RECORD_BYTES: u64 = 64;
+
+const _: () = assert!(size_of::<DedupRecord>() as u64 == RECORD_BYTES);
+
+/// Records in a page, which is shared with snapshots until it is next written.
+const PAGE: usize = 256;
+
+/// What is remembered of one key.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DedupRecord {
+    pub id: u128,
+    pub fingerprint: u64,
+    pub at: ClusterTime,
+    pub outcome: StoredOutcome,
+}
+
+impl DedupRecord {
+    /// The record's share of the digest.
+    pub fn digest(&self, kind: Kind) -> u128 {
+        // Encoded numbers take up to one byte more than they have.
+        let mut buffer = [0; RECORD_BYTES as usize + 16];
+        digest::hash(kind, codec::encode_in(self, &mut buffer))
+    }
+}
+
+/// Records in the order in which they came, and the way to find them.
+#[derive(Clone, Default)]
+pub struct DedupTable {
+    pages: VecDeque<Arc<Vec<DedupRecord>>>,
+    /// Number of the first record of the first page.
+    first: u64,
+    /// Number of the oldest record that is remembered.
+    head: u64,
+    /// Number that the next record gets.
+    next: u64,
+    /// The low half of the numbers of the records that are remembered, of which there are fewer than 2^32.
+    index: Index,
+}
+
+/// What a table says of a key.
+pub enum DedupLookup<'a> {
+    /// It came before, with the same content.
+    Same(&'a DedupRecord),
+    /// It came before, with other content.
+    Other,
+    /// It is new.
+    New,
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "keys' ids are hashes, so their low half spreads well")]
+fn spread(id: u128) -> u64 {
+    id as u64
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+fn low(number: u64) -> u32 {
+    number as u32
+}
+
+impl DedupTable {
+    #[expect(clippy::cast_possible_truncation, reason = "a place within the pages that are in memory")]
+    fn at(&self, number: u64) -> &DedupRecord {
+        let offset = (number - self.first) as usize;
+        &self.pages[offset / PAGE][offset % PAGE]
+    }
+
+    /// What is remembered of `key`.
+    pub fn look_up(&self, key: Key) -> DedupLookup<'_> {
+        match self.find(key.id) {
+            Some(record) if record.fingerprint == key.fingerprint => DedupLookup::Same(record),
+            Some(_) => DedupLookup::Other,
+            None => DedupLookup::New,
+        }
+    }
+
+    pub fn glance(&self, id: u128) -> Option<u32> {
+        self.index.glance(spread(id))
+    }
+
+    fn find(&self, id: u128) -> Option<&DedupRecord> {
+        let record = |ix: u32| self.at(self.head + u64::from(ix.wrapping_sub(low(self.head))));
+        self.index.find(spread(id), |ix| record(ix).id == id).map(record)
+    }
+
+    /// Whether one more record would pass the cap.
+    pub fn is_full(&self, cap_bytes: u64) -> bool {
+        (self.len() + 1) * RECORD_BYTES > cap_bytes || self.len() >= u64::from(u32::MAX)
+    }
+
+    /// Remembers a record, which must be no older than those before it, and whose id is new.
+    pub fn push(&mut self, record: DedupRecord) {
+        let id = record.id;
+        match self.pages.back_mut() {
+            Some(page) if page.len() < PAGE => Arc::make_mut(page).push(record),
+            _ => {
+                let mut page = Vec::with_capacity(PAGE);
+                page.push(record);
+                self.pages.push_back(Arc::new(page));
+            }
+        }
+        let number = self.next;
+        self.next += 1;
+        self.index.insert(spread(id), low(number));
+    }
+
+    /// The oldest record.
+    pub fn oldest(&self) -> Option<&DedupRecord> {
+        (self.head < self.next).then(|| self.at(self.head))
+    }
+
+    /// Forgets the oldest record, if any.
+    pub fn forget_oldest(&mut self) {
+        let Some(id) = self.oldest().map(|record| record.id) else { return };
+        self.index.remove(spread(id), low(self.head));
+        self.head += 1;
+        if self.head == self.first + PAGE as u64 {
+            self.pages.pop_front();
+            self.first = self.head;
+        }
+    }
+
+    pub fn len(&self) -> u64 {
+        self.next - self.head
+    }
+
+    /// The records that are remembered, oldest first.
+    pub fn iter(&self) -> impl Iterator<Item = &DedupRecord> {
+        (self.head..self.next).map(|number| self.at(number))
+    }
+
+    /// The records without the way to find them: enough for a frozen state.
+    pub fn frozen(&self) -> Self {
+        Self { pages: self.pages.clone(), index: Index::default(), ..*self }
+    }
+}
+
+/// The fingerprint of a store's event: the hash of its released encoding. It excludes the leader's look-up, which differs between
+/// retries.
+pub fn event_fingerprint(command: &Command) -> u64 {
+    match command.fact() {
+        Some(fact) => fingerprint(&fact.reported().into_command()),
+        None => fingerprint(command),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn record(id: u64) -> DedupRecord {
+        DedupRecord {
+            id: u128::from(id) << 64 | u128::from(id),
+            fingerprint: id,
+            at: ClusterTime(id),
+            outcome: StoredOutcome::default(),
+        }
+    }
+
+    fn key(id: u64, fingerprint: u64) -> Key {
+        Key { id: record(id).id, fingerprint }
+    }
+
+    #[test]
+    fn records_are_found_until_they_are_forgotten() {
+        // Numbers near 2^32: their low halves wrap around.
+        let start = u64::from(u32::MAX) - 500;
+        let mut table = DedupTable { first: start, head: start, next: start, ..DedupTable::default() };
+        for id in 0..1000 {
+            table.push(record(id));
+        }
+        let frozen = table.frozen();
+        for id in 0..600 {
+            assert_eq!(table.oldest(), Some(&record(id)));
+            table.forget_oldest();
+            assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
+        }
+        assert_eq!((table.len(), frozen.len()), (400, 1000));
+        assert!(table.iter().cloned().eq((600..1000).map(record)));
+        for id in 600..1000 {
+            assert!(matches!(table.look_up(key(id, id)), DedupLookup::Same(found) if *found == record(id)));
+        }
+        assert!(matches!(table.look_up(key(999, 1)), DedupLookup::Other));
+    }
+
+    #[test]
+    fn a_table_is_full_when_one_more_record_would_pass_its_cap() {
+        let mut table = DedupTable::default();
+        assert!(table.is_full(63) && !table.is_full(64));
+        table.push(record(1));
+        assert!(table.is_full(127) && !table.is_full(128));
+        table.forget_oldest();
+        table.forget_oldest();
+        assert!(!table.is_full(64));
+    }
+
+    #[test]
+    fn a_record_hashes_by_all_that_it_says() {
+        assert_ne!(record(1).digest(Kind::Key), record(2).digest(Kind::Key));
+        assert_ne!(record(1).digest(Kind::Key), record(1).digest(Kind::Event));
+    }
+}

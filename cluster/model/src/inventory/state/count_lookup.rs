@@ -1,0 +1,199 @@
+//! The leader's look-up for a late count: which of the row's changes had the count already seen?
+//!
+//! [`Inventory::count_query`] copies what it needs from the state in constant time. [`CountQuery::run`] then walks the row's
+//! movements backwards through a reader that the caller supplies, so it holds no lock and does no I/O of its own.
+
+use super::{Inventory, TIMED_FACTS_VERSION};
+use crate::inventory::tables::timeline::RowTimes;
+use crate::{
+    Cause, ClusterTime, Command, CountLookup, CountTime, FactKind, MovementKind, PastCount, Record,
+    RowHistory, Seq, UtcMillis,
+};
+
+/// The most movements of one row that the look-up for one count reads. A count that needs more is refused with
+/// [`crate::Refusal::CursorCompacted`]. The limit keeps a look-up well within the default request timeout.
+pub const MAX_LOOKUP_MOVEMENTS: u64 = 50_000;
+
+/// A count and the state of its row at one sequence, ready to be looked up in the ledger.
+#[derive(Debug, Clone)]
+pub struct CountQuery {
+    stated: Option<UtcMillis>,
+    as_of_seq: Option<Seq>,
+    read_at: Seq,
+    ledger_start: Seq,
+    /// No trimmed record was committed after this time.
+    trimmed_at: UtcMillis,
+    clock: (UtcMillis, i64),
+    row: Option<RowState>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct RowState {
+    number: u64,
+    last_seq: Seq,
+    net_changes: i64,
+    times: RowTimes,
+}
+
+impl Inventory {
+    /// The query for a count that states a time or a sequence. A stated time after `now` counts as unstated.
+    ///
+    /// None for other commands, and before model version 3, where a count carries a [`crate::CountBasis`] instead.
+    #[must_use]
+    pub fn count_query(&self, command: &Command, now: UtcMillis) -> Option<CountQuery> {
+        if self.clock.model_version < TIMED_FACTS_VERSION || !command.needs_lookup() {
+            return None;
+        }
+        let fact = command.fact()?;
+        let FactKind::Count { as_of_seq, .. } = fact.kind else { return None };
+        let row = self.find_row(fact.store, fact.item).map(|ix| {
+            let row = self.rows.get(ix);
+            let (number, last_seq) = (row.number.get(), Seq(row.last_seq));
+            RowState { number, last_seq, net_changes: row.net_changes(), times: self.timeline.of_row(ix) }
+        });
+        let clock = self.clock.utc();
+        Some(CountQuery {
+            stated: fact.occurred_at.filter(|time| *time <= now),
+            as_of_seq,
+            read_at: self.clock.last_seq,
+            ledger_start: self.clock.ledger_start,
+            trimmed_at: self.timeline.trimmed_at().unwrap_or(clock.0),
+            clock,
+            row,
+        })
+    }
+}
+
+impl CountQuery {
+    /// Looks the count up. `read` returns the ledger record with a given sequence; it is only called for records that the ledger
+    /// held when the query was made.
+    ///
+    /// # Errors
+    /// The first error of `read`.
+    pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
+        let time = match (self.stated, self.as_of_seq) {
+            (_, Some(seq)) if seq > self.read_at => return Ok(CountLookup::SeqAhead),
+            (Some(time), _) => CountTime::Stated(time),
+            (None, None) => return Ok(CountLookup::OnArrival),
+            (None, Some(seq)) if seq.next() < self.ledger_start => {
+                return Ok(CountLookup::OutOfReach { oldest: self.ledger_start });
+            }
+            (None, Some(seq)) => {
+                let (at, at_utc) = self.commit_time(seq, &mut read)?;
+                CountTime::Committed {
+                    seq,
+                    at,
+                    at_utc: CountTime::Committed { seq, at, at_utc }.utc(self.clock),
+                }
+            }
+        };
+        let history = match self.row {
+            None => RowHistory::CreatedLater,
+            Some(row) if row.times.latest_count.is_some_and(|latest| time.is_before(latest, self.clock)) => {
+                RowHistory::Skipped
+            }
+            Some(row) => self.walk(row, time.recorded_utc(), &mut read)?,
+        };
+        let row_number = self.row.map(|row| row.number);
+        Ok(CountLookup::Past(PastCount { time, read_at: self.read_at, row_number, history }))
+    }
+
+    /// When record `seq` was committed. For a trimmed record, the latest time at which it can have been.
+    fn commit_time<E>(
+        &self,
+        seq: Seq,
+        read: &mut impl FnMut(Seq) -> Result<Record, E>,
+    ) -> Result<(ClusterTime, UtcMillis), E> {
+        let kept = seq.max(self.ledger_start);
+        if kept > self.read_at {
+            let (_, offset_ms) = self.clock;
+            let at = u64::try_from(self.trimmed_at.0.saturating_sub(offset_ms)).unwrap_or_default();
+            return Ok((ClusterTime(at), self.trimmed_at));
+        }
+        let record = read(kept)?;
+        let at_utc = if kept == seq { record.at_utc() } else { record.at_utc().min(self.trimmed_at) };
+        Ok((record.at(), at_utc))
+    }
+
+    /// Walks the row's movements from the newest, until no older one can have occurred after `time`.
+    fn walk<E>(
+        &self,
+        row: RowState,
+        time: UtcMillis,
+        read: &mut impl FnMut(Seq) -> Result<Record, E>,
+    ) -> Result<RowHistory, E> {
+        let mut seen = i128::from(row.net_changes);
+        let (mut next, mut reads) = (row.last_seq, 0);
+        // Changes without a stated time are ordered by sequence: once one precedes the count, so do all older ones.
+        let mut unstated_are_after = true;
+        let mut newest_stated = row.times.newest_stated;
+        loop {
+            if self.as_of_seq.is_some_and(|seq| next <= seq) {
+                unstated_are_after = false;
+                if self.stated.is_none() {
+                    // The count occurred at that commit, and everything booked by then had already happened.
+                    break;
+                }
+            }
+            let stated_may_be_after = newest_stated > Some(time);
+            if !unstated_are_after && !stated_may_be_after {
+                break;
+            }
+            if next < self.ledger_start {
+                if self.as_of_seq.is_none() && !stated_may_be_after && self.commit_time(next, read)?.1 <= time
+                {
+                    break;
+                }
+                return Ok(RowHistory::OutOfReach { oldest: self.ledger_start });
+            }
+            if reads == MAX_LOOKUP_MOVEMENTS {
+                return Ok(RowHistory::OutOfReach { oldest: next.next() });
+            }
+            reads += 1;
+            let Record::Movement(movement) = read(next)? else {
+                // A row's chain holds only movements, so this ledger is corrupt. The audit reports that.
+                return Ok(RowHistory::OutOfReach { oldest: next.next() });
+            };
+            if movement.kind == MovementKind::Created {
+                if self.stated.is_none() {
+                    return Ok(RowHistory::CreatedLater);
+                }
+                break;
+            }
+            if self.as_of_seq.is_none() && movement.at_utc <= time {
+                unstated_are_after = false;
+            }
+            let is_after = match &movement.cause {
+                Cause::Fact(cause) if cause.occurred_at.is_some() => {
+                    newest_stated = cause.newest_before;
+                    cause.occurred_at > Some(time)
+                }
+                _ => unstated_are_after,
+            };
+            if is_after {
+                seen -= i128::from(change_of(movement.kind, movement.qty));
+            }
+            next = movement.prev_seq;
+        }
+        let too_large = RowHistory::OutOfReach { oldest: next.next() };
+        Ok(i64::try_from(seen).map_or(too_large, RowHistory::SeenByCount))
+    }
+}
+
+/// The units that a movement put on or took off the shelf. Opening stock and corrections are bookkeeping, not changes.
+const fn change_of(kind: MovementKind, qty: i64) -> i64 {
+    match kind {
+        MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => qty,
+        MovementKind::Sold | MovementKind::Confirmed | MovementKind::TransferOut => qty.saturating_neg(),
+        MovementKind::Created
+        | MovementKind::Counted
+        | MovementKind::Reserved
+        | MovementKind::Released
+        | MovementKind::Expired
+        | MovementKind::Extended
+        | MovementKind::Shortfall
+        | MovementKind::Policy
+        | MovementKind::Retired
+        | MovementKind::Reactivated => 0,
+    }
+}

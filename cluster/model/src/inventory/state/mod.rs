@@ -1,0 +1,124 @@
+//! The [`Inventory`] struct, which owns every table, and the methods that only read it.
+//!
+//! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
+
+mod count_lookup;
+mod memory;
+mod prefetch;
+mod read;
+
+pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
+pub use prefetch::{PREFETCH_REQUESTS, PrefetchHint};
+pub use read::{Page, Stats};
+
+use super::dedup::DedupTable;
+use super::tables::api_keys::ApiKeys;
+use super::tables::clock::Clock;
+use super::tables::digest::Sums;
+use super::tables::holds::{Hold, Holds};
+use super::tables::orders::Orders;
+use super::tables::registry::{DeadLetter, Listed, Subscription};
+use super::tables::rows::{self, Row, RowNames, Rows, spread};
+use super::tables::timeline::Timeline;
+use super::tables::transfers::{Transfer, Transfers};
+use crate::collections::interner::{Interner, hash_of};
+use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
+
+/// The highest model version that this release supports. Version 2 adds API keys. Version 3 orders facts by when they occurred,
+/// reactivates rows, and stops an expired hold from being reacquired on a retired row.
+pub const MODEL_VERSION: u32 = 3;
+
+/// Entries that were logged before this version replay under the older rules, so that their digests still verify.
+pub const TIMED_FACTS_VERSION: u32 = 3;
+
+/// Everything that the members agree on.
+pub struct Inventory {
+    pub(super) clock: Clock,
+    pub(super) config: Config,
+    pub(super) stores: Interner<StoreId>,
+    pub(super) items: Interner<ItemId>,
+    pub(super) rows: Rows,
+    pub(super) holds: Holds,
+    pub(super) transfers: Transfers,
+    pub(super) orders: Orders,
+    pub(super) subscriptions: Listed<Subscription>,
+    pub(super) letters: Listed<DeadLetter>,
+    /// What all dead letters count for.
+    pub(super) letter_bytes: u64,
+    pub(super) api_keys: ApiKeys,
+    pub(super) keys: DedupTable,
+    pub(super) events: DedupTable,
+    pub(super) timeline: Timeline,
+    pub(super) sums: Sums,
+}
+
+impl Default for Inventory {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Inventory {
+    /// The state before the first entry.
+    #[must_use]
+    pub fn new() -> Self {
+        Self {
+            clock: Clock {
+                now: ClusterTime(0),
+                utc_offset_ms: None,
+                last_seq: Seq(0),
+                ledger_start: Seq(1),
+                model_version: 1,
+                last_number: 0,
+            },
+            config: Config::default(),
+            stores: Interner::default(),
+            items: Interner::default(),
+            rows: Rows::default(),
+            holds: Holds::default(),
+            transfers: Transfers::default(),
+            orders: Orders::default(),
+            subscriptions: Listed::default(),
+            letters: Listed::default(),
+            letter_bytes: 0,
+            api_keys: ApiKeys::default(),
+            keys: DedupTable::default(),
+            events: DedupTable::default(),
+            timeline: Timeline::default(),
+            sums: Sums::default(),
+        }
+    }
+
+    pub(super) fn row_names(&self, ix: u32) -> RowNames {
+        rows::names(self.rows.get(ix), &self.stores, &self.items)
+    }
+
+    pub(super) fn row_digest(&self, ix: u32) -> u128 {
+        self.rows.get(ix).digest(self.row_names(ix))
+    }
+
+    pub(super) fn hold_digest(&self, hold: &Hold) -> u128 {
+        hold.digest(|row| self.row_names(row))
+    }
+
+    pub(super) fn transfer_digest(&self, transfer: &Transfer) -> u128 {
+        transfer.digest(|row| self.row_names(row))
+    }
+
+    pub(super) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+        self.row_place(store, item).filter(|&ix| !self.rows.get(ix).removed)
+    }
+
+    /// The place of a row, also of one that was taken away.
+    pub(super) fn row_place(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+        let store = self.stores.find(store.as_str())?;
+        let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
+        self.rows.find(spread(store, hash_of(item.as_str())), is_same)
+    }
+
+    /// Whether a row is there and the one that a line names.
+    pub(super) fn is_row_of(&self, ix: u32, line: &Line) -> bool {
+        let row = self.rows.get(ix);
+        !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store
+    }
+}

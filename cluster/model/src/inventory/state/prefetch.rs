@@ -1,0 +1,137 @@
+//! Prefetches the records that the next requests will use, so that their cache misses overlap instead of stalling one after another.
+//!
+//! `apply` calls it for each group of requests, and commands with several lines call it for their rows. It changes no state and
+//! affects no outcome.
+
+use std::hint::black_box;
+
+use super::Inventory;
+use crate::collections::interner::hash_of;
+use crate::inventory::tables::rows::spread;
+use crate::{Command, Line, Request};
+
+/// The number of requests that are prefetched together.
+pub const PREFETCH_REQUESTS: usize = 16;
+
+/// Where a request probably finds what it is about. It looks there first, and elsewhere when that is something else by then.
+#[derive(Clone, Copy, Default)]
+pub struct PrefetchHint {
+    pub hold: Option<u32>,
+    /// The row of a reservation that has one line.
+    pub row: Option<u32>,
+}
+
+impl Inventory {
+    /// Prefetches the dedup keys, holds, item ids and rows of up to [`PREFETCH_REQUESTS`] requests on holds. A command with
+    /// several lines prefetches its own rows.
+    pub(crate) fn prefetch_requests(&self, requests: &[Request]) -> [PrefetchHint; PREFETCH_REQUESTS] {
+        let mut hints = [PrefetchHint::default(); PREFETCH_REQUESTS];
+        // One by itself would only be looked up twice.
+        let is_on_hold = |request: &&Request| {
+            matches!(
+                request.command,
+                Command::Reserve { .. } | Command::Confirm { .. } | Command::Release { .. }
+            )
+        };
+        if requests.iter().filter(is_on_hold).count() < 2 {
+            return hints;
+        }
+        for (request, hint) in requests.iter().zip(&mut hints) {
+            if let Some(key) = &request.key {
+                black_box(self.keys.glance(key.id));
+            }
+            match &request.command {
+                Command::Reserve { hold, lines, .. } => {
+                    hint.hold = self.holds.glance(*hold);
+                    if let ([line], None) = (&lines[..], hint.hold) {
+                        hint.row = self.glance_row(line);
+                    }
+                }
+                Command::Confirm { hold, .. } | Command::Release { hold, .. } => {
+                    hint.hold = self.holds.glance(*hold);
+                }
+                _ => {}
+            }
+        }
+        for hint in &hints {
+            if let Some(row) = hint.row {
+                // It lies in two lines of the cache.
+                let row = self.rows.get(row);
+                black_box((row.available, row.removed));
+            }
+            if let Some(hold) = hint.hold {
+                black_box(self.holds.get(hold).lines.iter().next());
+            }
+        }
+        for row in hints.iter().filter_map(|hint| hint.row) {
+            self.prefetch_item(self.rows.get(row).item);
+        }
+        hints
+    }
+
+    /// Looks at rows that are about to change, and at the names that their movements will have.
+    pub(crate) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = u32>) {
+        if rows.len() < 2 {
+            return;
+        }
+        for row in rows {
+            self.prefetch_item(self.rows.get(row).item);
+        }
+    }
+
+    /// Where the row that a line names is, if it is here at all, unless an index takes another one for it.
+    #[inline]
+    pub(crate) fn glance_row(&self, line: &Line) -> Option<u32> {
+        let store = self.stores.glance(line.store.as_str())?;
+        self.rows.glance(spread(store, hash_of(line.item.as_str())))
+    }
+
+    fn prefetch_item(&self, item: u32) {
+        black_box(self.items.text(item).as_str().as_bytes().first().copied());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use uuid::Uuid;
+
+    use super::*;
+    use crate::{ClusterTime, Entry, HoldId, ItemId, Quantity, Refusal, StoreId};
+
+    #[test]
+    fn what_an_index_takes_for_another_is_neither_reserved_nor_confirmed() {
+        // The same part of their hashes is kept.
+        let [item, other_item] = ["246159", "424221"].map(|item| ItemId::new(item).unwrap());
+        let [hold, other_hold] = [1_650_929, 2_418_268].map(|id| HoldId::from_uuid(Uuid::from_u128(id)));
+        let store = StoreId::new("S1").unwrap();
+        let line =
+            |item: &ItemId| Line { store: store.clone(), item: item.clone(), qty: Quantity::new(1).unwrap() };
+        let reserve = |hold: HoldId, item: &ItemId| Command::Reserve {
+            hold,
+            lines: vec![line(item)],
+            ttl_ms: None,
+            allow_partial: false,
+            owner: None,
+        };
+        let confirm = |hold| Command::Confirm { hold, lines: None, reacquire: false };
+        let mut inventory = Inventory::new();
+        let mut results = |commands: [Command; 2]| {
+            let requests = commands.map(|command| Request { command, key: None, actor: None }).to_vec();
+            let applied = inventory.apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests });
+            applied.replies.into_iter().map(|reply| reply.result.map(drop)).collect::<Vec<_>>()
+        };
+        let create = Command::CreateSku { store: store.clone(), item: item.clone(), opening: 5 };
+        assert_eq!(results([create, reserve(hold, &item)]), [Ok(()), Ok(())]);
+        // Their own holds are new, or their rows would not be looked at.
+        let new = |id| HoldId::from_uuid(Uuid::from_u128(id));
+        let refused = results([reserve(new(1), &other_item), reserve(new(2), &other_item)]);
+        assert!(
+            refused.iter().all(|result| matches!(result, Err(Refusal::UnknownItem { .. }))),
+            "{refused:?}"
+        );
+        let unknown = Err(Refusal::UnknownHold { hold: other_hold });
+        assert_eq!(results([confirm(other_hold), confirm(hold)]), [unknown, Ok(())]);
+        assert!(inventory.holds.glance(other_hold).is_some());
+        assert_eq!(inventory.glance_row(&line(&other_item)), inventory.glance_row(&line(&item)));
+    }
+}

@@ -1,0 +1,86 @@
+//! The table of API keys: stored by name for the commands that manage them, and indexed by the hash of the secret for
+//! authentication.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::digest::{self, Kind};
+use crate::{Actor, ClusterTime, Roles, SecretHash, StoreId, codec};
+
+/// An API key as it is kept.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApiKey {
+    pub name: Actor,
+    pub secret: SecretHash,
+    pub roles: Roles,
+    pub stores: Option<Vec<StoreId>>,
+    pub at: ClusterTime,
+}
+
+impl ApiKey {
+    /// The key's share of the digest.
+    pub fn digest(&self) -> u128 {
+        digest::hash(Kind::ApiKey, &codec::encode(self))
+    }
+
+    /// What it takes in a snapshot, about, in bytes.
+    pub fn bytes(&self) -> usize {
+        let stores = self.stores.iter().flatten().map(|store| store.as_str().len() + 1);
+        size_of::<Self>() + stores.sum::<usize>()
+    }
+}
+
+/// All API keys, and the ways to find them.
+#[derive(Default)]
+pub struct ApiKeys {
+    by_name: BTreeMap<Actor, ApiKey>,
+    names: BTreeMap<SecretHash, Actor>,
+}
+
+impl ApiKeys {
+    /// The key that a secret is of.
+    pub fn of_secret(&self, secret: &SecretHash) -> Option<&ApiKey> {
+        self.by_name.get(self.names.get(secret)?)
+    }
+
+    /// Adds a key whose name and secret are new.
+    pub fn insert(&mut self, key: ApiKey) {
+        self.names.insert(key.secret, key.name.clone());
+        self.by_name.insert(key.name.clone(), key);
+    }
+
+    /// Removes a key, which frees both its name and its secret.
+    pub fn remove(&mut self, name: &Actor) -> Option<ApiKey> {
+        let key = self.by_name.remove(name)?;
+        self.names.remove(&key.secret);
+        Some(key)
+    }
+
+    pub fn get(&self, name: &Actor) -> Option<&ApiKey> {
+        self.by_name.get(name)
+    }
+
+    /// All keys, ordered by name.
+    pub fn iter(&self) -> impl Iterator<Item = &ApiKey> {
+        self.by_name.values()
+    }
+
+    pub fn len(&self) -> u64 {
+        self.by_name.len() as u64
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.by_name.is_empty()
+    }
+
+    /// Whether neither the name nor the secret of a key is taken.
+    pub fn has_room_for(&self, key: &ApiKey) -> bool {
+        !self.by_name.contains_key(&key.name) && !self.names.contains_key(&key.secret)
+    }
+
+    /// The keys without the ways to find them.
+    pub fn frozen(&self) -> Vec<ApiKey> {
+        self.by_name.values().cloned().collect()
+    }
+}

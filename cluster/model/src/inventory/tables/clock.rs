@@ -1,0 +1,27 @@
+//! The replicated clock and counters: cluster time, the ledger's bounds and the model version.
+//!
+//! `apply` advances them. Their encoding is part of the snapshot header and of the digest.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{ClusterTime, Seq, UtcMillis};
+
+/// Time, and how far the ledger has come.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Clock {
+    pub now: ClusterTime,
+    pub utc_offset_ms: Option<i64>,
+    pub last_seq: Seq,
+    pub ledger_start: Seq,
+    pub model_version: u32,
+    /// The number that a subscription or dead letter got last.
+    pub last_number: u64,
+}
+
+impl Clock {
+    /// The current UTC time, and its offset from cluster time in milliseconds.
+    pub fn utc(&self) -> (UtcMillis, i64) {
+        let offset_ms = self.utc_offset_ms.unwrap_or_default();
+        (self.now.to_utc(offset_ms), offset_ms)
+    }
+}

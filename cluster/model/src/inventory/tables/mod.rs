@@ -1,0 +1,16 @@
+//! The records of the replicated state, each kind with its indexes and its contribution to the digest.
+//!
+//! `state` owns the tables and `commands` decides how they change. The large tables keep their records in pages that are shared
+//! with snapshots. Indexes are not part of a snapshot and are rebuilt on restore.
+
+pub mod api_keys;
+pub mod clock;
+pub mod digest;
+mod expiry_index;
+mod hold_lines;
+pub mod holds;
+pub mod orders;
+pub mod registry;
+pub mod rows;
+pub mod timeline;
+pub mod transfers;

@@ -1,0 +1,368 @@
+//! The table of stock rows, indexed by key, and by store and by item in creation order.
+//!
+//! Commands change a row's balances only by booking a movement. The ledger replay reuses the row type and its digest.
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::digest::{Bytes, Kind};
+use crate::collections::index::Index;
+use crate::collections::interner::Interner;
+use crate::collections::paged::Paged;
+use crate::collections::u56::U56;
+use crate::{ItemId, MAX_TOTAL, Policy, RowKey, RowView, Seq, StoreId};
+
+/// One stock row. Its fields are what the ledger tells, and no more.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Row {
+    pub store: u32,
+    pub item: u32,
+    pub available: i64,
+    pub reserved: u64,
+    pub version: U56,
+    pub last_seq: u64,
+    pub opening: U56,
+    pub received: U56,
+    pub adjusted: i64,
+    pub counted: i64,
+    pub transferred_in: U56,
+    pub transferred_out: U56,
+    pub sold: U56,
+    pub safety_stock: U56,
+    pub backorder_limit: U56,
+    pub retired: bool,
+    /// Orders rows by when they were made, the last time.
+    pub number: Number,
+    /// The row was taken away. It stays as the key of holds and transfers that named it, and comes back in the same
+    /// place when it is created again.
+    pub removed: bool,
+}
+
+const _: () = assert!(size_of::<Row>() == 112);
+
+/// All rows, as many in a page as fit 2 KiB: in twice as much, a snapshot of millions makes every write beside it half as dear
+/// again, since the copies take new memory from the kernel.
+pub type RowPages = Paged<Row, 18>;
+
+impl Row {
+    pub fn new((store, item): (u32, u32), number: Number, opening: u64) -> Self {
+        Self {
+            store,
+            item,
+            available: signed(opening),
+            reserved: 0,
+            version: U56::default(),
+            last_seq: 0,
+            opening: U56::of(opening),
+            received: U56::default(),
+            adjusted: 0,
+            counted: 0,
+            transferred_in: U56::default(),
+            transferred_out: U56::default(),
+            sold: U56::default(),
+            safety_stock: U56::default(),
+            backorder_limit: U56::default(),
+            retired: false,
+            number,
+            removed: false,
+        }
+    }
+
+    pub fn policy(&self) -> Policy {
+        Policy { safety_stock: self.safety_stock.get(), backorder_limit: self.backorder_limit.get() }
+    }
+
+    pub fn set_policy(&mut self, policy: Policy) {
+        (self.safety_stock, self.backorder_limit) =
+            (U56::of(policy.safety_stock), U56::of(policy.backorder_limit));
+    }
+
+    pub fn on_hand(&self) -> i64 {
+        self.available.saturating_add_unsigned(self.reserved)
+    }
+
+    /// What a hold could claim.
+    pub fn sellable(&self) -> i64 {
+        self.sendable().saturating_add_unsigned(self.backorder_limit.get())
+    }
+
+    /// Whether a hold may take `qty` units: they are to be had, and the reserved total has room for them.
+    pub fn may_reserve(&self, qty: u64) -> bool {
+        self.sellable() >= signed(qty) && self.reserved + qty <= MAX_TOTAL
+    }
+
+    /// What a transfer could take: goods that are there and not kept back.
+    pub fn sendable(&self) -> i64 {
+        self.available.saturating_sub_unsigned(self.safety_stock.get())
+    }
+
+    /// Whether the balances may change by `delta`: no total passes the largest.
+    pub fn has_room(&self, delta: i64) -> bool {
+        let fits =
+            |total: i64| total.checked_add(delta).is_some_and(|total| total.unsigned_abs() <= MAX_TOTAL);
+        fits(self.available) && fits(self.on_hand())
+    }
+
+    /// opening + received + adjusted + counted + in − out − sold: what on hand must be.
+    pub fn accounted(&self) -> i128 {
+        let plus = i128::from(self.opening) + i128::from(self.received) + i128::from(self.transferred_in);
+        let minus = i128::from(self.transferred_out) + i128::from(self.sold);
+        plus + i128::from(self.adjusted) + i128::from(self.counted) - minus
+    }
+
+    /// The sum of all changes since the row was created: on hand without opening stock and count corrections.
+    pub fn net_changes(&self) -> i64 {
+        self.on_hand() - signed(self.opening.get()) - self.counted
+    }
+
+    /// What left for other stores and did not come from other stores.
+    pub fn net_out(&self) -> i128 {
+        i128::from(self.transferred_out) - i128::from(self.transferred_in)
+    }
+
+    /// The row's share of the digest.
+    pub fn digest(&self, names: RowNames) -> u128 {
+        let numbers = [
+            self.available.cast_unsigned(),
+            self.reserved,
+            self.version.get(),
+            self.last_seq,
+            self.opening.get(),
+            self.received.get(),
+            self.adjusted.cast_unsigned(),
+            self.counted.cast_unsigned(),
+            self.transferred_in.get(),
+            self.transferred_out.get(),
+            self.sold.get(),
+            self.safety_stock.get(),
+            self.backorder_limit.get(),
+            u64::from(self.retired),
+            self.number.get(),
+        ];
+        Bytes::new().wide(names.store).wide(names.item).numbers(&numbers).hash(Kind::Row)
+    }
+}
+
+/// How many rows had been made before one: 48 bits, which fit where a row has room.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Number([u8; 6]);
+
+impl Number {
+    pub fn get(self) -> u64 {
+        let mut bytes = [0; 8];
+        bytes[2..].copy_from_slice(&self.0);
+        u64::from_be_bytes(bytes)
+    }
+
+    /// The number of the row that is made next.
+    ///
+    /// # Panics
+    /// After 2^48 rows: nine years of a million new rows every second.
+    pub fn next(self) -> Self {
+        let [0, 0, bytes @ ..] = (self.get() + 1).to_be_bytes() else {
+            panic!("fewer than 2^48 rows are made")
+        };
+        Self(bytes)
+    }
+}
+
+/// A total as a signed number.
+///
+/// # Panics
+/// When it does not fit: no total passes 53 bits.
+pub fn signed(total: u64) -> i64 {
+    i64::try_from(total).expect("totals fit 53 bits")
+}
+
+/// The hashes that stand for a row's names in digests.
+#[derive(Clone, Copy)]
+pub struct RowNames {
+    pub store: u128,
+    pub item: u128,
+}
+
+/// All rows, and the ways to find them.
+#[derive(Clone, Default)]
+pub struct Rows {
+    rows: RowPages,
+    /// By key; rows that were taken away too.
+    index: Index,
+    /// Live rows by store and by item, in the order of their numbers.
+    by_store: Vec<Vec<u32>>,
+    by_item: Vec<Vec<u32>>,
+    live: u64,
+    next_number: Number,
+}
+
+/// The hash that a row is found by, of its store's number and the hash of its item's name: so nobody looks up the item first.
+#[expect(clippy::cast_possible_truncation, reason = "half of a hash spreads as well")]
+pub fn spread(store: u32, item: u128) -> u64 {
+    xxh3_64(&(u64::from(store) ^ item as u64).to_le_bytes())
+}
+
+impl Rows {
+    /// The place of the row with this hash that `is` the one, also when it was taken away.
+    pub fn find(&self, hash: u64, is: impl Fn(&Row) -> bool) -> Option<u32> {
+        self.index.find(hash, |ix| is(self.rows.get(ix)))
+    }
+
+    pub fn glance(&self, hash: u64) -> Option<u32> {
+        self.index.glance(hash)
+    }
+
+    pub fn get(&self, ix: u32) -> &Row {
+        self.rows.get(ix)
+    }
+
+    pub fn get_mut(&mut self, ix: u32) -> &mut Row {
+        self.rows.get_mut(ix)
+    }
+
+    /// Makes a row that is not there; returns its place, which is its old one when it was there before.
+    pub fn create(&mut self, hash: u64, (store, item): (u32, u32), opening: u64) -> u32 {
+        let row = Row::new((store, item), self.next_number, opening);
+        match self.find(hash, |old| (old.store, old.item) == (store, item)) {
+            Some(ix) => {
+                *self.rows.get_mut(ix) = row;
+                self.list(ix);
+                ix
+            }
+            None => self.push(hash, row),
+        }
+    }
+
+    /// Adds a row in a new place.
+    pub fn push(&mut self, hash: u64, row: Row) -> u32 {
+        let (removed, number) = (row.removed, row.number);
+        let ix = self.rows.push(row);
+        self.index.insert(hash, ix);
+        if removed {
+            // No later row may get a number before this one's.
+            self.next_number = self.next_number.max(number.next());
+        } else {
+            self.list(ix);
+        }
+        ix
+    }
+
+    /// Takes a row away; its place stays.
+    pub fn remove(&mut self, ix: u32) {
+        let row = self.rows.get_mut(ix);
+        row.removed = true;
+        let (store, item, number) = (row.store, row.item, row.number);
+        let rows = &self.rows;
+        for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
+            if let Ok(at) = list.binary_search_by_key(&number, |&ix| rows.get(ix).number) {
+                list.remove(at);
+            }
+        }
+        self.live -= 1;
+    }
+
+    fn list(&mut self, ix: u32) {
+        let row = self.rows.get(ix);
+        let (store, item, number) = (row.store, row.item, row.number);
+        self.next_number = self.next_number.max(number.next());
+        let rows = &self.rows;
+        for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
+            // Nearly always it is the last one.
+            let is_last = list.last().is_none_or(|&last| rows.get(last).number < number);
+            let before = |&other: &u32| rows.get(other).number < number;
+            let at = if is_last { list.len() } else { list.partition_point(before) };
+            list.insert(at, ix);
+        }
+        self.live += 1;
+    }
+
+    /// Live rows.
+    pub fn count(&self) -> u64 {
+        self.live
+    }
+
+    /// Places, those of rows that were taken away too.
+    pub fn places(&self) -> u64 {
+        self.rows.len() as u64
+    }
+
+    pub fn of_store(&self, store: u32) -> &[u32] {
+        self.by_store.get(store as usize).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn of_item(&self, item: u32) -> &[u32] {
+        self.by_item.get(item as usize).map_or(&[], Vec::as_slice)
+    }
+
+    /// The rows without the ways to find them: enough for a frozen state.
+    pub fn frozen(&self) -> RowPages {
+        self.rows.clone()
+    }
+}
+
+fn list_of(lists: &mut Vec<Vec<u32>>, number: u32) -> &mut Vec<u32> {
+    let number = number as usize;
+    if lists.len() <= number {
+        lists.resize_with(number + 1, Vec::new);
+    }
+    &mut lists[number]
+}
+
+/// The row as readers see it.
+pub fn view(row: &Row, key: RowKey) -> RowView {
+    RowView {
+        row: key,
+        available: row.available,
+        reserved: row.reserved,
+        version: row.version.get(),
+        last_seq: Seq(row.last_seq),
+        policy: row.policy(),
+        retired: row.retired,
+        opening: row.opening.get(),
+        received: row.received.get(),
+        adjusted: row.adjusted,
+        counted: row.counted,
+        transferred_in: row.transferred_in.get(),
+        transferred_out: row.transferred_out.get(),
+        sold: row.sold.get(),
+    }
+}
+
+/// The row's names.
+pub fn key(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> RowKey {
+    RowKey { store: stores.text(row.store).clone(), item: items.text(row.item).clone() }
+}
+
+/// The hashes of the row's names.
+pub fn names(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> RowNames {
+    RowNames { store: stores.hash(row.store), item: items.hash(row.item) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_row_that_comes_back_takes_its_old_place_and_a_new_number() {
+        let hash = |store: u32, item: u32| spread(store, item.into());
+        let create =
+            |rows: &mut Rows, store, item, opening| rows.create(hash(store, item), (store, item), opening);
+        let mut rows = Rows::default();
+        let places: Vec<u32> = (0..600).map(|item| create(&mut rows, 0, item, 5)).collect();
+        rows.remove(places[300]);
+        assert_eq!((rows.count(), rows.of_store(0).len(), rows.of_item(300)), (599, 599, &[][..]));
+        assert!(rows.get(places[300]).removed);
+        assert_eq!(create(&mut rows, 0, 300, 9), places[300]);
+        assert_eq!(*rows.get(places[300]), Row::new((0, 300), Number([0, 0, 0, 0, 2, 88]), 9));
+        assert_eq!((rows.count(), rows.places()), (600, 600));
+        let mut by_number = [&places[..300], &places[301..]].concat();
+        by_number.push(places[300]);
+        assert_eq!(rows.of_store(0), by_number);
+
+        let mut again = Rows::default();
+        for row in rows.frozen().iter() {
+            again.push(hash(row.store, row.item), row.clone());
+        }
+        assert_eq!(again.of_store(0), by_number, "whatever order they are restored in");
+        let next = create(&mut again, 1, 0, 1);
+        assert_eq!(again.get(next).number.get(), 601);
+    }
+}

@@ -1,0 +1,273 @@
+//! The replicated state that orders facts in time: each row's latest count, and a window of recent changes with a stated time.
+//!
+//! A row can move between the leader's look-up for a late count and `apply`, and the count's own batch can move it too. Changes
+//! without a stated time in that gap occurred after the count. The window tells `apply` which of the others occurred before it.
+//!
+//! Every mutation takes the digest part that covers this state. A timeline that was never written adds nothing to the digest or
+//! to a snapshot, so states from before model version 3 keep their digests.
+
+use std::collections::VecDeque;
+
+use serde::{Deserialize, Serialize};
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::digest::{self, Kind};
+use super::rows::RowNames;
+use crate::collections::index::Index;
+use crate::collections::paged::Paged;
+use crate::{CountTime, Seq, UtcMillis, codec};
+
+/// The number of recent changes that are kept: more than three full batches, in 1 MiB. A look-up that is older is repeated.
+pub const WINDOW_CHANGES: usize = 1 << 15;
+
+/// Enough for the encoding of any record in this module.
+const RECORD_BYTES: usize = 128;
+
+/// The times that one row remembers. Only rows with a count or a stated change have a record.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowTimes {
+    pub latest_count: Option<CountTime>,
+    /// The latest stated time of any change.
+    pub newest_stated: Option<UtcMillis>,
+    /// The number of the row's last [`StatedChange`], or 0.
+    last_stated: u64,
+}
+
+impl RowTimes {
+    fn digest(&self, names: RowNames) -> u128 {
+        digest_unless_default(Kind::RowTimes, self, (names.store, names.item))
+    }
+}
+
+// The sizing page gives this figure.
+const _: () = assert!(size_of::<(u32, RowTimes)>() == 64);
+
+/// A sale or receipt with a stated time. Changes are numbered from 1 in commit order.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatedChange {
+    seq: Seq,
+    occurred_at: UtcMillis,
+    delta: i64,
+    /// The number of the same row's previous change, or 0.
+    previous: u64,
+}
+
+impl StatedChange {
+    fn digest(&self, number: u64) -> u128 {
+        digest_unless_default(Kind::StatedChange, self, number)
+    }
+}
+
+/// What has left the window and the ledger.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Horizon {
+    evicted_changes: u64,
+    last_evicted: Seq,
+    /// When the ledger was last trimmed. No trimmed record is newer.
+    trimmed_at: Option<UtcMillis>,
+}
+
+impl Horizon {
+    fn digest(&self) -> u128 {
+        digest_unless_default(Kind::Horizon, self, ())
+    }
+}
+
+fn digest_unless_default<T: Default + PartialEq + Serialize>(
+    kind: Kind,
+    record: &T,
+    id: impl Serialize,
+) -> u128 {
+    if *record == T::default() {
+        return 0;
+    }
+    digest::hash(kind, codec::encode_in(&(id, record), &mut [0; RECORD_BYTES]))
+}
+
+/// Replaces one record's share of a digest part.
+fn replace(sum: &mut u128, old: u128, new: u128) {
+    *sum = sum.wrapping_sub(old).wrapping_add(new);
+}
+
+/// A look-up is older than the window.
+pub struct BeyondWindow;
+
+#[derive(Clone, Default)]
+pub struct Timeline {
+    /// Each record with the index of its row.
+    rows: Paged<(u32, RowTimes)>,
+    index: Index,
+    window: VecDeque<StatedChange>,
+    horizon: Horizon,
+}
+
+fn hash_of(row: u32) -> u64 {
+    xxh3_64(&row.to_le_bytes())
+}
+
+impl Timeline {
+    fn slot(&self, row: u32) -> Option<u32> {
+        self.index.find(hash_of(row), |slot| self.rows.get(slot).0 == row)
+    }
+
+    pub fn of_row(&self, row: u32) -> RowTimes {
+        self.slot(row).map(|slot| self.rows.get(slot).1).unwrap_or_default()
+    }
+
+    fn set_row(&mut self, sum: &mut u128, (row, names): (u32, RowNames), times: RowTimes) {
+        match self.slot(row) {
+            Some(slot) => {
+                let old = std::mem::replace(&mut self.rows.get_mut(slot).1, times);
+                replace(sum, old.digest(names), times.digest(names));
+            }
+            None if self.restore_row(row, times) => replace(sum, 0, times.digest(names)),
+            None => {}
+        }
+    }
+
+    pub fn set_latest_count(&mut self, sum: &mut u128, row: (u32, RowNames), time: CountTime) {
+        self.set_row(sum, row, RowTimes { latest_count: Some(time), ..self.of_row(row.0) });
+    }
+
+    /// Forgets a removed row, so that it starts uncounted if it is created again.
+    pub fn clear_row(&mut self, sum: &mut u128, row: (u32, RowNames)) {
+        self.set_row(sum, row, RowTimes::default());
+    }
+
+    /// Records that the movement `seq` changed a row's on hand by `delta` at a stated time.
+    pub fn push_change(
+        &mut self,
+        sum: &mut u128,
+        row: (u32, RowNames),
+        seq: Seq,
+        occurred_at: UtcMillis,
+        delta: i64,
+    ) {
+        if self.window.len() == WINDOW_CHANGES
+            && let Some(oldest) = self.window.pop_front()
+        {
+            let evicted_changes = self.horizon.evicted_changes + 1;
+            replace(sum, oldest.digest(evicted_changes), 0);
+            self.set_horizon(sum, Horizon { evicted_changes, last_evicted: oldest.seq, ..self.horizon });
+        }
+        let times = self.of_row(row.0);
+        let change = StatedChange { seq, occurred_at, delta, previous: times.last_stated };
+        self.window.push_back(change);
+        let last_stated = self.horizon.evicted_changes + self.window.len() as u64;
+        replace(sum, 0, change.digest(last_stated));
+        let newest_stated = times.newest_stated.max(Some(occurred_at));
+        self.set_row(sum, row, RowTimes { newest_stated, last_stated, ..times });
+    }
+
+    /// The sum of a row's stated changes that were committed after `read_at` and occurred at or before `time`.
+    pub fn stated_since(&self, row: u32, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
+        let (mut number, mut sum) = (self.of_row(row).last_stated, 0);
+        while let Some(change) = self.change(number) {
+            if change.seq <= read_at {
+                return Ok(sum);
+            }
+            if change.occurred_at <= time {
+                sum += i128::from(change.delta);
+            }
+            number = change.previous;
+        }
+        if number != 0 && self.horizon.last_evicted > read_at { Err(BeyondWindow) } else { Ok(sum) }
+    }
+
+    fn change(&self, number: u64) -> Option<&StatedChange> {
+        let position = number.checked_sub(self.horizon.evicted_changes + 1)?;
+        self.window.get(usize::try_from(position).ok()?)
+    }
+
+    pub fn trimmed_at(&self) -> Option<UtcMillis> {
+        self.horizon.trimmed_at
+    }
+
+    pub fn note_trim(&mut self, sum: &mut u128, now: UtcMillis) {
+        self.set_horizon(sum, Horizon { trimmed_at: Some(now), ..self.horizon });
+    }
+
+    fn set_horizon(&mut self, sum: &mut u128, horizon: Horizon) {
+        replace(sum, self.horizon.digest(), horizon.digest());
+        self.horizon = horizon;
+    }
+}
+
+/// Snapshots.
+impl Timeline {
+    /// A copy without the index.
+    pub fn frozen(&self) -> Self {
+        let (rows, window) = (self.rows.clone(), self.window.clone());
+        Self { rows, index: Index::default(), window, horizon: self.horizon }
+    }
+
+    pub fn rows(&self) -> impl Iterator<Item = (u32, RowTimes)> + Send {
+        self.rows.iter().copied().filter(|(_, times)| *times != RowTimes::default())
+    }
+
+    pub fn changes(&self) -> impl Iterator<Item = StatedChange> + Send {
+        self.window.iter().copied()
+    }
+
+    pub fn horizon(&self) -> Option<Horizon> {
+        Some(self.horizon).filter(|horizon| *horizon != Horizon::default())
+    }
+
+    /// The timeline's share of the digest, computed from every record.
+    pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
+        let rows = self.rows().map(|(row, times)| times.digest(names(row)));
+        let numbers = (1..).map(|position| self.horizon.evicted_changes.wrapping_add(position));
+        let changes = self.changes().zip(numbers).map(|(change, number)| change.digest(number));
+        rows.chain(changes).fold(self.horizon.digest(), u128::wrapping_add)
+    }
+
+    /// Adds a row's record. Returns false if it is empty or the row already has one.
+    pub fn restore_row(&mut self, row: u32, times: RowTimes) -> bool {
+        let is_new = times != RowTimes::default() && self.slot(row).is_none();
+        if is_new {
+            let slot = self.rows.push((row, times));
+            self.index.insert(hash_of(row), slot);
+        }
+        is_new
+    }
+
+    /// Appends a change to the window. Returns false if it is out of order or the window is full.
+    pub fn restore_change(&mut self, change: StatedChange) -> bool {
+        let last = self.window.back().map_or(Seq(0), |last| last.seq);
+        self.window.push_back(change);
+        change.seq > last && self.window.len() <= WINDOW_CHANGES
+    }
+
+    /// Sets the horizon. Returns false if it was already set.
+    pub fn restore_horizon(&mut self, horizon: Horizon) -> bool {
+        std::mem::replace(&mut self.horizon, horizon) == Horizon::default()
+    }
+}
+
+impl CountTime {
+    /// The time as it was recorded.
+    pub(crate) const fn recorded_utc(self) -> UtcMillis {
+        match self {
+            Self::Stated(time) | Self::Committed { at_utc: time, .. } => time,
+        }
+    }
+
+    /// The time to compare with stated times, given the cluster's current UTC time and offset.
+    ///
+    /// A commit time in the future shows that the leader's wall clock was ahead and has been corrected since. It is derived again
+    /// from cluster time, because the count would otherwise absorb every sale until that time.
+    pub(crate) fn utc(self, (now, offset_ms): (UtcMillis, i64)) -> UtcMillis {
+        match self {
+            Self::Committed { at, at_utc, .. } if at_utc > now => at.to_utc(offset_ms),
+            Self::Committed { .. } | Self::Stated(_) => self.recorded_utc(),
+        }
+    }
+
+    /// Whether this count occurred before `latest`. Two counts without a stated time are ordered by sequence, never by the clock.
+    pub(crate) fn is_before(self, latest: Self, clock: (UtcMillis, i64)) -> bool {
+        match (self, latest) {
+            (Self::Committed { seq, .. }, Self::Committed { seq: latest, .. }) => seq < latest,
+            _ => self.utc(clock) < latest.utc(clock),
+        }
+    }
+}
