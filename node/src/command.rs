@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use holdfast_manual::Manual;
+use holdfast_process::Manual;
 
 use crate::archive::{Restore, VerifyBackup};
 

@@ -8,9 +8,9 @@ use std::time::Duration;
 use clap::error::{ContextKind, ContextValue};
 use clap::parser::ValueSource;
 use clap::{Args, CommandFactory, FromArgMatches, Parser};
+use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
 use holdfast_replica::{Detours, Member, Options, Timing};
-use holdfast_serve::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use serde::Deserialize;
 
 use crate::command::Command;

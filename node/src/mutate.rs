@@ -9,12 +9,12 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
+use holdfast_http::{BODIES_BYTES, Delayed, Held, Unread};
 use holdfast_model::{
     Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
     Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
 };
 use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
-use holdfast_serve::{BODIES_BYTES, Delayed, Held, Unread};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;

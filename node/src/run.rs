@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use holdfast_http::{Limits, connections_within_reach, listen, serve};
 use holdfast_replica::Replica;
-use holdfast_serve::{Limits, connections_within_reach, listen, serve};
 use holdfast_tls::{Tls, Use};
 use holdfast_trace::Tracer;
 use tokio::io::AsyncReadExt;

@@ -36,7 +36,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
-use holdfast_manual::Manual;
+use holdfast_process::Manual;
 use holdfast_sdk::{ApiKey, Client, Options};
 
 use crate::failure::Failure;

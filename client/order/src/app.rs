@@ -5,10 +5,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use axum::Router;
+use holdfast_http::{Room, with_problems};
 use holdfast_metrics::Histogram;
 use holdfast_sdk::{Client, Relay};
-use holdfast_serve::Room;
-use holdfast_service::with_problems;
 use holdfast_trace::Tracer;
 use tokio::sync::Semaphore;
 

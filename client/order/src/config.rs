@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use clap::{Args, Parser, ValueEnum};
 use holdfast_api::check_post_url;
+use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_process::settings::{ConfigError, in_range, listen_address, millis, wrong};
+use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::{UrlError, WebhookUrl};
-use holdfast_serve::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
-use holdfast_service::settings::{ConfigError, endpoints, in_range, listen_address, millis, wrong};
-use holdfast_service::{Process, api_key, settings};
+use holdfast_service::settings::{api_key, endpoints};
 use serde::Deserialize;
 
 /// The order service of a Holdfast cluster: takes orders and what becomes of their payments, and announces the refunds

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use holdfast_order::{Config, run};
-use holdfast_service::run_process;
+use holdfast_process::run_process;
 
 /// What comes and goes over HTTP is made of many small pieces.
 #[global_allocator]

@@ -11,11 +11,12 @@ use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method};
 use axum::middleware::Next;
 use axum::response::Response;
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem, header};
+use holdfast_http::body::{json_object, read_body};
+use holdfast_http::response::{RETRY_AFTER_SECONDS, malformed, problem, with_body};
+use holdfast_http::{Delayed, Held};
 use holdfast_sdk::model::OrderId;
 use holdfast_sdk::{Answer, RateLimit, Relay};
-use holdfast_serve::{Delayed, Held};
-use holdfast_service::read;
-use holdfast_service::reply::{RETRY_AFTER_SECONDS, malformed, of_cluster, problem, with_body};
+use holdfast_service::of_cluster;
 use holdfast_trace::{Span, SpanKind};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -41,7 +42,7 @@ impl Whole {
     /// When its body is too large, ends too early, or does not come in time.
     pub async fn read(app: &App, request: Request) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
-        let (body, held) = read::whole(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
+        let (body, held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
         Ok(Self { headers: parts.headers, extensions: parts.extensions, body, _held: held })
     }
 
@@ -54,7 +55,7 @@ impl Whole {
             return serde_json::from_slice(b"{}")
                 .map_err(|error| malformed(format!("the body is missing: {error}")));
         }
-        read::object(&self.headers, &self.body)
+        json_object(&self.headers, &self.body)
     }
 
     /// Whether a key makes a repeat safe. Then no id is made here: the repeat would bring another one, and be another

@@ -4,10 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_http::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
 use holdfast_metrics::Histogram;
+use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
-use holdfast_serve::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
-use holdfast_service::{Asked, Outcome, certificates};
+use holdfast_service::certificates;
 use holdfast_trace::Tracer;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::timeout;
@@ -29,7 +30,7 @@ pub async fn run(config: Config) -> Outcome {
         Ok(tls) => tls,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let mut asked = match Asked::new(config.process.stop_when_stdin_closes) {
+    let mut asked = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
         Ok(asked) => asked,
         Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
     };

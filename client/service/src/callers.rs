@@ -12,13 +12,14 @@ use axum::middleware::Next;
 use axum::response::Response;
 use holdfast_api::access::{self, Access, Judged, Need};
 use holdfast_api::{ErrorCode, Problem, WhoAmI};
+use holdfast_http::response::problem;
+use holdfast_http::{Left, Pace};
 use holdfast_sdk::model::Roles;
 use holdfast_sdk::{Client, Error};
-use holdfast_serve::{Left, Pace};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 
-use crate::reply::{of_cluster, problem};
+use crate::of_cluster;
 
 /// What the cluster said of a caller holds for as long: so long a key may still be good here after it was revoked.
 const HOLDS: Duration = Duration::from_secs(5);

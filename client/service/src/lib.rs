@@ -1,20 +1,11 @@
-//! What the services around a cluster have in common: how they read settings and requests, answer, log, count, run and
-//! are asked to stop. It knows nothing of what any of them is for.
+//! What the order and sync services share as clients of a cluster: authenticating callers through it, converting its
+//! errors, and their common settings. Code that the node uses too is in `holdfast-http` and `holdfast-process`.
 
-mod asked;
 mod callers;
-mod fallback;
-#[cfg(test)]
-mod fuzz;
-pub mod logs;
-mod process;
-pub mod read;
-pub mod reply;
-mod secure;
+mod errors;
 pub mod settings;
+mod tls;
 
-pub use asked::Asked;
 pub use callers::{Callers, let_in};
-pub use fallback::with_problems;
-pub use process::{Outcome, Process, run_process};
-pub use secure::{api_key, certificates};
+pub use errors::of_cluster;
+pub use tls::certificates;

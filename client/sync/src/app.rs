@@ -7,9 +7,9 @@ use axum::http::HeaderMap;
 use axum::http::header::AUTHORIZATION;
 use axum::{Router, middleware};
 use holdfast_api::{ErrorCode, Problem, access};
+use holdfast_http::{Room, with_problems};
 use holdfast_sdk::Client;
-use holdfast_serve::Room;
-use holdfast_service::{Callers, let_in, with_problems};
+use holdfast_service::{Callers, let_in};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 

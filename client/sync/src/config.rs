@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser};
+use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_process::settings::{ConfigError, in_range, listen_address, millis, wrong};
+use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
-use holdfast_serve::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
-use holdfast_service::settings::{ConfigError, endpoints, in_range, listen_address, millis, wrong};
-use holdfast_service::{Process, api_key, settings};
+use holdfast_service::settings::{api_key, endpoints};
 use serde::Deserialize;
 
 use crate::sinks::Target;

@@ -9,10 +9,12 @@ use std::collections::BTreeMap;
 
 use holdfast_api::openapi;
 use holdfast_api::{BatchCommand, Count, ErrorCode, MAX_BATCH_COMMANDS, Problem, Receive, Sale};
+use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{
     Command, DeadLetterId, EventId, ItemId, Quantity, Reason, Reference, Reply, StoreId,
 };
+use holdfast_service::of_cluster;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -21,7 +23,6 @@ use serde_json::value::RawValue;
 use crate::app::App;
 use crate::body::{EventResult, EventStatus};
 use crate::registry::Letter;
-use crate::reply::{malformed, of_cluster};
 
 /// The most events in one request: they go to the cluster in one batch.
 pub const MAX_EVENTS: usize = MAX_BATCH_COMMANDS;

@@ -21,7 +21,5 @@ mod source;
 mod view;
 mod wakers;
 
-use holdfast_service::{read, reply};
-
 pub use config::{Config, Outbox, Webhooks};
 pub use run::run;

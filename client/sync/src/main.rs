@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use holdfast_service::run_process;
+use holdfast_process::run_process;
 use holdfast_sync::{Config, run};
 
 /// What comes and goes over HTTP is made of many small pieces.

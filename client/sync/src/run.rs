@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use holdfast_http::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
+use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
-use holdfast_serve::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
-use holdfast_service::{Asked, Outcome, certificates};
+use holdfast_service::certificates;
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::timeout;
@@ -39,7 +40,7 @@ pub async fn run(config: Config) -> Outcome {
         Ok(tls) => tls,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let asked = match Asked::new(config.process.stop_when_stdin_closes) {
+    let asked = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
         Ok(asked) => asked,
         Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
     };
@@ -91,7 +92,7 @@ pub async fn run(config: Config) -> Outcome {
 
 /// Waits until somebody asks this process to stop, or the view cannot be kept; says why in the latter case.
 async fn until_asked(
-    mut asked: Asked,
+    mut asked: ShutdownSignal,
     following: tokio::task::JoinHandle<Result<(), String>>,
 ) -> Option<String> {
     let failed = tokio::select! {

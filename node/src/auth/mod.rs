@@ -19,8 +19,8 @@ use axum::http::header::AUTHORIZATION;
 use axum::response::Response;
 use holdfast_api::access::{self, Need, Scope};
 use holdfast_api::{ErrorCode, Problem, header};
+use holdfast_http::{Left, Pace};
 use holdfast_model::{Actor, SecretHash};
-use holdfast_serve::{Left, Pace};
 use sha2::{Digest, Sha256};
 
 pub use self::audited::{Audited, Looks};

@@ -8,11 +8,11 @@ use holdfast_api::{
     AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
     OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
+use holdfast_http::BODIES_BYTES;
 use holdfast_model::{
     Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
 };
 use holdfast_replica::Submitted;
-use holdfast_serve::BODIES_BYTES;
 
 use crate::App;
 use crate::auth::Asker;

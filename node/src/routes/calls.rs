@@ -9,8 +9,8 @@ use axum::routing::post;
 use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
+use holdfast_http::Delayed;
 use holdfast_model::codec;
-use holdfast_serve::Delayed;
 
 use crate::App;
 use crate::app::answer;

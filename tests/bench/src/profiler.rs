@@ -28,7 +28,7 @@ const IN_KERNEL: &Stages = &[
 
 const IN_PROGRAM: &Stages = &[
     ("JSON", &["serde_json", "holdfast_api"]),
-    ("HTTP and handlers", &["http", "hyper", "axum", "tower", "holdfast_serve", "holdfast_node"]),
+    ("HTTP and handlers", &["http", "hyper", "axum", "tower", "holdfast_http", "holdfast_node"]),
     ("encoding and decoding", &["bincode", "::codec"]),
     ("log", &["holdfast_replica::storage::log", "file_disk", "crc32"]),
     ("ledger", &["holdfast_replica::storage::ledger", "sled", "lz4"]),

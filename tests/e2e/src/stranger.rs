@@ -1,7 +1,7 @@
 //! How the servers listen that tests have beside Holdfast: with TLS, by an authority of their own, or without.
 
 use axum::Router;
-use holdfast_serve::{Limits, serve};
+use holdfast_http::{Limits, serve};
 use holdfast_tls::{Tls, Use};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;

@@ -5,9 +5,9 @@ use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
+use holdfast_http::query::Params;
+use holdfast_http::response;
 use holdfast_metrics::CONTENT_TYPE;
-use holdfast_service::read::Params;
-use holdfast_service::reply;
 use serde_json::json;
 
 use crate::app::App;
@@ -20,23 +20,23 @@ pub fn router() -> Router<App> {
 }
 
 async fn live() -> Response {
-    reply::json(200, &json!({"live": true}))
+    response::json(200, &json!({"live": true}))
 }
 
 /// Ready: the cluster answers, and the service is not about to stop.
 async fn ready(State(app): State<App>, uri: Uri) -> Response {
     let is_verbose = match Params::of(&uri, &["verbose"]).and_then(|params| params.flag("verbose")) {
         Ok(is_verbose) => is_verbose,
-        Err(refused) => return reply::problem(&refused),
+        Err(refused) => return response::problem(&refused),
     };
     let (answers, stays) = (app.cluster_answers().await, !app.is_draining());
     let is_ready = answers && stays;
     let status = if is_ready { 200 } else { 503 };
     if is_verbose {
         let checks = json!({"clusterAnswers": answers, "notStopping": stays});
-        reply::json(status, &json!({"ready": is_ready, "checks": checks}))
+        response::json(status, &json!({"ready": is_ready, "checks": checks}))
     } else {
-        reply::json(status, &json!({"ready": is_ready}))
+        response::json(status, &json!({"ready": is_ready}))
     }
 }
 
@@ -46,5 +46,5 @@ async fn numbers(State(app): State<App>) -> Response {
         requests: under_way(&app),
         refunds_failing: refunds_failing(&app),
     };
-    reply::with_body(200, CONTENT_TYPE, metrics::text(&app.counters, &app.times, &gauges).into_bytes())
+    response::with_body(200, CONTENT_TYPE, metrics::text(&app.counters, &app.times, &gauges).into_bytes())
 }

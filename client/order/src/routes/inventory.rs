@@ -6,9 +6,9 @@ use axum::http::Method;
 use axum::response::Response;
 use axum::routing::post;
 use holdfast_api::{Confirm, Problem, Release, Reserve};
+use holdfast_http::query::id;
+use holdfast_http::response::problem;
 use holdfast_sdk::model::{ItemId, StoreId};
-use holdfast_service::read::id;
-use holdfast_service::reply::problem;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

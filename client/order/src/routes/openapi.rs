@@ -6,8 +6,8 @@ use axum::Router;
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::openapi::{self, Document};
+use holdfast_http::response::with_body;
 use holdfast_metrics::CONTENT_TYPE;
-use holdfast_service::reply::with_body;
 
 use crate::app::App;
 

@@ -7,8 +7,11 @@ use axum::http::request::Parts;
 use axum::response::Response;
 use axum::routing::{delete, get, post};
 use holdfast_api::{DeadLetter, ErrorCode, Problem};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{self, malformed, problem};
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{DeadLetterId, StoreId};
+use holdfast_service::of_cluster;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -16,9 +19,7 @@ use crate::app::App;
 use crate::body::{Letter, LetterPage, ReplayResult, Replayed};
 use crate::events;
 use crate::push::Message;
-use crate::read::{Params, id};
 use crate::registry::{Registry, Subscription, Undelivered};
-use crate::reply::{self, malformed, of_cluster, problem};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -37,7 +38,7 @@ async fn listed(app: &App, uri: &Uri) -> Result<Response, Problem> {
     let (store, after) = (params.id::<StoreId>("storeId")?, params.number("after")?);
     let page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;
-    Ok(reply::json(200, &LetterPage { letters, next: page.next }))
+    Ok(response::json(200, &LetterPage { letters, next: page.next }))
 }
 
 /// A letter as it is shown.
@@ -73,7 +74,7 @@ async fn removed(app: &App, letter: &str, parts: &Parts) -> Result<Response, Pro
     Params::of(&parts.uri, &[])?;
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
     Registry::new(app.client_for(&parts.headers)).remove_letter(letter).await.map_err(of_cluster)?;
-    Ok(reply::json(200, &shown(&found)?))
+    Ok(response::json(200, &shown(&found)?))
 }
 
 async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> Response {
@@ -85,7 +86,7 @@ async fn replayed(app: &App, letter: &str, parts: &Parts) -> Result<Response, Pr
     Params::of(&parts.uri, &[])?;
     let client = app.client_for(&parts.headers);
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
-    Ok(reply::json(200, &try_again(app, client, &found).await?))
+    Ok(response::json(200, &try_again(app, client, &found).await?))
 }
 
 /// Tries a letter once more; only what has succeeded is removed. A crash in between leaves the letter, and trying again is

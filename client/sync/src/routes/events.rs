@@ -5,13 +5,14 @@ use axum::extract::{Path, Request, State};
 use axum::response::Response;
 use axum::routing::post;
 use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::body::{must_be_json, read_body};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_sdk::model::StoreId;
 
 use crate::app::App;
 use crate::body::{EventResults, EventStatus};
 use crate::events::{self, Unreadable};
-use crate::read::{self, Params, id};
-use crate::reply::{json, malformed, problem};
 
 /// The largest body, in bytes.
 const MAX_BODY_BYTES: usize = 8 << 20;
@@ -31,8 +32,8 @@ async fn taken(app: App, store: &str, request: Request) -> Result<Response, Prob
     let store: StoreId = id(store)?;
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
-    read::must_be_json(&parts.headers)?;
-    let (body, held) = read::whole(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
+    must_be_json(&parts.headers)?;
+    let (body, held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     if body.is_empty() {
         return Err(malformed("the body is missing"));
     }

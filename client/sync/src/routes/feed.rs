@@ -13,6 +13,8 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use futures_util::stream;
 use holdfast_api::{Cursor, ErrorCode, Problem};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{malformed, problem};
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
 use tokio::sync::{OwnedSemaphorePermit, watch};
@@ -20,8 +22,6 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::app::App;
 use crate::body::ResetBody;
-use crate::read::{Params, id};
-use crate::reply::{malformed, problem};
 use crate::view::{Entries, Generation, Mark, ResetReason, ViewError};
 
 /// Something is said at least so often, so that both sides notice a connection that is gone.

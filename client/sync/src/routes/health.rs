@@ -7,14 +7,14 @@ use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
+use holdfast_http::query::Params;
+use holdfast_http::response;
 use holdfast_metrics::CONTENT_TYPE;
 use serde_json::json;
 
 use super::stores::delivery_lag;
 use crate::app::App;
 use crate::metrics::{self, Gauges};
-use crate::read::Params;
-use crate::reply;
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -22,19 +22,19 @@ pub fn router() -> Router<App> {
 }
 
 async fn live() -> Response {
-    reply::json(200, &json!({"live": true}))
+    response::json(200, &json!({"live": true}))
 }
 
 /// Ready: there is a view, its lag is below the limit, and the service is not about to stop.
 async fn ready(State(app): State<App>, uri: Uri) -> Response {
     let is_verbose = match Params::of(&uri, &["verbose"]).and_then(|params| params.flag("verbose")) {
         Ok(is_verbose) => is_verbose,
-        Err(refused) => return reply::problem(&refused),
+        Err(refused) => return response::problem(&refused),
     };
     let is_ready = app.is_ready();
     let status = if is_ready { 200 } else { 503 };
     if !is_verbose {
-        return reply::json(status, &json!({"ready": is_ready}));
+        return response::json(status, &json!({"ready": is_ready}));
     }
     let view = app.views.current();
     let body = json!({
@@ -48,7 +48,7 @@ async fn ready(State(app): State<App>, uri: Uri) -> Response {
         "lagMs": view.is_some().then(|| app.progress.lag_ms()),
         "maxLagMs": app.config.ready_lag_ms,
     });
-    reply::json(status, &body)
+    response::json(status, &body)
 }
 
 async fn numbers(State(app): State<App>) -> Response {
@@ -68,5 +68,5 @@ async fn numbers(State(app): State<App>) -> Response {
         delivery_lag: view.as_ref().map_or(0, |view| delivery_lag(&app, view)),
         sinks: app.sinks.iter().map(|standing| standing.numbers(seq)).collect(),
     };
-    reply::with_body(200, CONTENT_TYPE, metrics::text(&app.counters, &gauges).into_bytes())
+    response::with_body(200, CONTENT_TYPE, metrics::text(&app.counters, &gauges).into_bytes())
 }

@@ -8,6 +8,7 @@ use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::openapi::{self, Document};
 use holdfast_api::{EVENT_STREAM, ErrorCode as Code, header};
+use holdfast_http::response::with_body;
 use holdfast_sdk::model::{ItemId, StoreId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
@@ -19,7 +20,6 @@ use crate::body::{
     Subscriptions,
 };
 use crate::events::{MAX_EVENTS, StoreEvent};
-use crate::reply::with_body;
 use holdfast_metrics::CONTENT_TYPE;
 
 /// The document, made once.

@@ -6,12 +6,12 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{json, problem};
 use holdfast_sdk::model::{ItemId, StoreId};
 
 use crate::app::App;
 use crate::body::{RowBody, StateBody, StatePage, cursor};
-use crate::read::{Params, id};
-use crate::reply::{json, problem};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {

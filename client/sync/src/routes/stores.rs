@@ -8,13 +8,13 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::Problem;
+use holdfast_http::query::Params;
+use holdfast_http::response::{json, problem};
 use holdfast_sdk::model::StoreId;
 
 use crate::app::App;
 use crate::body::{StoreBody, StoresBody, cursor};
 use crate::push::Standing;
-use crate::read::Params;
-use crate::reply::{json, problem};
 use crate::view::{Generation, Head};
 
 /// The routes of this file.

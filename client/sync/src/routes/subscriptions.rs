@@ -7,7 +7,11 @@ use axum::http::request::Parts;
 use axum::response::Response;
 use axum::routing::{delete, get};
 use holdfast_api::{ErrorCode, NewSubscription, Problem, read_post_url};
+use holdfast_http::body::{json_object, read_body};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{self, malformed, problem};
 use holdfast_sdk::model::{Description, SecretError, StoreId, SubscriptionId, WebhookUrl};
+use holdfast_service::of_cluster;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use uuid::Uuid;
@@ -15,9 +19,7 @@ use uuid::Uuid;
 use crate::app::App;
 use crate::body::{SubscriptionBody, Subscriptions};
 use crate::push::Secret;
-use crate::read::{self, Params, id};
 use crate::registry::{Registry, Subscription};
-use crate::reply::{self, malformed, of_cluster, problem};
 
 /// The largest body here, in bytes.
 const MAX_BODY_BYTES: usize = 64 << 10;
@@ -53,8 +55,8 @@ async fn make(app: &App, store: &str, request: Request) -> Result<Response, Prob
     let store_id: StoreId = id(store)?;
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
-    let (body, _held) = read::whole(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
-    let Wanted { url, subscription_id, secret, description } = read::object(&parts.headers, &body)?;
+    let (body, _held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
+    let Wanted { url, subscription_id, secret, description } = json_object(&parts.headers, &body)?;
     let secret: Secret =
         secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
     let is_new = match subscription_id {
@@ -78,7 +80,7 @@ async fn make(app: &App, store: &str, request: Request) -> Result<Response, Prob
     Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
     app.changed.notify_one();
     let body = SubscriptionBody { secret: Some(secret.text()), ..shown(app, subscription) };
-    Ok(reply::json(if is_new { 201 } else { 200 }, &body))
+    Ok(response::json(if is_new { 201 } else { 200 }, &body))
 }
 
 async fn find(app: &App, store: &StoreId, id: SubscriptionId) -> Result<Option<Subscription>, Problem> {
@@ -95,7 +97,7 @@ async fn listed(app: &App, store: &str, uri: &Uri) -> Result<Response, Problem> 
     Params::of(uri, &[])?;
     let found = app.registry.subscriptions(Some(&store)).await.map_err(of_cluster)?;
     let subscriptions = found.into_iter().map(|subscription| shown(app, subscription)).collect();
-    Ok(reply::json(200, &Subscriptions { subscriptions }))
+    Ok(response::json(200, &Subscriptions { subscriptions }))
 }
 
 fn shown(app: &App, subscription: Subscription) -> SubscriptionBody {
@@ -127,5 +129,5 @@ async fn end(
     })?;
     Registry::new(app.client_for(&parts.headers)).unsubscribe(found.id).await.map_err(of_cluster)?;
     app.changed.notify_one();
-    Ok(reply::json(200, &shown(app, found)))
+    Ok(response::json(200, &shown(app, found)))
 }

@@ -2,7 +2,7 @@
 //! on to serve others, and take no more memory than docs/OPERATIONS.md says.
 
 use holdfast_e2e::{Caller, Cluster, Http, OrderService, PATIENCE, Sync, eventually};
-use holdfast_serve::connections_within_reach;
+use holdfast_http::connections_within_reach;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio::time::timeout;

@@ -105,7 +105,7 @@ fn every_message_that_ends_a_node_is_explained_and_no_other() {
     assert!(unexplained.is_empty(), "docs/OPERATIONS.md does not explain {unexplained:#?}");
 
     let mut files = Vec::new();
-    for dir in ["cluster", "node", "client"] {
+    for dir in ["cluster", "common", "node", "client"] {
         sources(&root().join(dir), &mut files);
     }
     let said: Vec<String> = files.iter().map(|file| code(file)).collect();

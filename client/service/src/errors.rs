@@ -1,0 +1,19 @@
+//! Converts an SDK error into the problem that a service's handler returns to its own client.
+
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::response::malformed;
+use holdfast_sdk::Error;
+
+/// Why the cluster did not do what it was asked.
+pub fn of_cluster(error: Error) -> Problem {
+    match error {
+        Error::Refused(problem) => *problem,
+        Error::Unavailable { problem: Some(problem), .. } => *problem,
+        Error::Unavailable { detail, problem: None } => Problem::new(ErrorCode::NoLeader, detail),
+        Error::OutcomeUnknown(detail) => Problem::new(ErrorCode::OutcomeUnknown, detail),
+        Error::Invalid(detail) => malformed(detail),
+        Error::Protocol(detail) => {
+            Problem::new(ErrorCode::OutcomeUnknown, format!("the cluster's answer makes no sense: {detail}"))
+        }
+    }
+}

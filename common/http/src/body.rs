@@ -1,0 +1,74 @@
+//! Reads and decodes request bodies for route handlers, within a size limit, a timeout and a memory budget.
+
+use std::time::Duration;
+
+use axum::body::{Body, Bytes};
+use axum::http::HeaderMap;
+use axum::http::header::CONTENT_TYPE;
+use holdfast_api::{ErrorCode, Problem};
+use serde::de::DeserializeOwned;
+use tokio::time::timeout;
+
+use crate::limits::BODIES_BYTES;
+use crate::response::malformed;
+use crate::room::{Held, Room, Unread};
+
+/// Reads a body whole. It takes room until what is returned with it is dropped.
+///
+/// # Errors
+/// When it is larger than `max_bytes`, ends too early, finds no room, or does not come in time.
+pub async fn read_body(
+    room: &Room,
+    body: Body,
+    max_bytes: usize,
+    limit: Duration,
+) -> Result<(Bytes, Held), Problem> {
+    let late = |_| Problem::new(ErrorCode::RequestTimeout, "the body did not come in time");
+    let read = timeout(limit, room.read(body, max_bytes)).await.map_err(late)?;
+    read.map_err(|unread| match unread {
+        Unread::TooLong => {
+            Problem::new(ErrorCode::TooLarge, format!("a body may have {max_bytes} bytes here"))
+        }
+        Unread::CutShort => malformed("the body ended too early"),
+        Unread::NoRoom => {
+            let detail = format!("bodies of {BODIES_BYTES} bytes are being worked on");
+            Problem::new(ErrorCode::Overloaded, detail)
+        }
+    })
+}
+
+/// Checks that a body says that it is JSON.
+///
+/// # Errors
+/// When it does not.
+pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
+    let value = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let kind = value.split(';').next().unwrap_or_default().trim();
+    if kind.eq_ignore_ascii_case("application/json") {
+        Ok(())
+    } else {
+        Err(Problem::new(ErrorCode::UnsupportedMediaType, "the content type must be application/json"))
+    }
+}
+
+/// A body as a JSON object.
+///
+/// # Errors
+/// When it is not what was expected.
+pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Problem> {
+    must_be_json(headers)?;
+    // The decoder would take an array for an object's fields in order.
+    if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
+        return Err(malformed("the body must be a JSON object"));
+    }
+    serde_json::from_slice(body).map_err(|error| unreadable(&error))
+}
+
+/// A body of the wrong form, or one of the right form with a number that no quantity reaches.
+fn unreadable(error: &serde_json::Error) -> Problem {
+    let text = error.to_string();
+    let is_out_of_range = text.contains("a quantity must be") || text.contains("invalid value: integer");
+    let code =
+        if error.is_data() && is_out_of_range { ErrorCode::QuantityOutOfRange } else { ErrorCode::Malformed };
+    Problem::new(code, format!("the body cannot be read: {text}"))
+}

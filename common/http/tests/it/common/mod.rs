@@ -1,0 +1,45 @@
+//! A service on a real socket, and what is said to it.
+
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use axum::Router;
+use holdfast_http::{Limits, serve};
+use tokio::io::AsyncReadExt;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::oneshot;
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
+
+/// A bound on liveness, not a measure of speed.
+pub const PATIENCE: Duration = Duration::from_secs(60);
+
+pub const ASK: &[u8] = b"GET / HTTP/1.1\r\nhost: h\r\n\r\n";
+
+/// Serves `router` until what is returned is dropped, on so many connections.
+pub async fn start(router: Router, connections: usize) -> (SocketAddr, oneshot::Sender<()>, JoinHandle<()>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    let (stop, stopped) = oneshot::channel();
+    let limits = Limits { connections, ..Limits::default() };
+    let serving = tokio::spawn(serve(listener, None, router, limits, async {
+        let _ = stopped.await;
+    }));
+    (address, stop, serving)
+}
+
+/// What is answered on a connection up to the word `end`, or to its end.
+pub async fn read_to(stream: &mut TcpStream, end: &str) -> String {
+    let (mut text, mut piece) = (String::new(), [0; 4096]);
+    let reading = async {
+        while !text.contains(end) {
+            match stream.read(&mut piece).await {
+                // It breaks off where the other end has closed before it had heard everything.
+                Ok(0) | Err(_) => break,
+                Ok(read) => text.push_str(std::str::from_utf8(&piece[..read]).unwrap()),
+            }
+        }
+    };
+    timeout(PATIENCE, reading).await.expect("it is answered");
+    text
+}

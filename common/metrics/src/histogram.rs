@@ -1,0 +1,110 @@
+//! Histograms of durations and sizes, recorded by their owners and written out by `text`.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+/// Upper ends of buckets for durations, in nanoseconds: from what applying a small entry takes to what nobody waits for.
+pub const TIMES: &[u64] = &[
+    10_000,
+    25_000,
+    50_000,
+    100_000,
+    250_000,
+    500_000,
+    1_000_000,
+    2_500_000,
+    5_000_000,
+    10_000_000,
+    25_000_000,
+    50_000_000,
+    100_000_000,
+    250_000_000,
+    500_000_000,
+    1_000_000_000,
+    2_500_000_000,
+    5_000_000_000,
+    10_000_000_000,
+];
+
+/// Upper ends of buckets for how many there are of something.
+pub const SIZES: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
+
+/// How often something took how long, or was how large. Observing is a search among a few numbers and two additions.
+#[derive(Debug)]
+pub struct Histogram {
+    bounds: &'static [u64],
+    /// One more than there are bounds: the last is for what is above all of them.
+    counts: Box<[AtomicU64]>,
+    sum: AtomicU64,
+}
+
+impl Histogram {
+    /// One that has seen nothing. `bounds` are upper ends of buckets, which they belong to, in ascending order.
+    #[must_use]
+    pub fn new(bounds: &'static [u64]) -> Self {
+        let counts = (0..=bounds.len()).map(|_| AtomicU64::new(0)).collect();
+        Self { bounds, counts, sum: AtomicU64::new(0) }
+    }
+
+    /// One for durations.
+    #[must_use]
+    pub fn of_times() -> Self {
+        Self::new(TIMES)
+    }
+
+    /// Takes note of a value.
+    pub fn observe(&self, value: u64) {
+        let bucket = self.bounds.partition_point(|&bound| bound < value);
+        self.counts[bucket].fetch_add(1, Ordering::Relaxed);
+        self.sum.fetch_add(value, Ordering::Relaxed);
+    }
+
+    /// Takes note of how long something took that began at `start`.
+    pub fn since(&self, start: Instant) {
+        self.took(start.elapsed());
+    }
+
+    /// Takes note of how long something took.
+    pub fn took(&self, time: Duration) {
+        self.observe(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX));
+    }
+
+    /// The upper end of each bucket, none for the last one, and how many values were not above it.
+    pub(crate) fn buckets(&self) -> Vec<(Option<u64>, u64)> {
+        let ends = self.bounds.iter().copied().map(Some).chain([None]);
+        let mut total = 0;
+        ends.zip(&self.counts)
+            .map(|(end, count)| {
+                total += count.load(Ordering::Relaxed);
+                (end, total)
+            })
+            .collect()
+    }
+
+    /// The sum of all values.
+    pub(crate) fn sum(&self) -> u64 {
+        self.sum.load(Ordering::Relaxed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_value_counts_in_its_bucket_and_in_all_above() {
+        let sizes = Histogram::new(&[1, 5, 10]);
+        for value in [0, 1, 5, 6, 11] {
+            sizes.observe(value);
+        }
+        assert_eq!(sizes.buckets(), [(Some(1), 2), (Some(5), 3), (Some(10), 4), (None, 5)]);
+        assert_eq!(sizes.sum(), 23);
+    }
+
+    #[test]
+    fn bounds_ascend() {
+        for bounds in [TIMES, SIZES] {
+            assert!(bounds.windows(2).all(|pair| pair[0] < pair[1]));
+        }
+    }
+}

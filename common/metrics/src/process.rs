@@ -1,0 +1,72 @@
+//! The operating system's metrics of this process, under their conventional Prometheus names. Every `/metrics` route
+//! includes them.
+
+use std::fs;
+
+use crate::Text;
+
+/// Ticks of a second in which the kernel tells processor time to programs, on every architecture.
+const TICKS: f64 = 100.0;
+
+/// Writes memory, descriptors, threads and processor time of this process. What the system does not tell is left out.
+pub fn process(out: &mut Text) {
+    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
+    if let Some(kib) = field(&status, "VmRSS:") {
+        out.gauge("process_resident_memory_bytes", "Memory that this process has in use.", kib << 10);
+    }
+    if let Some(kib) = field(&status, "VmSize:") {
+        out.gauge("process_virtual_memory_bytes", "Addresses that this process has in use.", kib << 10);
+    }
+    if let Some(threads) = field(&status, "Threads:") {
+        out.gauge("process_threads", "Threads of this process.", threads);
+    }
+    if let Ok(open) = fs::read_dir("/proc/self/fd") {
+        // The one with which they are listed is among them.
+        out.gauge("process_open_fds", "Files and connections that are open.", open.count().saturating_sub(1));
+    }
+    let limits = fs::read_to_string("/proc/self/limits").unwrap_or_default();
+    if let Some(most) = field(&limits, "Max open files") {
+        out.gauge("process_max_fds", "Files and connections that may be open.", most);
+    }
+    if let Some(seconds) = fs::read_to_string("/proc/self/stat").ok().and_then(|stat| cpu_seconds(&stat)) {
+        out.counter("process_cpu_seconds_total", "Processor time of this process.", seconds);
+    }
+}
+
+/// The first number after the name of a field.
+fn field(text: &str, name: &str) -> Option<u64> {
+    let rest = text.lines().find_map(|line| line.strip_prefix(name))?;
+    rest.split_whitespace().next()?.parse().ok()
+}
+
+/// Time in the program and in the kernel for it: the 14th and 15th field. The second one, a name in brackets, may have
+/// spaces.
+fn cpu_seconds(stat: &str) -> Option<f64> {
+    let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(11);
+    let mut next = || fields.next()?.parse::<f64>().ok();
+    Some((next()? + next()?) / TICKS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fields_are_found_by_name_whatever_the_program_is_called() {
+        assert_eq!(field("Name:\tx\nVmRSS:\t   120 kB\n", "VmRSS:"), Some(120));
+        assert_eq!(field("Max open files            1024    4096    files", "Max open files"), Some(1024));
+        assert_eq!(field("Max open files            unlimited", "Max open files"), None);
+        let stat = "7 (a b) c) S 1 2 3 4 5 6 7 8 9 10 250 50 0 0";
+        assert_eq!(cpu_seconds(stat), Some(3.0));
+    }
+
+    #[test]
+    fn this_process_has_memory_and_files() {
+        let mut out = Text::default();
+        process(&mut out);
+        let text = out.into_string();
+        for name in ["process_resident_memory_bytes ", "process_open_fds ", "process_cpu_seconds_total "] {
+            assert!(text.lines().any(|line| line.starts_with(name)), "{name}: {text}");
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! Process-level plumbing for Holdfast's programs. It does not depend on what a program does.
+//!
+//! Every program uses [`Manual`] for its manual pages and shell completions. The `daemon` feature adds what the node, the
+//! order service and the sync service need as well: settings, logging, the async runtime, shutdown signals and exit codes.
+//! The CLI leaves that feature off.
+
+#[cfg(feature = "daemon")]
+mod lifecycle;
+#[cfg(feature = "daemon")]
+mod logging;
+mod manual;
+#[cfg(feature = "daemon")]
+pub mod settings;
+#[cfg(feature = "daemon")]
+mod shutdown;
+
+#[cfg(feature = "daemon")]
+pub use lifecycle::{Outcome, Process, run_process};
+pub use manual::Manual;
+#[cfg(feature = "daemon")]
+pub use shutdown::ShutdownSignal;

@@ -1,0 +1,48 @@
+//! The `man` and `completions` subcommands of every program. Both are generated from the program's clap definition alone.
+
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use clap::{Command, Subcommand};
+use clap_complete::Shell;
+
+/// What a program can be asked to say of itself.
+#[derive(Debug, Subcommand)]
+pub enum Manual {
+    /// Write manual pages: one for the program, one for each thing that it does
+    #[command(hide = true)]
+    Man {
+        /// Where to; made when absent
+        dir: PathBuf,
+    },
+    /// Print completions for a shell
+    Completions {
+        /// The shell
+        #[arg(value_enum)]
+        shell: Shell,
+    },
+}
+
+impl Manual {
+    /// Says it of the program whose command line this is.
+    ///
+    /// # Errors
+    /// When it cannot be written. A reader that has seen enough and gone is no failure.
+    pub fn write(&self, mut program: Command) -> io::Result<()> {
+        match self {
+            Self::Man { dir } => {
+                std::fs::create_dir_all(dir)?;
+                clap_mangen::generate_to(program, dir)
+            }
+            Self::Completions { shell } => {
+                let name = program.get_name().to_owned();
+                let mut script = Vec::new();
+                clap_complete::generate(*shell, &mut program, name, &mut script);
+                match io::stdout().write_all(&script) {
+                    Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+                    written => written,
+                }
+            }
+        }
+    }
+}

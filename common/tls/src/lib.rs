@@ -1,0 +1,18 @@
+//! TLS for all of Holdfast's servers and clients. A certificate, its key and the trusted certificate authorities are loaded
+//! from one directory and reloaded when they change.
+//!
+//! The crate knows neither HTTP nor the peer protocol: it wraps a plain stream in TLS, or rejects it.
+
+mod error;
+mod files;
+mod fresh;
+mod tls;
+mod trust;
+
+pub use error::TlsError;
+pub use files::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
+pub use fresh::keep_fresh;
+pub use rustls::ClientConfig;
+pub use tls::{Tls, Use};
+pub use tokio_rustls::{TlsStream, client, server};
+pub use trust::{Trust, trusting_strangers};

@@ -1,0 +1,101 @@
+//! Exports spans to the collector in batches, from a background task. No request waits for the export, and spans that
+//! cannot be sent are dropped.
+
+use std::time::Duration;
+
+use async_trait::async_trait;
+use bytes::Bytes;
+use holdfast_tls::trusting_strangers;
+use http::{Request, Response};
+use opentelemetry::KeyValue;
+use opentelemetry_http::{HttpClient, HttpError};
+use opentelemetry_otlp::{Protocol, SpanExporter, WithExportConfig, WithHttpConfig};
+use opentelemetry_sdk::Resource;
+use opentelemetry_sdk::trace::{SpanData, SpanExporter as _};
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::{Instant, timeout_at};
+
+/// Spans that may wait to be sent: some megabytes.
+pub const MAX_WAITING: usize = 10_000;
+
+/// Most spans that are sent together.
+const MAX_BATCH: usize = 500;
+
+/// How long spans are gathered before they are sent.
+const GATHERING: Duration = Duration::from_secs(1);
+
+/// How long the collector may take to answer.
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What the task is told.
+pub enum Item {
+    /// A span has ended.
+    Span(Box<SpanData>),
+    /// Everything before this is to be sent now; then it is dropped.
+    Flush(oneshot::Sender<()>),
+}
+
+/// What sends spans to a collector.
+pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Result<SpanExporter, String> {
+    let trusted = trusting_strangers(None).map_err(|error| error.to_string())?;
+    let client =
+        reqwest::Client::builder().use_preconfigured_tls(trusted).no_proxy().timeout(TIMEOUT).build();
+    let exporter = SpanExporter::builder()
+        .with_http()
+        .with_http_client(Http(client.map_err(|error| error.to_string())?))
+        .with_protocol(Protocol::HttpBinary)
+        .with_endpoint(format!("{}/v1/traces", endpoint.trim_end_matches('/')));
+    let mut exporter = exporter.build().map_err(|error| error.to_string())?;
+    let about = [KeyValue::new("service.name", service), KeyValue::new("service.instance.id", instance)];
+    exporter.set_resource(&Resource::builder_empty().with_attributes(about).build());
+    Ok(exporter)
+}
+
+/// Sends what comes, until nobody can make spans any more.
+pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
+    let mut is_failing = false;
+    while let Some(first) = items.recv().await {
+        let (batch, flushed) = gather(first, &mut items).await;
+        if !batch.is_empty() {
+            let sent = exporter.export(batch).await;
+            if let Err(error) = &sent
+                && !is_failing
+            {
+                tracing::warn!(%error, "the collector does not take traces; they are lost while that is so");
+            }
+            is_failing = sent.is_err();
+        }
+        drop(flushed);
+    }
+}
+
+async fn gather(
+    first: Item,
+    items: &mut mpsc::Receiver<Item>,
+) -> (Vec<SpanData>, Option<oneshot::Sender<()>>) {
+    let (mut batch, mut next, until) = (Vec::new(), Some(first), Instant::now() + GATHERING);
+    while let Some(item) = next {
+        match item {
+            Item::Span(span) => batch.push(*span),
+            Item::Flush(done) => return (batch, Some(done)),
+        }
+        let is_full = batch.len() >= MAX_BATCH;
+        next = if is_full { None } else { timeout_at(until, items.recv()).await.ok().flatten() };
+    }
+    (batch, None)
+}
+
+/// The HTTP client that all else here has, too.
+#[derive(Debug)]
+struct Http(reqwest::Client);
+
+#[async_trait]
+impl HttpClient for Http {
+    async fn send_bytes(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
+        let answer = self.0.execute(request.try_into()?).await?;
+        let status = answer.status();
+        let mut response = Response::new(answer.bytes().await?);
+        *response.status_mut() = status;
+        Ok(response)
+    }
+}
