@@ -11,7 +11,7 @@ use axum::http::header::{CONTENT_TYPE, Entry};
 use axum::http::{HeaderName, HeaderValue, Method, Uri};
 use axum::response::Response;
 use holdfast_api::{CALLS_PATH, ErrorCode, Problem, access, header};
-use holdfast_http::{BODIES_BYTES, Room};
+use holdfast_http::{BODIES_BYTES, MemoryBudget};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_replica::{Detours, Replica};
 use holdfast_tls::Tls;
@@ -43,7 +43,7 @@ struct Inner {
     forwarder: Forwarder,
     auth: Auth,
     request_timeout: Duration,
-    bodies: Room,
+    bodies: MemoryBudget,
     backups: Arc<Semaphore>,
     lookups: LookupLimiter,
     storage: Storage,
@@ -69,7 +69,7 @@ impl App {
     ) -> Self {
         let feed = Feed::new(replica.clone(), feed);
         let forwarder = Forwarder::new(detours, tls);
-        let (bodies, is_draining) = (Room::new(BODIES_BYTES), AtomicBool::new(false));
+        let (bodies, is_draining) = (MemoryBudget::new(BODIES_BYTES), AtomicBool::new(false));
         let own_address = HeaderValue::try_from(&replica.me().http).ok();
         let backups = Arc::new(Semaphore::new(BACKUPS));
         let problems = Problems::new();
@@ -162,7 +162,7 @@ impl App {
     }
 
     /// Memory for bodies that are being read or worked on.
-    pub(crate) fn bodies(&self) -> &Room {
+    pub(crate) fn bodies(&self) -> &MemoryBudget {
         &self.0.bodies
     }
 

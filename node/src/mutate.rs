@@ -9,7 +9,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
-use holdfast_http::{BODIES_BYTES, Delayed, Held, Unread};
+use holdfast_http::{BODIES_BYTES, BodyError, Delayed, MemoryPermit};
 use holdfast_model::{
     Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
     Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
@@ -50,7 +50,7 @@ pub struct Whole {
     /// When its headers had been read, and when its body had.
     read_at: (Instant, Instant),
     /// The room that the body takes.
-    _held: Held,
+    _held: MemoryPermit,
 }
 
 impl Whole {
@@ -159,13 +159,13 @@ fn unreadable(error: &serde_json::Error) -> Problem {
 }
 
 /// A body that was not read whole.
-fn of_unread(unread: Unread, max_bytes: usize) -> Problem {
+fn of_unread(unread: BodyError, max_bytes: usize) -> Problem {
     match unread {
-        Unread::TooLong => {
+        BodyError::TooLong => {
             Problem::new(ErrorCode::TooLarge, format!("a body may have {max_bytes} bytes here"))
         }
-        Unread::CutShort => malformed("the body ended too early"),
-        Unread::NoRoom => {
+        BodyError::Truncated => malformed("the body ended too early"),
+        BodyError::OverBudget => {
             let detail = format!("bodies of {BODIES_BYTES} bytes are being worked on");
             Problem::new(ErrorCode::Overloaded, detail)
         }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use axum::Router;
-use holdfast_http::{Room, with_problems};
+use holdfast_http::{MemoryBudget, with_problems};
 use holdfast_metrics::Histogram;
 use holdfast_sdk::{Client, Relay};
 use holdfast_trace::Tracer;
@@ -39,7 +39,7 @@ pub struct Shared {
     /// One permit for each request that is being answered.
     pub permits: Semaphore,
     /// Memory for bodies that are being read or worked on.
-    pub bodies: Room,
+    pub bodies: MemoryBudget,
     /// The service is about to stop.
     pub is_draining: AtomicBool,
 }

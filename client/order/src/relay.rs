@@ -13,7 +13,7 @@ use axum::response::Response;
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem, header};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::response::{RETRY_AFTER_SECONDS, malformed, problem, with_body};
-use holdfast_http::{Delayed, Held};
+use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_sdk::model::OrderId;
 use holdfast_sdk::{Answer, RateLimit, Relay};
 use holdfast_service::of_cluster;
@@ -32,7 +32,7 @@ pub struct Whole {
     extensions: Extensions,
     body: Bytes,
     /// The room that the body takes.
-    _held: Held,
+    _held: MemoryPermit,
 }
 
 impl Whole {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve};
 use holdfast_metrics::Histogram;
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
@@ -94,7 +94,7 @@ fn build(config: &Config) -> Result<(App, Option<Refunds>), String> {
         times: Histogram::of_times(),
         refunds_failing: Arc::default(),
         permits: Semaphore::new(config.max_requests),
-        bodies: Room::new(BODIES_BYTES),
+        bodies: MemoryBudget::new(BODIES_BYTES),
         is_draining: AtomicBool::new(false),
         config: config.clone(),
     });

@@ -13,7 +13,7 @@ use axum::response::Response;
 use holdfast_api::access::{self, Access, Judged, Need};
 use holdfast_api::{ErrorCode, Problem, WhoAmI};
 use holdfast_http::response::problem;
-use holdfast_http::{Left, Pace};
+use holdfast_http::{RateLimitStatus, RateLimiter};
 use holdfast_sdk::model::Roles;
 use holdfast_sdk::{Client, Error};
 use sha2::{Digest, Sha256};
@@ -40,7 +40,7 @@ pub struct Callers(Arc<Inner>);
 struct Inner {
     client: Client,
     table: &'static [Access],
-    pace: Option<Pace>,
+    rate_limiter: Option<RateLimiter>,
     known: Mutex<HashMap<Shown, Known>>,
 }
 
@@ -63,12 +63,12 @@ impl Callers {
     /// Callers of the routes of `table`, as the cluster of `client` knows them; each may ask `rate_limit` times a second.
     #[must_use]
     pub fn new(client: Client, table: &'static [Access], rate_limit: Option<u32>) -> Self {
-        let pace = rate_limit.map(Pace::new);
-        Self(Arc::new(Inner { client, table, pace, known: Mutex::default() }))
+        let rate_limiter = rate_limit.map(RateLimiter::new);
+        Self(Arc::new(Inner { client, table, rate_limiter, known: Mutex::default() }))
     }
 
     /// Whether a request is let in, and what is left to its caller.
-    async fn judge(&self, parts: &Parts) -> (Result<(), Problem>, Option<Left>) {
+    async fn judge(&self, parts: &Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(self.0.table, parts.method.as_str(), parts.uri.path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
@@ -79,7 +79,7 @@ impl Callers {
         };
         // Where the cluster asks nobody for credentials, nobody needs any here.
         let Some(name) = &caller.name else { return (Ok(()), None) };
-        let left = self.0.pace.as_ref().map(|pace| pace.count(name.as_str()));
+        let left = self.0.rate_limiter.as_ref().map(|rate_limiter| rate_limiter.count(name.as_str()));
         if let Some(over) = left.filter(|left| left.is_over) {
             return (Err(over.problem(name.as_str())), left);
         }

@@ -7,7 +7,7 @@ use axum::http::HeaderMap;
 use axum::http::header::AUTHORIZATION;
 use axum::{Router, middleware};
 use holdfast_api::{ErrorCode, Problem, access};
-use holdfast_http::{Room, with_problems};
+use holdfast_http::{MemoryBudget, with_problems};
 use holdfast_sdk::Client;
 use holdfast_service::{Callers, let_in};
 use holdfast_trace::Tracer;
@@ -56,7 +56,7 @@ pub struct Shared {
     /// One permit for each stream to a store.
     pub streams: Arc<Semaphore>,
     /// Memory for bodies that are being read or worked on.
-    pub bodies: Room,
+    pub bodies: MemoryBudget,
     /// Becomes true when the service stops.
     pub stop: watch::Receiver<bool>,
     /// The service is about to stop.

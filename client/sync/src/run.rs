@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, Room, connections_within_reach, listen, serve};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
 use holdfast_service::certificates;
@@ -129,7 +129,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         counters: Arc::default(),
         sinks: config.sinks.iter().map(|to| Arc::new(Standing::new(to))).collect(),
         streams: Arc::new(Semaphore::new(config.max_streams)),
-        bodies: Room::new(BODIES_BYTES),
+        bodies: MemoryBudget::new(BODIES_BYTES),
         stop,
         is_draining: AtomicBool::new(false),
         config: config.clone(),

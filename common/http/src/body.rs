@@ -10,27 +10,27 @@ use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use crate::limits::BODIES_BYTES;
+use crate::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 use crate::response::malformed;
-use crate::room::{Held, Room, Unread};
 
 /// Reads a body whole. It takes room until what is returned with it is dropped.
 ///
 /// # Errors
 /// When it is larger than `max_bytes`, ends too early, finds no room, or does not come in time.
 pub async fn read_body(
-    room: &Room,
+    budget: &MemoryBudget,
     body: Body,
     max_bytes: usize,
     limit: Duration,
-) -> Result<(Bytes, Held), Problem> {
+) -> Result<(Bytes, MemoryPermit), Problem> {
     let late = |_| Problem::new(ErrorCode::RequestTimeout, "the body did not come in time");
-    let read = timeout(limit, room.read(body, max_bytes)).await.map_err(late)?;
+    let read = timeout(limit, budget.read(body, max_bytes)).await.map_err(late)?;
     read.map_err(|unread| match unread {
-        Unread::TooLong => {
+        BodyError::TooLong => {
             Problem::new(ErrorCode::TooLarge, format!("a body may have {max_bytes} bytes here"))
         }
-        Unread::CutShort => malformed("the body ended too early"),
-        Unread::NoRoom => {
+        BodyError::Truncated => malformed("the body ended too early"),
+        BodyError::OverBudget => {
             let detail = format!("bodies of {BODIES_BYTES} bytes are being worked on");
             Problem::new(ErrorCode::Overloaded, detail)
         }

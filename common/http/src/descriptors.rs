@@ -1,4 +1,5 @@
-//! The descriptors of this process: connections are not to take those that its files need.
+//! Fits the connection limit to the process's file descriptor limit at start-up, so that connections cannot use up the
+//! descriptors needed for files.
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 

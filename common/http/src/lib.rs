@@ -1,33 +1,36 @@
-//! How clients' connections are taken, by the node and by the services: so many, each for so long, and for so much memory.
-//! Whoever holds on to one, sends without end, never reads or asks all the time costs a known amount, and keeps nobody else from
-//! being served.
+//! The HTTP/1.1 server that the node, the order service and the sync service run their routers on, and the request and
+//! response helpers of their handlers.
 //!
-//! It knows nothing of what is served, and no bound is anywhere but in `limits`.
+//! The server bounds the number of connections, their lifetime and their memory. A client that holds a connection open,
+//! sends without end, never reads or floods the server with requests therefore costs a known amount and cannot starve other
+//! clients.
+//!
+//! The crate does not know the routes that it serves. The server's bounds are all defined in `limits`.
 
-mod answers;
 mod arrival;
 pub mod body;
-mod converse;
+mod connection;
 mod descriptors;
-mod door;
 mod fallback;
 #[cfg(test)]
 mod fuzz;
+mod http1_fast_path;
 mod limits;
-mod pace;
-mod plain;
+mod listener;
+mod load_shedder;
+mod memory_budget;
 pub mod query;
+mod rate_limit;
 pub mod response;
-mod room;
-mod stall;
-mod turned_away;
+mod response_budget;
+mod write_timeout;
 
 pub use arrival::Delayed;
 pub use descriptors::{RESERVED_DESCRIPTORS, connections_within_reach};
-pub use door::{listen, serve};
 pub use fallback::with_problems;
 pub use limits::{
     ANSWERS_BYTES, BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, STALL_TIMEOUT,
 };
-pub use pace::{Left, Pace};
-pub use room::{Held, Room, Unread};
+pub use listener::{listen, serve};
+pub use memory_budget::{BodyError, MemoryBudget, MemoryPermit};
+pub use rate_limit::{RateLimitStatus, RateLimiter};

@@ -1,4 +1,4 @@
-//! Every bound on what clients may cost, with its unit and its reason.
+//! Every bound that the server puts on the cost of its clients, with its unit and its reason.
 
 use std::time::Duration;
 
@@ -45,13 +45,13 @@ pub const LINGER_SILENCE: Duration = Duration::from_secs(1);
 pub const LINGER_BYTES: usize = 64 << 20;
 
 /// Connections beyond the limit that are told so at the same time; the others are closed without a word.
-pub const TURNED_AWAY_AT_ONCE: usize = 64;
+pub const MAX_CONCURRENT_REJECTIONS: usize = 64;
 
 /// How long one that is turned away may take to read why.
-pub const TURNED_AWAY_WITHIN: Duration = Duration::from_secs(1);
+pub const REJECTION_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// It is logged once in as long that connections are turned away.
-pub const TOLD_EVERY: Duration = Duration::from_secs(10);
+pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How long a pause is when no connection can be accepted: time for those that are open to end.
 pub const ACCEPT_AGAIN: Duration = Duration::from_millis(100);

@@ -19,7 +19,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::response::Response;
 use holdfast_api::access::{self, Need, Scope};
 use holdfast_api::{ErrorCode, Problem, header};
-use holdfast_http::{Left, Pace};
+use holdfast_http::{RateLimitStatus, RateLimiter};
 use holdfast_model::{Actor, SecretHash};
 use sha2::{Digest, Sha256};
 
@@ -48,8 +48,8 @@ pub struct Auth {
     /// The key of the administrator that is not the cluster's, but of the file that this node was started with.
     admin: Option<SecretHash>,
     tokens: Option<Tokens>,
-    pace: Option<Pace>,
-    unknown: Pace,
+    rate_limiter: Option<RateLimiter>,
+    unknown: RateLimiter,
     looks: Looks,
     is_on: AtomicBool,
 }
@@ -68,7 +68,7 @@ pub struct AuthSettings {
 /// A request that was counted, and what is left to its caller.
 pub struct Counted {
     caller: Actor,
-    left: Left,
+    left: RateLimitStatus,
 }
 
 impl Auth {
@@ -80,8 +80,8 @@ impl Auth {
         let AuthSettings { admin_key: admin, tokens, rate_limit } = settings;
         let tokens = tokens.map(Tokens::open).transpose()?;
         let is_on = AtomicBool::new(admin.is_some() || tokens.is_some());
-        let (pace, unknown) = (rate_limit.map(Pace::new), Pace::new(UNKNOWN_KEYS));
-        Ok(Self { admin, tokens, pace, unknown, looks: Looks::default(), is_on })
+        let (rate_limiter, unknown) = (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS));
+        Ok(Self { admin, tokens, rate_limiter, unknown, looks: Looks::default(), is_on })
     }
 
     /// The tokens that are good, if any are.
@@ -118,8 +118,8 @@ impl Auth {
             Ok(caller) => caller,
             Err(refused) => return (Err(refused), None),
         };
-        let counted = self.pace.as_ref().map(|pace| {
-            let left = pace.count(caller.name.as_str());
+        let counted = self.rate_limiter.as_ref().map(|rate_limiter| {
+            let left = rate_limiter.count(caller.name.as_str());
             Counted { caller: caller.name.clone(), left }
         });
         if let Some(over) = counted.as_ref().map(|counted| counted.left).filter(|left| left.is_over) {
@@ -142,9 +142,9 @@ impl Auth {
         if !response.headers().contains_key(header::RATE_LIMIT) {
             counted.left.tell(response);
         } else if response.status() != StatusCode::TOO_MANY_REQUESTS
-            && let Some(pace) = &self.pace
+            && let Some(rate_limiter) = &self.rate_limiter
         {
-            pace.uncount(counted.caller.as_str());
+            rate_limiter.uncount(counted.caller.as_str());
         }
     }
 
@@ -221,9 +221,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn what_the_leader_has_counted_counts_here_only_when_it_refused() {
         let auth = Auth::open(AuthSettings { rate_limit: Some(1), ..AuthSettings::default() }).unwrap();
-        let (pace, caller) = (auth.pace.as_ref().unwrap(), Caller::administrator().name);
+        let (rate_limiter, caller) = (auth.rate_limiter.as_ref().unwrap(), Caller::administrator().name);
         let ask = |status, left: Option<&'static str>| {
-            let counted = Counted { caller: caller.clone(), left: pace.count(caller.as_str()) };
+            let counted = Counted { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };
             let mut response = Response::default();
             *response.status_mut() = status;
             response.headers_mut().extend(left.map(|left| (RATE_LIMIT, HeaderValue::from_static(left))));

@@ -2,4 +2,4 @@
 
 mod common;
 mod connections;
-mod converse;
+mod fast_path;

@@ -1,4 +1,4 @@
-//! Plain requests are answered here and all others by hyper. Nobody can tell which way it was.
+//! The fast path serves plain requests and hyper serves all others. A client must not be able to tell them apart.
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -1,6 +1,8 @@
-//! What is said on one connection. As long as requests are plain and come in one piece, as nearly all do, they are answered
-//! here, for less than it costs hyper. From the first one on that does not, or whose answer is not plain, hyper has the
-//! connection. A client cannot tell which of them answers.
+//! Serves one connection for the listener.
+//!
+//! Nearly all requests are simple and arrive in one read. They are served through `http1_fast_path`, which costs less than
+//! hyper. At the first request or response that the fast path does not support, hyper takes over for the rest of the
+//! connection. A client cannot tell which of the two responded.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -23,11 +25,11 @@ use tokio::select;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
+use crate::http1_fast_path;
 use crate::limits::{MAX_HEAD_BYTES, PIECE_BYTES};
-use crate::plain;
 
 /// Answers on a connection until it ends; once `stop` is true, what is under way is the last.
-pub async fn converse<S, F>(
+pub async fn serve_connection<S, F>(
     mut stream: S,
     stop: watch::Receiver<bool>,
     answer: impl Fn(Request) -> F + Clone + Send,
@@ -36,14 +38,14 @@ pub async fn converse<S, F>(
     F: Future<Output = Response> + Send,
 {
     // How a connection ends is its client's affair.
-    if let Ok(Some(unusual)) = plainly(&mut stream, &stop, answer.clone()).await {
+    if let Ok(Some(handover)) = serve_fast_path(&mut stream, &stop, answer.clone()).await {
         // Most connections never need as much room.
-        let _ = Box::pin(by_hyper(stream, stop, answer, unusual)).await;
+        let _ = Box::pin(serve_with_hyper(stream, stop, answer, handover)).await;
     }
 }
 
 /// Where hyper takes over.
-struct Unusual {
+struct Handover {
     /// What has come, from the first request on that is not answered.
     came: Bytes,
     /// The answer to that one, if it was made already.
@@ -51,11 +53,11 @@ struct Unusual {
 }
 
 /// Answers for as long as everything is plain.
-async fn plainly<S, F>(
+async fn serve_fast_path<S, F>(
     stream: &mut S,
     stop: &watch::Receiver<bool>,
     answer: impl Fn(Request) -> F,
-) -> io::Result<Option<Unusual>>
+) -> io::Result<Option<Handover>>
 where
     S: AsyncRead + AsyncWrite + Unpin,
     F: Future<Output = Response>,
@@ -76,18 +78,20 @@ where
         if came.is_empty() {
             return stream.shutdown().await.map(|()| None);
         }
-        let Some((request, length)) = plain::request(&came) else {
-            return Ok(Some(Unusual { came, made: None }));
+        let Some((request, length)) = http1_fast_path::request(&came) else {
+            return Ok(Some(Handover { came, made: None }));
         };
         let mut next = came.slice(length..);
         let answering = pin!(answer(request));
-        let Some(response) = while_heard(stream, &mut next, answering).await? else { return Ok(None) };
-        if !plain::is_plain(&response) {
+        let Some(response) = unless_disconnected(stream, &mut next, answering).await? else {
+            return Ok(None);
+        };
+        if !http1_fast_path::is_plain(&response) {
             let came = [&came[..length], &next].concat().into();
-            return Ok(Some(Unusual { came, made: Some(response) }));
+            return Ok(Some(Handover { came, made: Some(response) }));
         }
         let is_last = *stop.borrow();
-        let bytes = plain::written(response, is_last).await.map_err(io::Error::other)?;
+        let bytes = http1_fast_path::written(response, is_last).await.map_err(io::Error::other)?;
         stream.write_all(&bytes).await?;
         stream.flush().await?;
         if is_last {
@@ -115,7 +119,7 @@ async fn receive(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Bytes> {
 }
 
 /// Waits for an answer; there is none for a client that has left meanwhile. What else it asks before is `next`.
-async fn while_heard<T>(
+async fn unless_disconnected<T>(
     stream: &mut (impl AsyncRead + Unpin),
     next: &mut Bytes,
     mut answering: Pin<&mut impl Future<Output = T>>,
@@ -132,18 +136,18 @@ async fn while_heard<T>(
     }
 }
 
-/// Has hyper answer from `unusual` on.
-async fn by_hyper<S, F>(
+/// Has hyper answer from `handover` on.
+async fn serve_with_hyper<S, F>(
     stream: S,
     stop: watch::Receiver<bool>,
     answer: impl Fn(Request) -> F,
-    unusual: Unusual,
+    handover: Handover,
 ) -> hyper::Result<()>
 where
     S: AsyncRead + AsyncWrite,
     F: Future<Output = Response>,
 {
-    let made = Cell::new(unusual.made);
+    let made = Cell::new(handover.made);
     let service = service_fn(move |request: hyper::Request<Incoming>| {
         // What is not waited for is not begun.
         let (made, answering) = (made.take(), answer(request.map(Body::new)));
@@ -155,7 +159,7 @@ where
         }
     });
     let (reader, writer) = split(stream);
-    let stream = join(Cursor::new(unusual.came).chain(reader), writer);
+    let stream = join(Cursor::new(handover.came).chain(reader), writer);
     let mut protocol = http1::Builder::new();
     protocol.timer(TokioTimer::new()).header_read_timeout(IDLE_LIMIT).max_buf_size(MAX_HEAD_BYTES);
     protocol.keep_alive(!*stop.borrow());
@@ -181,7 +185,7 @@ mod tests {
         let (mut client, stream) = duplex(1024);
         let (_stop, stops) = watch::channel(false);
         let answer = |_| async { Response::new(Body::from("served")) };
-        let conversation = tokio::spawn(converse(stream, stops, answer));
+        let conversation = tokio::spawn(serve_connection(stream, stops, answer));
         let started = Instant::now();
         sleep(IDLE_LIMIT / 2).await;
         client.write_all(b"GET / HTTP/1.1\r\n\r\n").await.unwrap();

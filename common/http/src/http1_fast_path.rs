@@ -1,5 +1,7 @@
-//! Requests and answers as most are: a whole request with nothing unusual about it, and an answer that is there at once.
-//! httparse reads; whatever there is any doubt about is not plain, and for hyper to judge.
+//! Parses requests and serialises responses for `connection` in the common case, called *plain* here: a complete request
+//! with no unusual headers, and a short response of known length.
+//!
+//! httparse does the parsing. Anything ambiguous is not plain and is left to hyper.
 
 use std::io::Write;
 use std::time::SystemTime;

@@ -1,5 +1,7 @@
-//! How often each caller may ask: so many requests a second, and as many at once after a pause. Each process counts by itself,
-//! so a caller that asks all of them may ask each so often.
+//! A token bucket per caller, used after authentication by the node and the sync service. The burst size equals the rate
+//! per second.
+//!
+//! Each process counts on its own, so a caller gets the full rate from every process that it talks to.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -19,7 +21,7 @@ const LEFT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
 const WINDOW: Duration = Duration::from_secs(1);
 
 /// How often callers have asked.
-pub struct Pace {
+pub struct RateLimiter {
     per_second: u32,
     callers: Mutex<Callers>,
 }
@@ -40,7 +42,7 @@ struct Bucket {
 
 /// What is left to a caller after a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Left {
+pub struct RateLimitStatus {
     /// Requests a second.
     pub per_second: u32,
     /// Requests that may follow at once.
@@ -49,7 +51,7 @@ pub struct Left {
     pub is_over: bool,
 }
 
-impl Pace {
+impl RateLimiter {
     /// So many requests a second for each caller.
     #[must_use]
     pub fn new(per_second: u32) -> Self {
@@ -59,7 +61,7 @@ impl Pace {
     }
 
     /// Counts a request of a caller.
-    pub fn count(&self, caller: &str) -> Left {
+    pub fn count(&self, caller: &str) -> RateLimitStatus {
         let (now, most) = (Instant::now(), f64::from(self.per_second));
         let mut callers = self.callers.lock();
         let bucket = callers.bucket(caller, Bucket { left: most, at: now });
@@ -70,7 +72,7 @@ impl Pace {
         if !is_over {
             bucket.left -= 1.0;
         }
-        Left { per_second: self.per_second, left: bucket.left as u32, is_over }
+        RateLimitStatus { per_second: self.per_second, left: bucket.left as u32, is_over }
     }
 
     /// Takes back that a request was counted: another process has counted it.
@@ -102,7 +104,7 @@ impl Callers {
     }
 }
 
-impl Left {
+impl RateLimitStatus {
     /// Why a request is refused.
     #[must_use]
     pub fn problem(self, caller: &str) -> Problem {
@@ -126,32 +128,32 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn each_caller_may_ask_so_often_and_again_after_a_pause() {
-        let pace = Pace::new(3);
-        let over = |caller| pace.count(caller).is_over;
+        let rate_limiter = RateLimiter::new(3);
+        let over = |caller| rate_limiter.count(caller).is_over;
         assert_eq!([over("one"), over("one"), over("one"), over("one")], [false, false, false, true]);
         assert!(!over("other"), "each has its own");
         tokio::time::advance(Duration::from_millis(400)).await;
         assert_eq!([over("one"), over("one")], [false, true]);
-        pace.uncount("one");
+        rate_limiter.uncount("one");
         assert_eq!(
             [over("one"), over("one")],
             [false, true],
             "what is counted elsewhere is not counted here"
         );
         tokio::time::advance(Duration::from_secs(60)).await;
-        assert_eq!(pace.count("one").left, 2, "no more than a second's are saved up");
+        assert_eq!(rate_limiter.count("one").left, 2, "no more than a second's are saved up");
     }
 
     #[tokio::test(start_paused = true)]
     async fn however_many_ask_at_once_so_many_are_remembered_and_the_others_share_what_one_may() {
-        let pace = Pace::new(1);
+        let rate_limiter = RateLimiter::new(1);
         let ask = |callers: std::ops::Range<usize>| {
-            callers.filter(|caller| !pace.count(&caller.to_string()).is_over).count()
+            callers.filter(|caller| !rate_limiter.count(&caller.to_string()).is_over).count()
         };
         assert_eq!(ask(0..MAX_CALLERS + 10), MAX_CALLERS + 1);
-        assert_eq!(pace.callers.lock().known.len(), MAX_CALLERS);
+        assert_eq!(rate_limiter.callers.lock().known.len(), MAX_CALLERS);
         tokio::time::advance(WINDOW).await;
         assert_eq!(ask(MAX_CALLERS..MAX_CALLERS + 10), 10, "those who went make room");
-        assert_eq!(pace.callers.lock().known.len(), 10);
+        assert_eq!(rate_limiter.callers.lock().known.len(), 10);
     }
 }

@@ -1,4 +1,5 @@
-//! What becomes of connections beyond the limit: they are told so, as far as that costs little, and closed.
+//! Rejects the connections that the listener accepts beyond its limit. Each gets a 503 response where that is cheap, and is
+//! then closed.
 
 use std::sync::Arc;
 use std::sync::LazyLock;
@@ -9,7 +10,7 @@ use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout};
 
-use crate::limits::{TOLD_EVERY, TURNED_AWAY_AT_ONCE, TURNED_AWAY_WITHIN};
+use crate::limits::{MAX_CONCURRENT_REJECTIONS, REJECTION_LOG_INTERVAL, REJECTION_TIMEOUT};
 
 /// What is said, whatever was asked.
 static ANSWER: LazyLock<Vec<u8>> = LazyLock::new(|| {
@@ -25,21 +26,21 @@ static ANSWER: LazyLock<Vec<u8>> = LazyLock::new(|| {
 });
 
 /// Turns connections away.
-pub struct TurnedAway {
+pub struct LoadShedder {
     at_once: Arc<Semaphore>,
     limit: usize,
     count: u64,
     told: Option<Instant>,
 }
 
-impl TurnedAway {
+impl LoadShedder {
     /// None was turned away yet of those beyond `limit`.
     pub fn new(limit: usize) -> Self {
-        Self { at_once: Arc::new(Semaphore::new(TURNED_AWAY_AT_ONCE)), limit, count: 0, told: None }
+        Self { at_once: Arc::new(Semaphore::new(MAX_CONCURRENT_REJECTIONS)), limit, count: 0, told: None }
     }
 
     /// Turns one away; without a word where the other end would not understand it, since it expects TLS.
-    pub fn take(&mut self, stream: TcpStream, expects_tls: bool) {
+    pub fn reject(&mut self, stream: TcpStream, expects_tls: bool) {
         self.tell();
         if expects_tls {
             return;
@@ -47,14 +48,14 @@ impl TurnedAway {
         let Ok(permit) = self.at_once.clone().try_acquire_owned() else { return };
         tokio::spawn(async move {
             // Whoever does not listen is not told.
-            let _ = timeout(TURNED_AWAY_WITHIN, answer(stream)).await;
+            let _ = timeout(REJECTION_TIMEOUT, answer(stream)).await;
             drop(permit);
         });
     }
 
     fn tell(&mut self) {
         self.count += 1;
-        if self.told.is_some_and(|told| told.elapsed() < TOLD_EVERY) {
+        if self.told.is_some_and(|told| told.elapsed() < REJECTION_LOG_INTERVAL) {
             return;
         }
         let (count, limit) = (self.count, self.limit);

@@ -1,5 +1,8 @@
-//! Connections of which a reader that does not read cannot keep hold: a write that makes no progress for long fails, and
-//! with it what was buffered is given up. And whose last answer is not lost where it was given before everything was read.
+//! A stream wrapper that the listener puts around every connection.
+//!
+//! A write that makes no progress for too long fails and frees its buffers, so a client that stops reading cannot hold the
+//! connection. On shutdown the wrapper drains unread input (a lingering close), so that a response sent before the whole
+//! request was read is not lost.
 
 use std::io;
 use std::pin::Pin;
@@ -12,7 +15,7 @@ use tokio::time::{Instant, Sleep, sleep};
 use crate::limits::{LINGER, LINGER_BYTES, LINGER_SILENCE};
 
 /// A connection whose writes give up.
-pub struct Stalled<S> {
+pub struct WriteTimeout<S> {
     stream: S,
     limit: Duration,
     /// Runs while a write waits for its reader, and while what nobody wants is read.
@@ -23,14 +26,14 @@ pub struct Stalled<S> {
     unwanted: usize,
 }
 
-impl<S> Stalled<S> {
+impl<S> WriteTimeout<S> {
     /// A connection whose writes give up after `limit` without progress.
     pub const fn new(stream: S, limit: Duration) -> Self {
         Self { stream, limit, waits: None, ends: None, unwanted: LINGER_BYTES }
     }
 }
 
-impl<S: AsyncWrite + Unpin> Stalled<S> {
+impl<S: AsyncWrite + Unpin> WriteTimeout<S> {
     fn watch<T>(
         &mut self,
         cx: &mut Context<'_>,
@@ -47,7 +50,7 @@ impl<S: AsyncWrite + Unpin> Stalled<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> Stalled<S> {
+impl<S: AsyncRead + Unpin> WriteTimeout<S> {
     /// Reads what nobody wants any more, until the other end has closed, or has had its time or sent its share.
     fn drain(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let mut piece = [0; 8192];
@@ -69,7 +72,7 @@ impl<S: AsyncRead + Unpin> Stalled<S> {
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Stalled<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for WriteTimeout<S> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -79,7 +82,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Stalled<S> {
     }
 }
 
-impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for Stalled<S> {
+impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for WriteTimeout<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.watch(cx, |stream, cx| stream.poll_write(cx, bytes))
     }
@@ -118,7 +121,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_write_gives_up_only_when_nothing_is_read_for_long() {
         let (mut reader, stream) = duplex(4);
-        let mut writer = Stalled::new(stream, Duration::from_secs(10));
+        let mut writer = WriteTimeout::new(stream, Duration::from_secs(10));
         let slowly = tokio::spawn(async move {
             let mut byte = [0; 4];
             for _ in 0..3 {
@@ -136,7 +139,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn what_is_still_on_its_way_is_read_for_a_while_after_the_last_answer() {
         let (mut other, stream) = duplex(4);
-        let mut ending = Stalled::new(stream, Duration::from_secs(10));
+        let mut ending = WriteTimeout::new(stream, Duration::from_secs(10));
         let sending = tokio::spawn(async move {
             other.write_all(&[7; 1000]).await.expect("it is read to the end");
             other
@@ -146,7 +149,7 @@ mod tests {
         assert_eq!(other.read(&mut [0]).await.unwrap(), 0, "nothing more is written");
         let (other, stream) = duplex(4);
         let started = Instant::now();
-        Stalled::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
+        WriteTimeout::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
         assert!(
             (LINGER_SILENCE..LINGER).contains(&started.elapsed()),
             "whoever stays is not waited for any longer"
@@ -165,7 +168,7 @@ mod tests {
             }
             sent
         });
-        Stalled::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
+        WriteTimeout::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
         let sent = sending.await.unwrap();
         assert!((LINGER_BYTES..LINGER_BYTES + 2 * ROOM).contains(&sent), "{sent} bytes");
     }

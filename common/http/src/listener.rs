@@ -1,4 +1,5 @@
-//! Takes connections, and serves those that there is room for.
+//! Accepts connections up to the connection limit and spawns a task for each. Every server's `run` function calls
+//! [`listen`] and [`serve`].
 
 use std::convert::Infallible;
 use std::future::Future;
@@ -15,13 +16,13 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
-use crate::answers::hold_room;
 use crate::arrival::{CloseAware, PauseDetector};
-use crate::converse::converse;
+use crate::connection::serve_connection;
 use crate::limits::{ACCEPT_AGAIN, ANSWERS_BYTES, Limits, WAITING_CONNECTIONS};
-use crate::room::Room;
-use crate::stall::Stalled;
-use crate::turned_away::TurnedAway;
+use crate::load_shedder::LoadShedder;
+use crate::memory_budget::MemoryBudget;
+use crate::response_budget::charge_response;
+use crate::write_timeout::WriteTimeout;
 
 /// Listens for clients.
 ///
@@ -52,9 +53,9 @@ pub async fn serve<S>(
 ) where
     S: Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + 'static,
 {
-    let answers = Room::new(ANSWERS_BYTES);
-    let room = Arc::new(Semaphore::new(limits.connections));
-    let mut turned_away = TurnedAway::new(limits.connections);
+    let answers = MemoryBudget::new(ANSWERS_BYTES);
+    let slots = Arc::new(Semaphore::new(limits.connections));
+    let mut load_shedder = LoadShedder::new(limits.connections);
     let (stop_all, stops) = watch::channel(false);
     let pauses = PauseDetector::start();
     tokio::pin!(stop);
@@ -63,8 +64,8 @@ pub async fn serve<S>(
             () = &mut stop => break,
             stream = accept(&listener) => stream,
         };
-        let Ok(permit) = room.clone().try_acquire_owned() else {
-            turned_away.take(stream, tls.is_some());
+        let Ok(permit) = slots.clone().try_acquire_owned() else {
+            load_shedder.reject(stream, tls.is_some());
             continue;
         };
         // A delayed answer is slow, not wrong.
@@ -76,23 +77,23 @@ pub async fn serve<S>(
                 continue;
             }
         };
-        let stream = Stalled::new(stream, limits.stall);
+        let stream = WriteTimeout::new(stream, limits.stall);
         let (service, answers, stops) = (service.clone(), answers.clone(), stops.clone());
         let pauses = pauses.clone();
         let answer = move |mut request: Request| {
-            let is_look = request.method().is_safe();
-            if !is_look && let Some(delay) = pauses.delay(&peer_closed) {
+            let is_read_only = request.method().is_safe();
+            if !is_read_only && let Some(delay) = pauses.delay(&peer_closed) {
                 request.extensions_mut().insert(delay);
             }
             let (answers, service) = (answers.clone(), service.clone());
             async move {
                 let Ok(response) = service.oneshot(request).await;
-                hold_room(&answers, is_look, response)
+                charge_response(&answers, is_read_only, response)
             }
         };
         let Some(tls) = tls.clone() else {
             tokio::spawn(async move {
-                converse(stream, stops, answer).await;
+                serve_connection(stream, stops, answer).await;
                 drop(permit);
             });
             continue;
@@ -100,7 +101,7 @@ pub async fn serve<S>(
         tokio::spawn(async move {
             // Whoever does not agree on a secure connection in time has none.
             if let Ok(Ok(stream)) = timeout(IDLE_LIMIT, tls.accept(stream)).await {
-                converse(stream, stops, answer).await;
+                serve_connection(stream, stops, answer).await;
             }
             drop(permit);
         });

@@ -1,4 +1,5 @@
-//! Large answers share room: a reader that does not read keeps what it was to get in memory.
+//! Charges large responses to a memory budget until they are sent, because a client that does not read keeps its response
+//! in memory. The listener applies it to every response.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -12,27 +13,27 @@ use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use hyper::body::{Frame, SizeHint};
 
 use crate::limits::SMALL_ANSWER_BYTES;
-use crate::room::{Held, Room};
+use crate::memory_budget::{MemoryBudget, MemoryPermit};
 
 /// Keeps room for an answer whose length is known until it was sent; in place of one that finds none, says so. Streams are
-/// made as they are read, and need none. `is_look` when it answers a request that changes nothing.
-pub fn hold_room(room: &Room, is_look: bool, response: Response) -> Response {
+/// made as they are read, and need none. `is_read_only` when it answers a request that changes nothing.
+pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Response) -> Response {
     let Some(bytes) = response.body().size_hint().exact().filter(|bytes| *bytes > SMALL_ANSWER_BYTES) else {
         return response;
     };
-    match usize::try_from(bytes).ok().and_then(|bytes| room.take(bytes)) {
-        Some(held) => response.map(|body| Body::new(Holding { body, held: Arc::new(held) })),
-        None => no_room(is_look),
+    match usize::try_from(bytes).ok().and_then(|bytes| budget.take(bytes)) {
+        Some(held) => response.map(|body| Body::new(ChargedBody { body, held: Arc::new(held) })),
+        None => over_budget(is_read_only),
     }
 }
 
 /// A body whose bytes keep room until they were sent, and not only until they were taken to be sent.
-struct Holding {
+struct ChargedBody {
     body: Body,
-    held: Arc<Held>,
+    held: Arc<MemoryPermit>,
 }
 
-impl HttpBody for Holding {
+impl HttpBody for ChargedBody {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -58,7 +59,7 @@ impl HttpBody for Holding {
 /// Bytes, and the room that they take.
 struct Piece {
     bytes: Bytes,
-    _held: Arc<Held>,
+    _held: Arc<MemoryPermit>,
 }
 
 impl AsRef<[u8]> for Piece {
@@ -68,8 +69,8 @@ impl AsRef<[u8]> for Piece {
 }
 
 /// Where something was changed, its outcome is not told.
-fn no_room(is_look: bool) -> Response {
-    let code = if is_look { ErrorCode::Overloaded } else { ErrorCode::OutcomeUnknown };
+fn over_budget(is_read_only: bool) -> Response {
+    let code = if is_read_only { ErrorCode::Overloaded } else { ErrorCode::OutcomeUnknown };
     let problem = Problem::new(code, "too many large answers are being sent");
     let mut response = Response::new(Body::from(serde_json::to_vec(&problem).unwrap_or_default()));
     *response.status_mut() = StatusCode::from_u16(problem.status).unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
@@ -87,23 +88,23 @@ mod tests {
     #[tokio::test]
     async fn large_answers_share_room_and_small_ones_need_none() {
         let large = || Response::new(Body::from(vec![0; 40 << 10]));
-        let room = Room::new(100 << 10);
-        let sent = [hold_room(&room, true, large()), hold_room(&room, true, large())];
+        let budget = MemoryBudget::new(100 << 10);
+        let sent = [charge_response(&budget, true, large()), charge_response(&budget, true, large())];
         assert_eq!(sent[0].body().size_hint().exact(), Some(40 << 10), "its length is still known");
-        let refused = hold_room(&room, true, large());
+        let refused = charge_response(&budget, true, large());
         assert_eq!(refused.status(), 503);
         let text = |body: Body| async { body.collect().await.unwrap().to_bytes() };
         assert!(text(refused.into_body()).await.windows(10).any(|part| part == b"overloaded"));
-        let unknown = text(hold_room(&room, false, large()).into_body()).await;
+        let unknown = text(charge_response(&budget, false, large()).into_body()).await;
         assert!(unknown.windows(15).any(|part| part == b"outcome_unknown"), "it was done");
-        assert_eq!(hold_room(&room, true, Response::new(Body::from("small"))).status(), 200);
+        assert_eq!(charge_response(&budget, true, Response::new(Body::from("small"))).status(), 200);
         let [one, other] = sent;
         drop(other);
         let taken = one.into_body().frame().await.unwrap().unwrap().into_data().unwrap();
-        let again = hold_room(&room, true, large());
+        let again = charge_response(&budget, true, large());
         assert_eq!(again.status(), 200, "the room was given back");
-        assert_eq!(hold_room(&room, true, large()).status(), 503, "what was taken is not sent yet");
+        assert_eq!(charge_response(&budget, true, large()).status(), 503, "what was taken is not sent yet");
         drop(taken);
-        assert_eq!(hold_room(&room, true, large()).status(), 200);
+        assert_eq!(charge_response(&budget, true, large()).status(), 200);
     }
 }
