@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::Request;
-use axum::http::header::{CONTENT_TYPE, Entry};
-use axum::http::{HeaderName, HeaderValue, Method, Uri};
+use axum::http::header::Entry;
+use axum::http::{HeaderName, HeaderValue, Method};
 use axum::response::Response;
 use holdfast_api::{CALLS_PATH, ErrorCode, Problem, access, header};
-use holdfast_http::{BODIES_BYTES, MemoryBudget};
+use holdfast_http::response::problem;
+use holdfast_http::{BODIES_BYTES, MemoryBudget, as_problem, with_fallbacks};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_replica::{Detours, Replica};
 use holdfast_tls::Tls;
@@ -24,7 +25,6 @@ use crate::count_lookup::LookupLimiter;
 use crate::feed::{Feed, FeedOptions};
 use crate::forward::Forwarder;
 use crate::numbers::Problems;
-use crate::reply::{malformed, problem};
 use crate::routes;
 use crate::routes::calls::Each;
 use crate::routes::inventory;
@@ -203,10 +203,7 @@ impl App {
 pub fn app(
     app: &App,
 ) -> impl Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + use<> {
-    let router = routes::router()
-        .fallback(unknown_route)
-        .method_not_allowed_fallback(method_not_allowed)
-        .with_state(app.clone());
+    let router = with_fallbacks(routes::router()).with_state(app.clone());
     let app = app.clone();
     tower::service_fn(move |request: Request| answer(app.clone(), router.clone(), request))
 }
@@ -268,24 +265,6 @@ fn span(app: &App, request: &mut Request) -> Span {
         request.headers_mut().insert(header::TRACEPARENT, own);
     }
     span
-}
-
-async fn unknown_route(uri: Uri) -> Response {
-    problem(&Problem::new(ErrorCode::UnknownRoute, format!("there is nothing at {}", uri.path())))
-}
-
-async fn method_not_allowed(method: Method, uri: Uri) -> Response {
-    problem(&Problem::new(ErrorCode::MethodNotAllowed, format!("{} does not take {method}", uri.path())))
-}
-
-/// Errors that the framework answers in words of its own, such as a path that is not UTF-8.
-fn as_problem(response: Response) -> Response {
-    let is_plain =
-        response.headers().get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/plain"));
-    if response.status().is_client_error() && is_plain {
-        return problem(&malformed("the path or query cannot be read"));
-    }
-    response
 }
 
 /// Every answer tells how far this node is and who leads; a forwarded one tells it of the leader already.

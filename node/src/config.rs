@@ -1,16 +1,16 @@
 //! Settings: flags, then the environment, then a file, then defaults.
 
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::error::{ContextKind, ContextValue};
-use clap::parser::ValueSource;
 use clap::{Args, CommandFactory, FromArgMatches, Parser};
 use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
-use holdfast_replica::{Detours, Member, Options, Timing};
+use holdfast_process::settings::{ConfigError, in_range, listen_address, matches, wrong};
+use holdfast_process::{Process, settings};
+use holdfast_replica::{Detours, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
 use crate::command::Command;
@@ -32,46 +32,14 @@ struct Cli {
     settings: Settings,
 }
 
-macro_rules! settings {
-    ($($(#[doc = $doc:literal])+ $([$($extra:tt)*])? $name:ident: $type:ty = $env:literal;)*) => {
-        #[derive(Debug, Args)]
-        struct Settings {
-            /// TOML file with settings
-            #[arg(long, env = "HOLDFAST_CONFIG", value_name = "FILE")]
-            config: Option<PathBuf>,
-            $(
-                $(#[doc = $doc])+
-                #[arg(long, env = $env, $($($extra)*)?)]
-                $name: Option<$type>,
-            )*
-            /// Listen on addresses that are not loopback without encryption: anybody who reaches them reads and changes
-            /// everything
-            #[arg(long)]
-            insecure_listen_any: bool,
-            /// Stop when standard input closes, for programs that start nodes and may die
-            #[arg(long, hide = true)]
-            stop_when_stdin_closes: bool,
-        }
-
-        /// The file.
-        #[derive(Debug, Default, Deserialize)]
-        #[serde(deny_unknown_fields)]
-        struct Table {
-            $($name: Option<$type>,)*
-            insecure_listen_any: Option<bool>,
-        }
-
-        impl Settings {
-            /// Fills in from the file what neither a flag nor the environment gave.
-            fn fill(&mut self, table: Table) {
-                $(self.$name = self.$name.take().or(table.$name);)*
-                self.insecure_listen_any |= table.insecure_listen_any.unwrap_or(false);
-            }
-        }
-    };
-}
-
 settings! {
+    config = "HOLDFAST_CONFIG";
+    /// Listen on addresses that are not loopback without encryption: anybody who reaches them reads and changes
+    /// everything
+    insecure_listen_any;
+    /// Stop when standard input closes, for programs that start nodes and may die
+    stop_when_stdin_closes;
+
     /// Number of this node, 1 or more, never used before for another
     id: u64 = "HOLDFAST_ID";
     /// Data directory [default: holdfast-data]
@@ -162,20 +130,6 @@ pub fn command_line() -> clap::Command {
     Cli::command()
 }
 
-/// A wrong setting: names it and says what was expected.
-#[derive(Debug, PartialEq, Eq)]
-pub struct ConfigError(String);
-
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-fn wrong<T>(text: String) -> Result<T, ConfigError> {
-    Err(ConfigError(text))
-}
-
 /// What the program was asked to do.
 #[derive(Debug)]
 pub struct Parsed {
@@ -214,14 +168,8 @@ pub struct Config {
     pub sync_address: Option<String>,
     /// The collector of traces.
     pub otlp_endpoint: Option<String>,
-    /// Threads that serve requests.
-    pub worker_threads: usize,
-    /// Where JSON logs go.
-    pub log_dir: PathBuf,
-    /// What is logged.
-    pub log_level: String,
-    /// Stop when standard input closes.
-    pub stop_when_stdin_closes: bool,
+    /// Threads, logging and shutdown.
+    pub process: Process,
 }
 
 impl Parsed {
@@ -235,27 +183,12 @@ impl Parsed {
     }
 
     fn from_args(args: impl IntoIterator<Item = std::ffi::OsString>) -> Result<Self, ConfigError> {
-        let matches = Cli::command().try_get_matches_from(args).map_err(|error| {
-            if error.use_stderr() {
-                let text = error.to_string();
-                ConfigError(format!(
-                    "{}{}",
-                    text.trim_start_matches("error: ").trim_end(),
-                    from_where(&error)
-                ))
-            } else {
-                error.exit()
-            }
-        })?;
-        let mut cli = Cli::from_arg_matches(&matches).map_err(|error| ConfigError(error.to_string()))?;
+        let matches = matches(Cli::command(), args, from_where)?;
+        let cli = Cli::from_arg_matches(&matches).map_err(|error| ConfigError(error.to_string()))?;
         if cli.command.is_some() {
             return Ok(Self { command: cli.command, config: None });
         }
-        if let Some(path) = cli.settings.config.clone() {
-            let from_flag = matches.value_source("config") == Some(ValueSource::CommandLine);
-            cli.settings.fill(read_table(&path, from_flag)?);
-        }
-        Ok(Self { command: None, config: Some(Config::new(cli.settings)?) })
+        Ok(Self { command: None, config: Some(Config::new(cli.settings.with_file(&matches)?)?) })
     }
 }
 
@@ -278,16 +211,6 @@ fn from_where(error: &clap::Error) -> String {
     }
 }
 
-fn read_table(path: &Path, from_flag: bool) -> Result<Table, ConfigError> {
-    let source = if from_flag { "--config" } else { "HOLDFAST_CONFIG" };
-    let text = match std::fs::read_to_string(path) {
-        Ok(text) => text,
-        Err(error) => return wrong(format!("{source}: cannot read {}: {error}", path.display())),
-    };
-    toml::from_str(&text)
-        .map_err(|error| ConfigError(format!("{}: {}", path.display(), error.to_string().trim_end())))
-}
-
 impl Config {
     fn new(settings: Settings) -> Result<Self, ConfigError> {
         let id = match settings.id {
@@ -299,6 +222,8 @@ impl Config {
                 );
             }
         };
+        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-data".into());
+        let process = process(&settings, id, &dir);
         let auth = auth(&settings)?;
         let any_http = settings.insecure_listen_any || settings.tls.is_some();
         let any_peer = settings.insecure_listen_any || settings.peer_tls.is_some();
@@ -313,7 +238,6 @@ impl Config {
             return wrong("cluster and join exclude each other: found a new cluster or join one".to_owned());
         }
         check_me(&me, &cluster)?;
-        let dir = settings.dir.unwrap_or_else(|| "holdfast-data".into());
         let timing = timing(settings.heartbeat_ms, settings.election_min_ms, settings.election_max_ms)?;
         let mib = |name: &str, value: u64| in_range(name, value, 0, 1 << 40).map(|mib| mib << 20);
         let quota = Quota {
@@ -352,7 +276,7 @@ impl Config {
                 1,
                 1 << 20,
             )? << 20,
-            dir: dir.clone(),
+            dir,
         };
         Ok(Self {
             replica,
@@ -391,12 +315,18 @@ impl Config {
             },
             sync_address: sync_address(settings.sync_address)?,
             otlp_endpoint: settings.otlp_endpoint,
-            worker_threads: in_range("worker_threads", settings.worker_threads.unwrap_or(1), 1, 256)?,
-            log_dir: settings.log_dir.unwrap_or_else(|| dir.join("log")),
-            log_level: settings.log_level.unwrap_or_else(|| "info".to_owned()),
-            stop_when_stdin_closes: settings.stop_when_stdin_closes,
+            process: process?,
         })
     }
+}
+
+fn process(settings: &Settings, id: u64, dir: &Path) -> Result<Process, ConfigError> {
+    let mut process = settings.process(dir.join("log"))?;
+    process.log.file_prefix = Some(format!("holdfast-node-{id}"));
+    // The audit trail is logged at every level, unless `log_level` names its target.
+    process.log.default_directives = Some("audit=info");
+    process.log.final_directives = Some(LIBRARY_LOG_DIRECTIVES);
+    Ok(process)
 }
 
 fn auth(settings: &Settings) -> Result<AuthSettings, ConfigError> {
@@ -424,14 +354,6 @@ fn admin_key(path: &Path) -> Result<SecretHash, ConfigError> {
     crate::auth::admin_key(&text).map_err(named)
 }
 
-fn in_range<T: PartialOrd + fmt::Display>(name: &str, value: T, min: T, max: T) -> Result<T, ConfigError> {
-    if value < min || value > max {
-        wrong(format!("{name} must be {min} to {max}, got {value}"))
-    } else {
-        Ok(value)
-    }
-}
-
 fn timing(heartbeat: Option<u64>, min: Option<u64>, max: Option<u64>) -> Result<Timing, ConfigError> {
     let timing = Timing {
         heartbeat_ms: in_range("heartbeat_ms", heartbeat.unwrap_or(50), 5, 60_000)?,
@@ -453,22 +375,8 @@ fn timing(heartbeat: Option<u64>, min: Option<u64>, max: Option<u64>) -> Result<
     Ok(timing)
 }
 
-fn listen_address(name: &str, text: &str, any: bool) -> Result<SocketAddr, ConfigError> {
-    let Ok(address) = text.parse::<SocketAddr>() else {
-        return wrong(format!(
-            "{name} must be an IP address and a port, such as 127.0.0.1:8082, got {text:?}"
-        ));
-    };
-    if address.port() == 0 {
-        return wrong(format!("{name} needs a port that others can be told, got {text:?}"));
-    }
-    if !address.ip().is_loopback() && !any {
-        return wrong(format!(
-            "{name} must be a loopback address, got {text:?}: other addresses need certificates (--tls for clients, \
-             --peer-tls for peers), or --insecure-listen-any"
-        ));
-    }
-    Ok(address)
+fn socket_address(name: &str, text: &str, any: bool) -> Result<SocketAddr, ConfigError> {
+    listen_address(name, text, any, "127.0.0.1:8082", "--tls for clients, --peer-tls for peers")
 }
 
 fn sync_address(text: Option<String>) -> Result<Option<String>, ConfigError> {
@@ -488,7 +396,7 @@ fn addresses(
     any: bool,
 ) -> Result<(String, SocketAddr), ConfigError> {
     let Some(listen) = listen else {
-        let address = listen_address(name, told, any)?;
+        let address = socket_address(name, told, any)?;
         if address.ip().is_unspecified() {
             return wrong(format!(
                 "{name} is told to others, who cannot reach {address}: give this machine's address, and --listen-{name} \
@@ -500,7 +408,7 @@ fn addresses(
     if !is_address(told) {
         return wrong(format!("{name} must be a host and a port, such as node-1:8082, got {told:?}"));
     }
-    Ok((told.to_owned(), listen_address(&format!("listen_{name}"), &listen, any)?))
+    Ok((told.to_owned(), socket_address(&format!("listen_{name}"), &listen, any)?))
 }
 
 fn list(text: &str) -> Vec<String> {

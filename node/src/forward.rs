@@ -9,6 +9,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, Request, StatusCode, Uri};
 use axum::response::Response;
 use holdfast_api::{CLIENT_IDLE_LIMIT, ErrorCode, PROBLEM_JSON, Problem, header};
+use holdfast_http::response::problem;
 use holdfast_replica::{Detours, Member};
 use holdfast_tls::{ClientConfig, Tls};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
@@ -17,8 +18,6 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use parking_lot::Mutex;
 use tokio::time::timeout;
-
-use crate::reply::problem;
 
 /// How long a connection to the leader may take.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(1000);

@@ -11,9 +11,6 @@ mod config;
 mod count_lookup;
 pub mod feed;
 mod forward;
-#[cfg(test)]
-mod fuzz;
-mod logs;
 mod mutate;
 mod numbers;
 mod read;
@@ -25,10 +22,9 @@ mod storage;
 pub use app::{App, app};
 pub use auth::{Auth, AuthSettings, TokenSettings};
 pub use command::Command;
-pub use config::{Config, ConfigError, Parsed, command_line};
+pub use config::{Config, Parsed, command_line};
 pub use feed::FeedOptions;
-pub use logs::init as init_logs;
-pub use run::{Outcome, run};
+pub use run::run;
 pub use storage::Quota;
 
 /// Inner parts of the feed, for benchmarks alone: no promise.

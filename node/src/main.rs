@@ -4,7 +4,8 @@ use std::env;
 use std::os::unix::process::CommandExt;
 use std::process::{self, ExitCode};
 
-use holdfast_node::{Command, Config, Outcome, Parsed, command_line, init_logs, run};
+use holdfast_node::{Command, Config, Parsed, command_line, run};
+use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, run_process};
 use holdfast_replica::Member;
 
 /// Requests are made of many small pieces that one thread makes and another drops.
@@ -15,10 +16,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// After its own 10 ms every batch has to be given as much memory anew, which makes batches a twentieth slower.
 const KEEPS_FREED: (&str, &str) = ("MIMALLOC_PURGE_DELAY", "1000");
 
-/// A wrong setting, or a data directory that this node must not use.
-const EXIT_CANNOT_START: u8 = 2;
-/// The node stopped by itself; the log says why.
-const EXIT_STOPPED: u8 = 1;
+const PROGRAM: &str = "holdfast-node";
 
 fn main() -> ExitCode {
     match Parsed::from_env() {
@@ -61,8 +59,7 @@ fn main() -> ExitCode {
 }
 
 fn cannot_start(error: &str) -> ExitCode {
-    eprintln!("holdfast-node: {error}");
-    ExitCode::from(EXIT_CANNOT_START)
+    Outcome::CannotStart(error.to_owned()).report(PROGRAM)
 }
 
 /// Starts this program anew in its own place, with what the allocator looks for before `main`. Where that cannot be, it goes on
@@ -78,30 +75,5 @@ fn set_up_allocator() {
 
 fn serve(config: Config) -> ExitCode {
     set_up_allocator();
-    let _guard = match init_logs(&config) {
-        Ok(guard) => guard,
-        Err(error) => return cannot_start(&error),
-    };
-    let mut builder = match config.worker_threads {
-        1 => tokio::runtime::Builder::new_current_thread(),
-        threads => {
-            let mut builder = tokio::runtime::Builder::new_multi_thread();
-            builder.worker_threads(threads);
-            builder
-        }
-    };
-    let runtime = match builder.enable_all().build() {
-        Ok(runtime) => runtime,
-        Err(error) => return cannot_start(&format!("no runtime: {error}")),
-    };
-    let outcome = runtime.block_on(run(config));
-    runtime.shutdown_background();
-    match outcome {
-        Outcome::ShutDown => ExitCode::SUCCESS,
-        Outcome::CannotStart(error) => cannot_start(&error),
-        Outcome::Stopped(reason) => {
-            eprintln!("holdfast-node: stopped: {reason}");
-            ExitCode::from(EXIT_STOPPED)
-        }
-    }
+    run_process(PROGRAM, Ok(config), |config| &config.process, run)
 }

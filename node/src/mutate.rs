@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes};
 use axum::extract::Request;
-use axum::http::header::{CONTENT_TYPE, LOCATION};
+use axum::http::header::LOCATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
-use holdfast_http::{BODIES_BYTES, BodyError, Delayed, MemoryPermit};
+use holdfast_http::body::{has_content_type, json_object, read_body};
+use holdfast_http::response::{malformed, problem};
+use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_model::{
     Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
     Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
@@ -18,12 +20,12 @@ use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
-use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 use uuid::Uuid;
 
 use crate::auth::{Asker, Audited, Caller, check_commands, needs_admin};
 use crate::forward::{Forwarded, not_taken, was_forwarded};
-use crate::reply::{malformed, of_admin_error, of_reply, of_submit_error, problem};
+use crate::reply::{of_admin_error, of_reply, of_submit_error};
 use crate::storage::makes_new;
 use crate::{App, count_lookup};
 
@@ -61,10 +63,7 @@ impl Whole {
     pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
         let head_read_at = Instant::now();
-        let reading = timeout(app.request_timeout(), app.bodies().read(body, max_bytes));
-        let late = || Problem::new(ErrorCode::RequestTimeout, "the body did not come in time");
-        let read = reading.await.map_err(|_| late())?;
-        let (body, held) = read.map_err(|unread| of_unread(unread, max_bytes))?;
+        let (body, held) = read_body(app.bodies(), body, max_bytes, app.request_timeout()).await?;
         Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
     }
 
@@ -77,17 +76,7 @@ impl Whole {
             return serde_json::from_slice(b"{}")
                 .map_err(|error| malformed(format!("the body is missing: {error}")));
         }
-        if !self.has_content_type("application/json") {
-            return Err(Problem::new(
-                ErrorCode::UnsupportedMediaType,
-                "the content type must be application/json",
-            ));
-        }
-        // The decoder would take an array for an object's fields in order.
-        if self.body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
-            return Err(malformed("the body must be a JSON object"));
-        }
-        serde_json::from_slice(&self.body).map_err(|error| unreadable(&error))
+        json_object(&self.parts.headers, &self.body)
     }
 
     /// The moment after which the request must not be proposed or forwarded: the end of the node's request timeout, or of the
@@ -127,49 +116,11 @@ impl Whole {
     pub fn check_wishes(&self, app: &App) -> Result<(), Problem> {
         self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
     }
-
-    /// Whether the body says that it is of this content type.
-    pub fn has_content_type(&self, wanted: &str) -> bool {
-        has_content_type(&self.parts.headers, wanted)
-    }
-}
-
-fn has_content_type(headers: &HeaderMap, wanted: &str) -> bool {
-    let Some(value) = headers.get(CONTENT_TYPE) else { return false };
-    // Nearly always it is just that.
-    value == wanted || is_of_kind(value.to_str().unwrap_or_default(), wanted)
-}
-
-fn is_of_kind(value: &str, wanted: &str) -> bool {
-    value.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(wanted))
 }
 
 /// Whether a body is in the compact encoding.
 pub fn is_octets(headers: &HeaderMap) -> bool {
     has_content_type(headers, OCTET_STREAM)
-}
-
-/// A body of the wrong form, or one of the right form with a number that no quantity reaches.
-fn unreadable(error: &serde_json::Error) -> Problem {
-    let text = error.to_string();
-    let is_out_of_range = text.contains("a quantity must be") || text.contains("invalid value: integer");
-    let code =
-        if error.is_data() && is_out_of_range { ErrorCode::QuantityOutOfRange } else { ErrorCode::Malformed };
-    Problem::new(code, format!("the body cannot be read: {text}"))
-}
-
-/// A body that was not read whole.
-fn of_unread(unread: BodyError, max_bytes: usize) -> Problem {
-    match unread {
-        BodyError::TooLong => {
-            Problem::new(ErrorCode::TooLarge, format!("a body may have {max_bytes} bytes here"))
-        }
-        BodyError::Truncated => malformed("the body ended too early"),
-        BodyError::OverBudget => {
-            let detail = format!("bodies of {BODIES_BYTES} bytes are being worked on");
-            Problem::new(ErrorCode::Overloaded, detail)
-        }
-    }
 }
 
 /// The request for a command, with the key that came with it.

@@ -1,60 +1,13 @@
 //! Answers: JSON, or a problem.
 
-use axum::body::Body;
-use axum::http::header::{CONNECTION, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
-use axum::http::{HeaderName, HeaderValue, StatusCode};
+use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, ErrorCode, PROBLEM_JSON, Problem, header, hold_json, status_name};
+use holdfast_api::{AnswerBody, ErrorCode, Problem, header, hold_json, status_name};
+use holdfast_http::response::{JSON, json, problem, with_body};
 use holdfast_model::{Outcome, Refusal, Reply};
 use holdfast_replica::{AdminError, LedgerError, ReadError, SubmitError};
-use serde::Serialize;
 
 use crate::App;
-
-/// Seconds after which a caller may try again: an election takes less.
-const RETRY_AFTER_SECONDS: u64 = 1;
-
-const JSON: &str = "application/json";
-
-/// Room for the JSON of one row, or of a hold with a few lines, in bytes.
-const USUAL_JSON_BYTES: usize = 512;
-
-/// An answer with a JSON body.
-pub fn json<T: Serialize>(status: u16, body: &T) -> Response {
-    let mut bytes = Vec::with_capacity(USUAL_JSON_BYTES);
-    match serde_json::to_writer(&mut bytes, body) {
-        Ok(()) => with_body(status, JSON, bytes),
-        Err(error) => {
-            problem(&Problem::new(ErrorCode::LedgerDamaged, format!("the answer cannot be written: {error}")))
-        }
-    }
-}
-
-/// An answer with a body of some kind.
-pub fn with_body(status: u16, content_type: &'static str, body: Vec<u8>) -> Response {
-    let mut response = Response::new(Body::from(body));
-    *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
-    response
-}
-
-/// A problem as an answer, which knows its code, so that it is counted on its way out.
-pub fn problem(problem: &Problem) -> Response {
-    let bytes = serde_json::to_vec(problem).unwrap_or_default();
-    let mut response = with_body(problem.status, PROBLEM_JSON, bytes);
-    response.extensions_mut().insert(problem.code);
-    if problem.retryable {
-        response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_SECONDS));
-    }
-    if problem.code == ErrorCode::Unauthenticated {
-        response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
-    }
-    if matches!(problem.code, ErrorCode::TooLarge | ErrorCode::RequestTimeout) {
-        // The rest of the body is not read, so nothing can follow on this connection.
-        response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
-    }
-    response
-}
 
 /// The answer to a command; `created` is for commands that make something.
 pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
@@ -82,11 +35,6 @@ pub fn of_refusal(app: &App, refusal: &Refusal) -> Problem {
         Some(hold) => problem.with("state", status_name(hold.status)),
         None => problem,
     }
-}
-
-/// Why a request cannot be read.
-pub fn malformed(detail: impl Into<String>) -> Problem {
-    Problem::new(ErrorCode::Malformed, detail)
 }
 
 /// Why commands were not applied.

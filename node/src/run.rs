@@ -4,11 +4,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use holdfast_http::{Limits, connections_within_reach, listen, serve};
+use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_replica::Replica;
 use holdfast_tls::{Tls, Use};
 use holdfast_trace::Tracer;
-use tokio::io::AsyncReadExt;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
 use crate::{App, Auth, Config, app};
@@ -20,25 +19,14 @@ const CLOSE_AFTER_STALLS: u32 = 3;
 /// What a node that has stopped by itself gives its streams to tell their readers so.
 const LAST_WORDS: Duration = Duration::from_secs(1);
 
-/// How a node ended.
-#[derive(Debug)]
-pub enum Outcome {
-    /// It was asked to stop, and did.
-    ShutDown,
-    /// It never ran.
-    CannotStart(String),
-    /// The replica stopped by itself.
-    Stopped(String),
-}
-
 /// Runs a node until it is asked to stop or its replica stops.
 pub async fn run(config: Config) -> Outcome {
     let listener = match listen(config.http) {
         Ok(listener) => listener,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let mut asked = match Asked::new(config.stop_when_stdin_closes) {
-        Ok(asked) => asked,
+    let mut shutdown = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
+        Ok(shutdown) => shutdown,
         Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
     };
     let auth = match Auth::open(config.auth.clone()) {
@@ -88,7 +76,7 @@ pub async fn run(config: Config) -> Outcome {
         let _ = stopped.await;
     }));
     tokio::select! {
-        () = asked.wait() => {}
+        () = shutdown.wait() => {}
         reason = replica.stopped() => {
             tracing::error!(%reason, "this node has stopped");
             service.drain(&format!("this node has stopped: {reason}"));
@@ -144,32 +132,4 @@ fn certificates(config: &Config) -> Result<(Option<Tls>, Option<Tls>), String> {
         Ok::<_, String>(Some(tls))
     };
     Ok((open("tls", &config.tls, Use::Clients)?, open("peer_tls", &config.peer_tls, Use::Peers)?))
-}
-
-/// Waits for somebody to ask this process to stop.
-struct Asked {
-    terminate: tokio::signal::unix::Signal,
-    interrupt: tokio::signal::unix::Signal,
-    watches_stdin: bool,
-}
-
-impl Asked {
-    fn new(watches_stdin: bool) -> std::io::Result<Self> {
-        let terminate = signal(SignalKind::terminate())?;
-        Ok(Self { terminate, interrupt: signal(SignalKind::interrupt())?, watches_stdin })
-    }
-
-    async fn wait(&mut self) {
-        tokio::select! {
-            _ = self.terminate.recv() => {}
-            _ = self.interrupt.recv() => {}
-            () = stdin_closes(), if self.watches_stdin => std::process::exit(0),
-        }
-    }
-}
-
-async fn stdin_closes() {
-    let mut stdin = tokio::io::stdin();
-    let mut ignored = [0; 64];
-    while !matches!(stdin.read(&mut ignored).await, Ok(0) | Err(_)) {}
 }

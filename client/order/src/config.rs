@@ -8,11 +8,11 @@ use std::time::Duration;
 use clap::{Args, Parser, ValueEnum};
 use holdfast_api::check_post_url;
 use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
-use holdfast_process::settings::{ConfigError, in_range, listen_address, millis, wrong};
+use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::{UrlError, WebhookUrl};
-use holdfast_service::settings::{api_key, endpoints};
+use holdfast_service::settings::{api_key, endpoints, http_address};
 use serde::Deserialize;
 
 /// The order service of a Holdfast cluster: takes orders and what becomes of their payments, and announces the refunds
@@ -42,6 +42,12 @@ pub enum LatePayments {
 
 settings! {
     config = "HOLDFAST_ORDER_CONFIG";
+    /// Listen on an address that is not loopback without encryption: anybody who reaches it reads and changes
+    /// everything
+    insecure_listen_any;
+    /// Stop when standard input closes, for programs that start this one and may die
+    stop_when_stdin_closes;
+
     /// Address for clients [default: 127.0.0.1:8081]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_ORDER_HTTP";
     /// Nodes of the cluster, host:port, separated by commas
@@ -152,7 +158,8 @@ impl Config {
     }
 
     fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
-        let settings = Settings::read(args, |cli: Cli| cli.settings)?;
+        let (cli, matches) = parse_with_manual::<Cli>(args)?;
+        let settings = cli.settings.with_file(&matches)?;
         Self::new(settings)
     }
 
@@ -160,7 +167,7 @@ impl Config {
         let http = settings.http.as_deref().unwrap_or("127.0.0.1:8081");
         let ttl = |name, value: Option<u64>| in_range(name, value.unwrap_or(900), 1, MAX_TTL_SECONDS);
         Ok(Self {
-            http: listen_address(
+            http: http_address(
                 http,
                 "127.0.0.1:8081",
                 settings.insecure_listen_any || settings.tls.is_some(),

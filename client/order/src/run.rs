@@ -30,8 +30,8 @@ pub async fn run(config: Config) -> Outcome {
         Ok(tls) => tls,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let mut asked = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
-        Ok(asked) => asked,
+    let mut shutdown = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
+        Ok(shutdown) => shutdown,
         Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
     };
     let (app, refunds) = match build(&config) {
@@ -49,7 +49,7 @@ pub async fn run(config: Config) -> Outcome {
     let refunding = tokio::spawn(see_to(refunds));
     tokio::pin!(refunding);
     let ended = tokio::select! {
-        () = asked.wait() => None,
+        () = shutdown.wait() => None,
         ended = &mut serving => Some(format!("clients are not served any more: {ended:?}")),
         ended = &mut refunding => Some(format!("refunds are not seen to any more: {ended:?}")),
     };

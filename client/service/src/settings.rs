@@ -1,9 +1,18 @@
 //! Validates the settings that the order and sync services have in common. Their `config` modules call it.
 
+use std::net::SocketAddr;
 use std::path::Path;
 
-use holdfast_process::settings::{ConfigError, wrong};
+use holdfast_process::settings::{ConfigError, listen_address, wrong};
 use holdfast_sdk::ApiKey;
+
+/// Parses the `http` setting. An address that is not loopback is accepted only with `any`.
+///
+/// # Errors
+/// When the address is invalid or not allowed; `example` shows a valid one.
+pub fn http_address(text: &str, example: &str, any: bool) -> Result<SocketAddr, ConfigError> {
+    listen_address("http", text, any, example, "--tls")
+}
 
 /// The nodes of a cluster, separated by commas; those of a local one when absent.
 ///

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use clap::{Args, Parser};
 use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
-use holdfast_process::settings::{ConfigError, in_range, listen_address, millis, wrong};
+use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
-use holdfast_service::settings::{api_key, endpoints};
+use holdfast_service::settings::{api_key, endpoints, http_address};
 use serde::Deserialize;
 
 use crate::sinks::Target;
@@ -32,6 +32,12 @@ struct Cli {
 
 settings! {
     config = "HOLDFAST_SYNC_CONFIG";
+    /// Listen on an address that is not loopback without encryption: anybody who reaches it reads and changes
+    /// everything
+    insecure_listen_any;
+    /// Stop when standard input closes, for programs that start this one and may die
+    stop_when_stdin_closes;
+
     /// Directory for the view; it can be deleted at any time, and is then built again [default: holdfast-sync-data]
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_SYNC_DIR";
     /// Address for clients [default: 127.0.0.1:8083]
@@ -178,7 +184,8 @@ impl Config {
     }
 
     fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
-        let settings = Settings::read(args, |cli: Cli| cli.settings)?;
+        let (cli, matches) = parse_with_manual::<Cli>(args)?;
+        let settings = cli.settings.with_file(&matches)?;
         Self::new(settings)
     }
 
@@ -188,7 +195,7 @@ impl Config {
         let outbox = outbox(settings.outbox_keep, settings.outbox_max)?;
         let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-sync-data".into());
         Ok(Self {
-            http: listen_address(
+            http: http_address(
                 http,
                 "127.0.0.1:8083",
                 settings.insecure_listen_any || settings.tls.is_some(),

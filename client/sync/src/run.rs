@@ -40,8 +40,8 @@ pub async fn run(config: Config) -> Outcome {
         Ok(tls) => tls,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let asked = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
-        Ok(asked) => asked,
+    let shutdown = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
+        Ok(shutdown) => shutdown,
         Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
     };
     let (stop, stopped) = watch::channel(false);
@@ -71,7 +71,7 @@ pub async fn run(config: Config) -> Outcome {
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
-    let reason = until_asked(asked, following).await;
+    let reason = until_asked(shutdown, following).await;
     tracing::info!("stopping: finishing what is under way");
     app.is_draining.store(true, Ordering::Release);
     stop.send_replace(true);
@@ -92,11 +92,11 @@ pub async fn run(config: Config) -> Outcome {
 
 /// Waits until somebody asks this process to stop, or the view cannot be kept; says why in the latter case.
 async fn until_asked(
-    mut asked: ShutdownSignal,
+    mut shutdown: ShutdownSignal,
     following: tokio::task::JoinHandle<Result<(), String>>,
 ) -> Option<String> {
     let failed = tokio::select! {
-        () = asked.wait() => return None,
+        () = shutdown.wait() => return None,
         failed = following => failed,
     };
     let reason = match failed {

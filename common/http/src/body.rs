@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use crate::limits::BODIES_BYTES;
 use crate::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
-use crate::response::malformed;
+use crate::response::{JSON, malformed};
 
 /// Reads a body whole. It takes room until what is returned with it is dropped.
 ///
@@ -37,14 +37,24 @@ pub async fn read_body(
     })
 }
 
+/// Whether the content type is `wanted`, ignoring case and parameters.
+#[must_use]
+pub fn has_content_type(headers: &HeaderMap, wanted: &str) -> bool {
+    let Some(value) = headers.get(CONTENT_TYPE) else { return false };
+    // The exact match is the common case, and needs no parsing.
+    value == wanted || is_of_kind(value.to_str().unwrap_or_default(), wanted)
+}
+
+fn is_of_kind(value: &str, wanted: &str) -> bool {
+    value.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(wanted))
+}
+
 /// Checks that a body says that it is JSON.
 ///
 /// # Errors
 /// When it does not.
 pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
-    let value = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let kind = value.split(';').next().unwrap_or_default().trim();
-    if kind.eq_ignore_ascii_case("application/json") {
+    if has_content_type(headers, JSON) {
         Ok(())
     } else {
         Err(Problem::new(ErrorCode::UnsupportedMediaType, "the content type must be application/json"))

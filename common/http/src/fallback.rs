@@ -11,12 +11,14 @@ use holdfast_api::{ErrorCode, Problem};
 
 use crate::response::{malformed, problem};
 
-/// The same router, whose every error is a problem.
+/// Makes every error of a router a problem: [`with_fallbacks`], and [`as_problem`] as a layer.
 pub fn with_problems<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Router<S> {
-    router
-        .fallback(unknown_route)
-        .method_not_allowed_fallback(method_not_allowed)
-        .layer(middleware::from_fn(as_problem))
+    with_fallbacks(router).layer(middleware::from_fn(problem_layer))
+}
+
+/// Responds to unknown paths and unsupported methods with problems.
+pub fn with_fallbacks<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Router<S> {
+    router.fallback(unknown_route).method_not_allowed_fallback(method_not_allowed)
 }
 
 async fn unknown_route(uri: Uri) -> Response {
@@ -27,9 +29,12 @@ async fn method_not_allowed(method: Method, uri: Uri) -> Response {
     problem(&Problem::new(ErrorCode::MethodNotAllowed, format!("{} does not take {method}", uri.path())))
 }
 
-/// Errors that the framework answers in words of its own, such as a path that is not UTF-8.
-async fn as_problem(request: Request, next: Next) -> Response {
-    let response = next.run(request).await;
+async fn problem_layer(request: Request, next: Next) -> Response {
+    as_problem(next.run(request).await)
+}
+
+/// Replaces a plain-text client error from axum, such as that for a path that is not UTF-8, with a problem.
+pub fn as_problem(response: Response) -> Response {
     let is_plain =
         response.headers().get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/plain"));
     if response.status().is_client_error() && is_plain {

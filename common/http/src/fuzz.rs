@@ -6,9 +6,12 @@ use holdfast_fuzz::{cases, damaged, edits};
 use holdfast_model::StoreId;
 use proptest::prelude::*;
 
-use crate::query::Params;
+use crate::query::{Params, QueryRules};
 
 const KNOWN: [&str; 5] = ["after", "limit", "storeId", "verbose", "cursor"];
+
+const STRICT: QueryRules =
+    QueryRules { rejects_duplicates: true, always_known: &["consistency"], reports_limit_as_number: true };
 
 proptest! {
     #![proptest_config(cases(1))]
@@ -17,8 +20,9 @@ proptest! {
     fn any_query_is_refused_in_words_or_read(edits in edits(), text in "\\PC{0,60}") {
         let whole = b"/a?after=7&limit=10&storeId=S1&verbose&cursor=0197f1d2.42&%20=%ff";
         let damaged = String::from_utf8_lossy(&damaged(whole, &edits)).into_owned();
-        for uri in [damaged, format!("/a?{text}")].iter().filter_map(|uri| uri.parse::<Uri>().ok()) {
-            match Params::of(&uri, &KNOWN) {
+        let uris = [damaged, format!("/a?{text}")].into_iter().filter_map(|uri| uri.parse::<Uri>().ok());
+        for (uri, rules) in uris.flat_map(|uri| [(uri.clone(), QueryRules::SERVICES), (uri, STRICT)]) {
+            match Params::parse(&uri, &KNOWN, rules) {
                 Ok(params) => {
                     let limit = params.limit();
                     prop_assert!(limit.as_ref().map_or(true, |limit| (1..=10_000).contains(limit)));

@@ -27,7 +27,7 @@ mod write_timeout;
 
 pub use arrival::Delayed;
 pub use descriptors::{RESERVED_DESCRIPTORS, connections_within_reach};
-pub use fallback::with_problems;
+pub use fallback::{as_problem, with_fallbacks, with_problems};
 pub use limits::{
     ANSWERS_BYTES, BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, STALL_TIMEOUT,
 };

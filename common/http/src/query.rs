@@ -13,26 +13,64 @@ const MAX_PAGE: usize = 10_000;
 /// How many records a page has when nothing else is asked for.
 const DEFAULT_PAGE: usize = 100;
 
+/// The points in which the released APIs of the node and of the services parse queries differently.
+#[derive(Debug, Clone, Copy)]
+pub struct QueryRules {
+    /// Rejects a parameter that is given twice. Otherwise the last value wins.
+    pub rejects_duplicates: bool,
+    /// Parameters that every route accepts.
+    pub always_known: &'static [&'static str],
+    /// Reports a `limit` that is not a number as such, and one that is out of range without quotes. Otherwise both get the same
+    /// message, which quotes the text.
+    pub reports_limit_as_number: bool,
+}
+
+impl QueryRules {
+    /// The rules of the order and sync services.
+    pub const SERVICES: Self =
+        Self { rejects_duplicates: false, always_known: &[], reports_limit_as_number: false };
+}
+
 /// The parameters of a request.
-pub struct Params(BTreeMap<String, String>);
+pub struct Params {
+    values: BTreeMap<String, String>,
+    rules: QueryRules,
+}
 
 impl Params {
-    /// The parameters of a URI, each of which must be one of `known`.
+    /// Parses a query by [`QueryRules::SERVICES`].
     ///
     /// # Errors
-    /// When one cannot be read, or is not known: a misspelt one must not be dropped in silence.
+    /// As for [`Self::parse`].
     pub fn of(uri: &Uri, known: &[&str]) -> Result<Self, Problem> {
-        let Query(params) = Query::<BTreeMap<String, String>>::try_from_uri(uri)
+        Self::parse(uri, known, QueryRules::SERVICES)
+    }
+
+    /// Parses the query of a URI whose route accepts the parameters in `known`.
+    ///
+    /// # Errors
+    /// When a parameter cannot be read, breaks `rules`, or is not known: a misspelt one must not be ignored silently.
+    pub fn parse(uri: &Uri, known: &[&str], rules: QueryRules) -> Result<Self, Problem> {
+        let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri)
             .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
-        match params.keys().find(|name| !known.contains(&name.as_str())) {
+        let mut values = BTreeMap::new();
+        for (name, value) in pairs {
+            if rules.rejects_duplicates && values.contains_key(&name) {
+                return Err(malformed(format!("{name} is given twice")));
+            }
+            values.insert(name, value);
+        }
+        let is_known = |name: &str| known.contains(&name) || rules.always_known.contains(&name);
+        match values.keys().find(|name| !is_known(name)) {
             Some(name) => Err(malformed(format!("there is no parameter {name:?} here"))),
-            None => Ok(Self(params)),
+            None => Ok(Self { values, rules }),
         }
     }
 
     /// A parameter's text.
-    fn text(&self, name: &str) -> Option<&str> {
-        self.0.get(name).map(String::as_str)
+    #[must_use]
+    pub fn text(&self, name: &str) -> Option<&str> {
+        self.values.get(name).map(String::as_str)
     }
 
     /// Whether a parameter is set: by its name alone, or as `true`.
@@ -72,8 +110,12 @@ impl Params {
     /// When it is not 1 to 10,000.
     pub fn limit(&self) -> Result<usize, Problem> {
         let Some(text) = self.text("limit") else { return Ok(DEFAULT_PAGE) };
-        let limit = text.parse().ok().filter(|limit| (1..=MAX_PAGE).contains(limit));
-        limit.ok_or_else(|| malformed(format!("limit must be 1 to {MAX_PAGE}, got {text:?}")))
+        if let Some(limit) = text.parse().ok().filter(|limit| (1..=MAX_PAGE).contains(limit)) {
+            return Ok(limit);
+        }
+        let number = if self.rules.reports_limit_as_number { self.number("limit")? } else { None };
+        let got = number.map_or_else(|| format!("{text:?}"), |number| number.to_string());
+        Err(malformed(format!("limit must be 1 to {MAX_PAGE}, got {got}")))
     }
 }
 

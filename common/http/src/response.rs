@@ -7,13 +7,20 @@ use axum::response::Response;
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use serde::Serialize;
 
-/// Seconds after which a caller may try again.
+/// Seconds after which a caller may try again: an election takes less.
 pub const RETRY_AFTER_SECONDS: u64 = 1;
+
+/// The content type of JSON.
+pub const JSON: &str = "application/json";
+
+/// Initial buffer size: enough for the JSON of one row, or of a hold with a few lines.
+const USUAL_JSON_BYTES: usize = 512;
 
 /// An answer with a JSON body.
 pub fn json<T: Serialize>(status: u16, body: &T) -> Response {
-    match serde_json::to_vec(body) {
-        Ok(bytes) => with_body(status, "application/json", bytes),
+    let mut bytes = Vec::with_capacity(USUAL_JSON_BYTES);
+    match serde_json::to_writer(&mut bytes, body) {
+        Ok(()) => with_body(status, JSON, bytes),
         Err(error) => {
             problem(&Problem::new(ErrorCode::LedgerDamaged, format!("the answer cannot be written: {error}")))
         }
@@ -28,10 +35,11 @@ pub fn with_body(status: u16, content_type: &'static str, body: Vec<u8>) -> Resp
     response
 }
 
-/// A problem as an answer.
+/// The response for a problem. It carries the [`ErrorCode`] as an extension, by which the node counts its error responses.
 pub fn problem(problem: &Problem) -> Response {
     let bytes = serde_json::to_vec(problem).unwrap_or_default();
     let mut response = with_body(problem.status, PROBLEM_JSON, bytes);
+    response.extensions_mut().insert(problem.code);
     if problem.retryable {
         response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(RETRY_AFTER_SECONDS));
     }

@@ -15,7 +15,9 @@ pub mod settings;
 mod shutdown;
 
 #[cfg(feature = "daemon")]
-pub use lifecycle::{Outcome, Process, run_process};
+pub use lifecycle::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, Process, run_process};
+#[cfg(feature = "daemon")]
+pub use logging::LogOptions;
 pub use manual::Manual;
 #[cfg(feature = "daemon")]
 pub use shutdown::ShutdownSignal;

@@ -1,18 +1,17 @@
 //! Runs a daemon from its parsed settings to its exit code. Each daemon's `main` calls [`run_process`], which sets up
 //! logging and the async runtime.
 
-use std::path::PathBuf;
 use std::process::ExitCode;
 
 use tokio::runtime;
 
-use crate::logging;
+use crate::logging::{self, LogOptions};
 use crate::settings::ConfigError;
 
 /// A wrong setting, or a directory or address that cannot be used.
-const EXIT_CANNOT_START: u8 = 2;
+pub const EXIT_CANNOT_START: u8 = 2;
 /// The service stopped by itself; the log says why.
-const EXIT_STOPPED: u8 = 1;
+pub const EXIT_STOPPED: u8 = 1;
 
 /// How a service ended.
 #[derive(Debug)]
@@ -25,15 +24,31 @@ pub enum Outcome {
     Stopped(String),
 }
 
+impl Outcome {
+    /// Prints a failure to standard error, prefixed with `program`, and returns the exit code.
+    #[must_use]
+    pub fn report(self, program: &str) -> ExitCode {
+        match self {
+            Self::ShutDown => ExitCode::SUCCESS,
+            Self::Stopped(reason) => {
+                eprintln!("{program}: stopped: {reason}");
+                ExitCode::from(EXIT_STOPPED)
+            }
+            Self::CannotStart(error) => {
+                eprintln!("{program}: {error}");
+                ExitCode::from(EXIT_CANNOT_START)
+            }
+        }
+    }
+}
+
 /// What a process needs to know, whatever its service is for.
 #[derive(Debug, Clone)]
 pub struct Process {
     /// Threads that serve requests.
     pub worker_threads: usize,
-    /// Where JSON logs go.
-    pub log_dir: PathBuf,
-    /// What is logged.
-    pub log_level: String,
+    /// What is logged, and where.
+    pub log: LogOptions,
     /// Stop when standard input closes.
     pub stop_when_stdin_closes: bool,
 }
@@ -45,17 +60,7 @@ pub fn run_process<C, Running: Future<Output = Outcome>>(
     process: impl FnOnce(&C) -> &Process,
     run: impl FnOnce(C) -> Running,
 ) -> ExitCode {
-    match run_to_its_end(program, config, process, run) {
-        Ok(Outcome::ShutDown) => ExitCode::SUCCESS,
-        Ok(Outcome::Stopped(reason)) => {
-            eprintln!("{program}: stopped: {reason}");
-            ExitCode::from(EXIT_STOPPED)
-        }
-        Ok(Outcome::CannotStart(error)) | Err(error) => {
-            eprintln!("{program}: {error}");
-            ExitCode::from(EXIT_CANNOT_START)
-        }
-    }
+    run_to_its_end(program, config, process, run).unwrap_or_else(Outcome::CannotStart).report(program)
 }
 
 fn run_to_its_end<C, Running: Future<Output = Outcome>>(
@@ -65,8 +70,8 @@ fn run_to_its_end<C, Running: Future<Output = Outcome>>(
     run: impl FnOnce(C) -> Running,
 ) -> Result<Outcome, String> {
     let config = config.map_err(|error| error.to_string())?;
-    let Process { worker_threads, log_dir, log_level, .. } = process(&config);
-    let _guard = logging::init(program, log_level, log_dir)?;
+    let Process { worker_threads, log, .. } = process(&config);
+    let _guard = logging::init(program, log)?;
     let mut builder = match *worker_threads {
         1 => runtime::Builder::new_current_thread(),
         threads => {

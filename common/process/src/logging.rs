@@ -1,7 +1,7 @@
 //! Sets up logging for `run_process`: human-readable lines on standard error, and JSON lines in a file that rotates daily.
 
 use std::io::IsTerminal;
-use std::path::Path;
+use std::path::PathBuf;
 
 use tracing_appender::non_blocking::WorkerGuard;
 use tracing_subscriber::layer::SubscriberExt;
@@ -11,19 +11,45 @@ use tracing_subscriber::{EnvFilter, fmt};
 /// How many daily files are kept.
 const KEPT_DAYS: usize = 14;
 
+/// What is logged, and where.
+#[derive(Debug, Clone)]
+pub struct LogOptions {
+    /// The directory of the JSON log files.
+    pub dir: PathBuf,
+    /// The `log_level` setting: a level or filter directives.
+    pub level: String,
+    /// The prefix of the file names. Defaults to the name of the program.
+    pub file_prefix: Option<String>,
+    /// Filter directives placed before `level`, which overrides them only by naming their targets.
+    pub default_directives: Option<&'static str>,
+    /// Filter directives placed after `level`.
+    pub final_directives: Option<&'static str>,
+}
+
+impl LogOptions {
+    /// Logs at `level` into `dir`, with no further directives.
+    #[must_use]
+    pub fn new(dir: PathBuf, level: String) -> Self {
+        Self { dir, level, file_prefix: None, default_directives: None, final_directives: None }
+    }
+}
+
 /// Sets logs of `program` up for the rest of the process; the guard writes what is left when it is dropped.
 ///
 /// # Errors
 /// When the level or the directory is wrong, in words.
-pub fn init(program: &str, level: &str, dir: &Path) -> Result<WorkerGuard, String> {
-    let filter = EnvFilter::try_new(level)
+pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> {
+    let LogOptions { dir, level, file_prefix, default_directives, final_directives } = options;
+    let directives: Vec<&str> =
+        [*default_directives, Some(level.as_str()), *final_directives].into_iter().flatten().collect();
+    let filter = EnvFilter::try_new(directives.join(","))
         .map_err(|error| format!("log_level must be a level or directives, got {level:?}: {error}"))?;
     // Made here, since the library complains on standard error about a directory that is yet to be made.
     std::fs::create_dir_all(dir)
         .map_err(|error| format!("log_dir {} cannot be made: {error}", dir.display()))?;
     let files = tracing_appender::rolling::Builder::new()
         .rotation(tracing_appender::rolling::Rotation::DAILY)
-        .filename_prefix(program)
+        .filename_prefix(file_prefix.as_deref().unwrap_or(program))
         .filename_suffix("log")
         .max_log_files(KEPT_DAYS)
         .build(dir)

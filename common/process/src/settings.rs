@@ -7,7 +7,8 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
-use clap::{FromArgMatches, Subcommand};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, FromArgMatches, Parser, Subcommand};
 use serde::de::DeserializeOwned;
 
 use crate::Manual;
@@ -30,11 +31,17 @@ pub fn wrong<T>(text: String) -> Result<T, ConfigError> {
     Err(ConfigError(text))
 }
 
-/// Reads a file of settings; `source` is the flag or variable that named it.
+/// Reads the file of settings that `--config` or the environment variable `variable` named.
 ///
 /// # Errors
 /// When it cannot be read, or has something that is no setting.
-pub fn read_table<T: DeserializeOwned>(path: &Path, source: &str) -> Result<T, ConfigError> {
+pub fn read_table<T: DeserializeOwned>(
+    path: &Path,
+    matches: &ArgMatches,
+    variable: &str,
+) -> Result<T, ConfigError> {
+    let from_flag = matches.value_source("config") == Some(ValueSource::CommandLine);
+    let source = if from_flag { "--config" } else { variable };
     let text = match std::fs::read_to_string(path) {
         Ok(text) => text,
         Err(error) => return wrong(format!("{source}: cannot read {}: {error}", path.display())),
@@ -71,56 +78,84 @@ pub fn millis(name: &str, value: u64, min: u64) -> Result<Duration, ConfigError>
     in_range(name, value, min, MAX_WAIT_MS).map(Duration::from_millis)
 }
 
-/// The address to listen on; one that is not loopback only over TLS, or where that is said.
+/// Parses the listen address in the setting `name`. An address that is not loopback is accepted only with `any`, which TLS or
+/// `--insecure-listen-any` sets.
 ///
 /// # Errors
-/// When it is not one; `example` shows how one looks.
-pub fn listen_address(text: &str, example: &str, any: bool) -> Result<SocketAddr, ConfigError> {
+/// When the address is invalid or not allowed. The message cites `example`, or the `tls_flags` that would allow it.
+pub fn listen_address(
+    name: &str,
+    text: &str,
+    any: bool,
+    example: &str,
+    tls_flags: &str,
+) -> Result<SocketAddr, ConfigError> {
     let Ok(address) = text.parse::<SocketAddr>() else {
-        return wrong(format!("http must be an IP address and a port, such as {example}, got {text:?}"));
+        return wrong(format!("{name} must be an IP address and a port, such as {example}, got {text:?}"));
     };
     if address.port() == 0 {
-        return wrong(format!("http needs a port that others can be told, got {text:?}"));
+        return wrong(format!("{name} needs a port that others can be told, got {text:?}"));
     }
     if !address.ip().is_loopback() && !any {
         return wrong(format!(
-            "http must be a loopback address, got {text:?}: other addresses need certificates (--tls), or \
+            "{name} must be a loopback address, got {text:?}: other addresses need certificates ({tls_flags}), or \
              --insecure-listen-any"
         ));
     }
     Ok(address)
 }
 
-/// Reads a command line. Ends the process for `--help` and `--version`, and for manual pages and completions.
+/// Matches a command line against `command`. Exits the process for `--help` and `--version`.
 ///
 /// # Errors
-/// When the command line cannot be read, or a page cannot be written.
+/// When the command line is invalid. What `hint` returns is appended to clap's message.
 pub fn matches(
     command: clap::Command,
     args: impl IntoIterator<Item = OsString>,
-) -> Result<clap::ArgMatches, ConfigError> {
-    let command = Manual::augment_subcommands(command).args_conflicts_with_subcommands(true);
-    let matches = command.clone().try_get_matches_from(args).map_err(|error| {
-        if error.use_stderr() {
-            ConfigError(error.to_string().trim_start_matches("error: ").trim_end().to_owned())
-        } else {
+    hint: impl FnOnce(&clap::Error) -> String,
+) -> Result<ArgMatches, ConfigError> {
+    command.try_get_matches_from(args).map_err(|error| {
+        if !error.use_stderr() {
             error.exit()
         }
-    })?;
+        let text = error.to_string();
+        ConfigError(format!("{}{}", text.trim_start_matches("error: ").trim_end(), hint(&error)))
+    })
+}
+
+/// Parses the command line of a program whose only subcommands are those of [`Manual`]. Exits the process after running one of
+/// them, and for `--help` and `--version`.
+///
+/// # Errors
+/// When the command line is invalid, or a manual page cannot be written.
+pub fn parse_with_manual<P: Parser>(
+    args: impl IntoIterator<Item = OsString>,
+) -> Result<(P, ArgMatches), ConfigError> {
+    let command = Manual::augment_subcommands(P::command()).args_conflicts_with_subcommands(true);
+    let matches = matches(command.clone(), args, |_| String::new())?;
     if let Ok(manual) = Manual::from_arg_matches(&matches) {
         let written = manual.write(command);
         written.map_err(|error| ConfigError(format!("the manual cannot be written: {error}")))?;
         std::process::exit(0);
     }
-    Ok(matches)
+    let cli = P::from_arg_matches(&matches).map_err(|error| ConfigError(error.to_string()))?;
+    Ok((cli, matches))
 }
 
-/// Makes `Settings`, as flags and variables, and `Table`, as a file; `config` is the variable that names the file.
+/// Declares a program's settings once, and generates `Settings` (flags and environment variables) and `Table` (the TOML file).
+///
+/// The input starts with the variable that names the file and the help texts of the two switches that every daemon has. The
+/// settings must include `worker_threads`, `log_dir` and `log_level`.
 #[macro_export]
 macro_rules! settings {
-    (config = $config:literal; $($(#[doc = $doc:literal])+ $([$($extra:tt)*])? $name:ident: $type:ty = $env:literal;)*) => {
+    (
+        config = $config:literal;
+        $(#[doc = $listen_any_doc:literal])+ insecure_listen_any;
+        $(#[doc = $stdin_doc:literal])+ stop_when_stdin_closes;
+        $($(#[doc = $doc:literal])+ $([$($extra:tt)*])? $name:ident: $type:ty = $env:literal;)*
+    ) => {
         #[derive(Debug, Args)]
-        struct Settings {
+        pub(crate) struct Settings {
             /// TOML file with settings
             #[arg(long, env = $config, value_name = "FILE")]
             config: Option<PathBuf>,
@@ -129,11 +164,10 @@ macro_rules! settings {
                 #[arg(long, env = $env, $($($extra)*)?)]
                 $name: Option<$type>,
             )*
-            /// Listen on an address that is not loopback without encryption: anybody who reaches it reads and changes
-            /// everything
+            $(#[doc = $listen_any_doc])+
             #[arg(long)]
             insecure_listen_any: bool,
-            /// Stop when standard input closes, for programs that start this one and may die
+            $(#[doc = $stdin_doc])+
             #[arg(long, hide = true)]
             stop_when_stdin_closes: bool,
         }
@@ -147,40 +181,29 @@ macro_rules! settings {
         }
 
         impl Settings {
-            /// The settings of a command line and of the environment, completed by the file that they name. Ends the
-            /// process for `--help` and `--version`.
-            fn read<P: clap::Parser>(
-                args: impl IntoIterator<Item = std::ffi::OsString>,
-                settings: impl FnOnce(P) -> Self,
+            /// Fills in from the file, if one is named, what neither a flag nor the environment gave.
+            pub(crate) fn with_file(
+                mut self,
+                matches: &clap::ArgMatches,
             ) -> Result<Self, $crate::settings::ConfigError> {
-                let matches = $crate::settings::matches(P::command(), args)?;
-                let cli = P::from_arg_matches(&matches)
-                    .map_err(|error| $crate::settings::ConfigError(error.to_string()))?;
-                let mut settings = settings(cli);
-                if let Some(path) = settings.config.clone() {
-                    let from_flag =
-                        matches.value_source("config") == Some(clap::parser::ValueSource::CommandLine);
-                    let source = if from_flag { "--config" } else { $config };
-                    settings.fill($crate::settings::read_table(&path, source)?);
-                }
-                Ok(settings)
+                let Some(path) = &self.config else { return Ok(self) };
+                let table: Table = $crate::settings::read_table(path, matches, $config)?;
+                $(self.$name = self.$name.take().or(table.$name);)*
+                self.insecure_listen_any |= table.insecure_listen_any.unwrap_or(false);
+                Ok(self)
             }
 
-            /// What the process needs; its logs go to `log_dir` when it is not said.
+            /// The settings of the process itself. `log_dir` is the default log directory.
             fn process(&self, log_dir: PathBuf) -> Result<$crate::Process, $crate::settings::ConfigError> {
                 let threads = self.worker_threads.unwrap_or(1);
                 Ok($crate::Process {
                     worker_threads: $crate::settings::in_range("worker_threads", threads, 1, 256)?,
-                    log_dir: self.log_dir.clone().unwrap_or(log_dir),
-                    log_level: self.log_level.clone().unwrap_or_else(|| "info".to_owned()),
+                    log: $crate::LogOptions::new(
+                        self.log_dir.clone().unwrap_or(log_dir),
+                        self.log_level.clone().unwrap_or_else(|| "info".to_owned()),
+                    ),
                     stop_when_stdin_closes: self.stop_when_stdin_closes,
                 })
-            }
-
-            /// Fills in from the file what neither a flag nor the environment gave.
-            fn fill(&mut self, table: Table) {
-                $(self.$name = self.$name.take().or(table.$name);)*
-                self.insecure_listen_any |= table.insecure_listen_any.unwrap_or(false);
             }
         }
     };

@@ -3,11 +3,11 @@
 use axum::extract::Query;
 use axum::http::Uri;
 use holdfast_api::Problem;
+use holdfast_http::query::id;
+use holdfast_http::response::malformed;
 use holdfast_model::{ItemId, StoreId};
 
 use super::record::{self, Record};
-use crate::read::id;
-use crate::reply::malformed;
 
 /// The most values of one filter: a subscriber that wants more wants everything.
 const MAX_VALUES: usize = 1000;

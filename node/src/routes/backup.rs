@@ -10,6 +10,7 @@ use axum::response::Response;
 use axum::routing::get;
 use futures_util::stream;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem};
+use holdfast_http::response::problem;
 use holdfast_replica::backup::{Backup, BackupError};
 use tokio::sync::OwnedSemaphorePermit;
 
@@ -17,8 +18,8 @@ use crate::App;
 use crate::auth::Audited;
 use crate::feed::Patience;
 use crate::mutate::blocking;
-use crate::read::Params;
-use crate::reply::{of_ledger_error, problem};
+use crate::read::{await_consistency, parse_query};
+use crate::reply::of_ledger_error;
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -33,10 +34,10 @@ async fn backup(State(app): State<App>, parts: Parts) -> Response {
 }
 
 async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["since"])?;
+    let params = parse_query(uri, &["since"])?;
     let since = params.text("since").map(str::to_owned);
     let room = app.admit_backup()?;
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let replica = app.replica().clone();
     let begun = blocking(move || replica.backup(since.as_deref())).await?;
     let backup = begun.map_err(|error| of_backup_error(&error))?;

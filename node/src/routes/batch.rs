@@ -9,6 +9,7 @@ use holdfast_api::{
     OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
 use holdfast_http::BODIES_BYTES;
+use holdfast_http::response::{json, malformed, problem, with_body};
 use holdfast_model::{
     Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
 };
@@ -17,7 +18,7 @@ use holdfast_replica::Submitted;
 use crate::App;
 use crate::auth::Asker;
 use crate::mutate::{Whole, carry_out_all, is_octets, request_for};
-use crate::reply::{json, malformed, of_refusal, problem, with_body};
+use crate::reply::of_refusal;
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;

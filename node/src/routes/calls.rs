@@ -10,12 +10,12 @@ use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
 use holdfast_http::Delayed;
+use holdfast_http::response::{malformed, problem, with_body};
 use holdfast_model::codec;
 
 use crate::App;
 use crate::app::answer;
 use crate::mutate::{Whole, is_octets};
-use crate::reply::{malformed, problem, with_body};
 
 /// The largest body, in bytes: 4 KiB for each of the most requests. What they are answered with is in memory at once.
 const MAX_BYTES: usize = 4 << 20;

@@ -9,13 +9,14 @@ use holdfast_api::{
     AddMember, Audit, Digest, ErrorCode, MemberState, Problem, RaiseModelVersion, Status, TransferLeadership,
     Violation,
 };
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{self as model, Replay, Seq};
 use holdfast_replica::{self as replica, LedgerError, Member, Role};
 
 use crate::App;
 use crate::auth::Audited;
 use crate::mutate::{MAX_BODY_BYTES, Whole, administer, blocking};
-use crate::reply::{json, malformed, of_admin_error, of_ledger_error, problem};
+use crate::reply::{of_admin_error, of_ledger_error};
 
 /// How many records are replayed before others get a turn.
 const REPLAY_STEP: usize = 10_000;

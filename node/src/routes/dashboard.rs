@@ -8,9 +8,9 @@ use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::response::{problem, with_body};
 
 use crate::App;
-use crate::reply::{problem, with_body};
 
 const HTML: &str = "text/html; charset=utf-8";
 const CSS: &str = "text/css; charset=utf-8";

@@ -10,12 +10,12 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
+use holdfast_http::response::{malformed, problem};
 use holdfast_model::StoreId;
 
 use crate::App;
 use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
-use crate::read::Params;
-use crate::reply::{malformed, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// Tells proxies to pass on what comes as it comes.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
@@ -59,7 +59,7 @@ async fn snapshot(State(app): State<App>, uri: Uri) -> Response {
 }
 
 async fn freeze(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["storeId", "of"])?;
+    let params = parse_query(uri, &["storeId", "of"])?;
     let store = params.id::<StoreId>("storeId")?;
     let what = match params.text("of") {
         None | Some("rows") => What::Rows,
@@ -67,7 +67,7 @@ async fn freeze(app: &App, uri: &Uri) -> Result<Response, Problem> {
         Some(other) => return Err(malformed(format!("of must be rows or holds, got {other:?}"))),
     };
     let room = app.feed().admit_snapshot()?;
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let epoch = app.feed().epoch()?;
     let frozen = app.replica().read(holdfast_model::Inventory::freeze);
     let stock = Stock::new(app.feed().clone(), frozen, (what, store), epoch, room);

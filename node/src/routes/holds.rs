@@ -8,6 +8,8 @@ use axum::routing::{get, post};
 use holdfast_api::{
     ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold, lines_of, ttl_ms,
 };
+use holdfast_http::query::id;
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{
     ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
 };
@@ -16,8 +18,7 @@ use serde::de::DeserializeOwned;
 use crate::App;
 use crate::auth::{Asker, may_see};
 use crate::mutate::{MAX_BODY_BYTES, Whole, blocking, carry_out, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, malformed, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -43,14 +44,14 @@ async fn open_holds(State(app): State<App>, uri: Uri) -> Response {
 }
 
 async fn list_holds(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["storeId", "itemId", "limit"])?;
+    let params = parse_query(uri, &["storeId", "itemId", "limit"])?;
     let limit = params.limit()?;
     let row = match (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?) {
         (Some(store), Some(item)) => Some(RowKey { store, item }),
         (None, None) => None,
         _ => return Err(malformed("storeId and itemId name a row together")),
     };
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let (mut holds, total) = match row {
         None => {
             app.replica().read(|inventory| (inventory.holds_by_deadline(limit), inventory.stats().holds_open))
@@ -90,8 +91,8 @@ async fn hold(State(app): State<App>, asker: Asker, Path(hold): Path<String>, ur
 
 async fn look_at_hold(app: &App, asker: &Asker, hold: &str, uri: &Uri) -> Result<Response, Problem> {
     let hold: HoldId = id(hold)?;
-    let params = Params::of(uri, &[])?;
-    params.be_up_to_date(app).await?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
     let now = app.replica().cluster_time();
     let found = app.replica().read(|inventory| inventory.hold(hold));
     let mut found =

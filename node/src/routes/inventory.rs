@@ -9,6 +9,8 @@ use holdfast_api::{
     Adjust, Confirm, Count, ErrorCode, NewSku, Policy, Problem, Receive, Release, Reserve, Retire, Row,
     RowPage, Sale,
 };
+use holdfast_http::query::id;
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{
     Command, HoldId, HoldLineView, Inventory, ItemId, Line, Page, Quantity, RowView, Seq, StoreId,
 };
@@ -16,8 +18,8 @@ use serde::de::DeserializeOwned;
 
 use crate::App;
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, malformed, of_read_error, problem};
+use crate::read::{await_consistency, parse_query};
+use crate::reply::of_read_error;
 
 const ROW: &str = "/inventory/{storeId}/items/{itemId}";
 
@@ -68,9 +70,9 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> Response {
 
 async fn look_at_row(app: &App, path: &RowPath, uri: &Uri) -> Result<Response, Problem> {
     let (store, item) = names(path)?;
-    let params = Params::of(uri, &["atSeq"])?;
+    let params = parse_query(uri, &["atSeq"])?;
     let at_seq = params.number("atSeq")?;
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     // Both of one moment: a row that is older than the end would have missed what came in between.
     let look = |inventory: &Inventory| (inventory.row(&store, &item), inventory.last_seq());
     let (found, last) = app.replica().read(look);
@@ -104,9 +106,9 @@ async fn page(
     uri: &Uri,
     look: impl FnOnce(Option<u64>, usize) -> Result<Page<RowView>, Problem>,
 ) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["after", "limit"])?;
+    let params = parse_query(uri, &["after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let page = look(after, limit)?;
     Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
 }

@@ -8,14 +8,16 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::{delete, get};
 use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, WhoAmI, header};
+use holdfast_http::query::id;
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{Actor, ApiKeyAction, Command, Role};
 use uuid::Uuid;
 
 use crate::App;
 use crate::auth::{Asker, hash};
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, carry_out_all, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, malformed, of_reply, problem};
+use crate::read::{await_consistency, parse_query};
+use crate::reply::of_reply;
 
 /// What the secrets begin with that a node makes, so that they are known for what they are where they lie around.
 const SECRET_PREFIX: &str = "hfk_";
@@ -29,7 +31,7 @@ pub fn router() -> Router<App> {
 }
 
 async fn who_am_i(asker: Asker, uri: Uri) -> Response {
-    if let Err(refused) = Params::of(&uri, &[]) {
+    if let Err(refused) = parse_query(&uri, &[]) {
         return problem(&refused);
     }
     let body = match asker.0 {
@@ -52,7 +54,8 @@ fn ms_until(second: u64) -> u64 {
 
 async fn list(State(app): State<App>, uri: Uri) -> Response {
     let look = async {
-        Params::of(&uri, &[])?.be_up_to_date(&app).await?;
+        let params = parse_query(&uri, &[])?;
+        await_consistency(&app, &params).await?;
         Ok::<_, Problem>(app.replica().read(holdfast_model::Inventory::api_keys))
     };
     match look.await {

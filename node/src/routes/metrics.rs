@@ -4,11 +4,11 @@ use axum::Router;
 use axum::extract::State;
 use axum::response::Response;
 use axum::routing::get;
+use holdfast_http::response::with_body;
 use holdfast_metrics::CONTENT_TYPE;
 
 use crate::App;
 use crate::numbers;
-use crate::reply::with_body;
 
 /// The routes of this file.
 pub fn router() -> Router<App> {

@@ -6,6 +6,7 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
+use holdfast_http::response::{json, problem};
 use holdfast_model::{ItemId, RowView, Seq, StoreId};
 
 use holdfast_replica::{LedgerError, Replica};
@@ -13,8 +14,8 @@ use holdfast_replica::{LedgerError, Replica};
 use super::inventory::{names, unknown_item};
 use crate::App;
 use crate::mutate::blocking;
-use crate::read::Params;
-use crate::reply::{json, of_ledger_error, problem};
+use crate::read::{await_consistency, parse_query};
+use crate::reply::of_ledger_error;
 
 /// How many records are looked through for one page of a filter: a page may end early, with where to go on.
 const MAX_LOOKED_THROUGH: usize = 100_000;
@@ -31,10 +32,10 @@ async fn movements(State(app): State<App>, uri: Uri) -> Response {
 }
 
 async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["after", "limit", "storeId", "itemId"])?;
+    let params = parse_query(uri, &["after", "limit", "storeId", "itemId"])?;
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let last = app.replica().applied_seq();
     if after > last {
         let detail = format!("the last sequence is {last}");
@@ -72,9 +73,9 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
 
 async fn row_history(app: &App, path: &Path<(String, String)>, uri: &Uri) -> Result<Response, Problem> {
     let (store, item) = names(path)?;
-    let params = Params::of(uri, &["before", "limit"])?;
+    let params = parse_query(uri, &["before", "limit"])?;
     let (before, limit) = (params.number("before")?, params.limit()?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let row = app.replica().read(|inventory| inventory.row(&store, &item));
     let last = row.ok_or_else(|| unknown_item(&store, &item))?.last_seq;
     let from = match before {

@@ -8,13 +8,13 @@ use axum::response::Response;
 use axum::routing::get;
 use futures_util::future::join_all;
 use holdfast_api::{ErrorCode, NodeState, Nodes, Problem, Refusals, RefusedCode, RefusedRow, Status};
+use holdfast_http::response::{json, problem, with_body};
 use holdfast_replica::MemberStatus;
 
 use super::cluster::status_body;
 use crate::App;
 use crate::forward::{LOOK_TIMEOUT, Looked};
-use crate::read::Params;
-use crate::reply::{json, problem, with_body};
+use crate::read::parse_query;
 
 /// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
 const MAX_SHOWN_BYTES: usize = 8 << 20;
@@ -53,7 +53,7 @@ async fn ask(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>
 }
 
 async fn refusals(State(app): State<App>, uri: Uri) -> Response {
-    let limit = Params::of(&uri, &["limit"]).and_then(|params| params.limit());
+    let limit = parse_query(&uri, &["limit"]).and_then(|params| params.limit());
     let limit = match limit {
         Ok(limit) => limit,
         Err(refused) => return problem(&refused),

@@ -6,9 +6,9 @@ use axum::Router;
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::openapi;
+use holdfast_http::response::with_body;
 
 use crate::App;
-use crate::reply::with_body;
 
 /// The document, made once.
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| openapi::node().into_json().to_string().into_bytes());

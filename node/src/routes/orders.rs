@@ -9,14 +9,15 @@ use holdfast_api::{
     Cancel, ErrorCode, Order, OrderFilter, OrderPage, PayOrder, PlaceOrder, Problem, RefundOrder,
     ReplaceOrderLines,
 };
+use holdfast_http::query::id;
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{ClusterTime, Command, OrderAction, OrderId, OrderView};
 use serde::de::DeserializeOwned;
 
 use crate::App;
 use crate::auth::{Asker, may_see};
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, malformed, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -44,10 +45,10 @@ async fn list(State(app): State<App>, uri: Uri) -> Response {
 }
 
 async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["status", "after", "limit"])?;
+    let params = parse_query(uri, &["status", "after", "limit"])?;
     let filter = OrderFilter::of(params.text("status")).map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let now = app.replica().cluster_time();
     let page = app.replica().read(|inventory| match filter {
         OrderFilter::All => inventory.orders(None, after, limit),
@@ -64,8 +65,8 @@ async fn order(State(app): State<App>, asker: Asker, Path(order): Path<String>, 
 
 async fn look_at_order(app: &App, asker: &Asker, order: &str, uri: &Uri) -> Result<Response, Problem> {
     let order: OrderId = id(order)?;
-    let params = Params::of(uri, &[])?;
-    params.be_up_to_date(app).await?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
     let now = app.replica().cluster_time();
     let found = app.replica().read(|inventory| inventory.order(order));
     let unknown = || Problem::new(ErrorCode::UnknownOrder, format!("there is no order {order}"));

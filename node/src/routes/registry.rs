@@ -10,12 +10,13 @@ use holdfast_api::{
     DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewSubscription, Problem, Retire, Subscription,
     SubscriptionPage, letter_status,
 };
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 
 use crate::App;
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, malformed, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -61,10 +62,10 @@ async fn subscriptions(State(app): State<App>, parts: Parts) -> Response {
 }
 
 async fn subscription_page(app: &App, parts: &Parts) -> Result<Response, Problem> {
-    let params = Params::of(&parts.uri, &["storeId", "after", "limit", "secrets"])?;
+    let params = parse_query(&parts.uri, &["storeId", "after", "limit", "secrets"])?;
     let (store, with_secrets) = (params.id::<StoreId>("storeId")?, wants_secrets(&params)?);
     let (after, limit) = (params.number("after")?, params.limit()?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let page = app.replica().read(|inventory| inventory.subscriptions(store.as_ref(), after, limit));
     if with_secrets {
         app.auth().looks().write(parts);
@@ -79,9 +80,9 @@ async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: P
 
 async fn look_at_subscription(app: &App, text: &str, parts: &Parts) -> Result<Response, Problem> {
     let subscription: SubscriptionId = id(text)?;
-    let params = Params::of(&parts.uri, &["secrets"])?;
+    let params = parse_query(&parts.uri, &["secrets"])?;
     let with_secrets = wants_secrets(&params)?;
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let found = app.replica().read(|inventory| inventory.subscription(subscription));
     let unknown =
         || Problem::new(ErrorCode::UnknownSubscription, format!("there is no subscription {subscription}"));
@@ -127,11 +128,11 @@ async fn letters(State(app): State<App>, uri: Uri) -> Response {
 }
 
 async fn letter_page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["storeId", "status", "after", "limit"])?;
+    let params = parse_query(uri, &["storeId", "status", "after", "limit"])?;
     let store = params.id::<StoreId>("storeId")?;
     let status = params.text("status").map(letter_status).transpose().map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    params.be_up_to_date(app).await?;
+    await_consistency(app, &params).await?;
     let page = app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
     let dead_letters = page.items.iter().map(DeadLetter::from).collect();
     Ok(json(200, &DeadLetterPage { dead_letters, next: page.next }))
@@ -143,8 +144,8 @@ async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> R
 
 async fn look_at_letter(app: &App, text: &str, uri: &Uri) -> Result<Response, Problem> {
     let letter: DeadLetterId = id(text)?;
-    let params = Params::of(uri, &[])?;
-    params.be_up_to_date(app).await?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
     let found = app.replica().read(|inventory| inventory.dead_letter(letter));
     let unknown = || Problem::new(ErrorCode::UnknownDeadLetter, format!("there is no dead letter {letter}"));
     Ok(json(200, &DeadLetter::from(&found.ok_or_else(unknown)?)))

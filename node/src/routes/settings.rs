@@ -6,12 +6,12 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{Problem, Settings, TrimLedger, settings as settings_body};
+use holdfast_http::response::{json, malformed, problem};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
 
 use crate::App;
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, keyed};
-use crate::read::Params;
-use crate::reply::{json, malformed, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -20,7 +20,8 @@ pub fn router() -> Router<App> {
 
 async fn config(State(app): State<App>, uri: Uri) -> Response {
     let look = async {
-        Params::of(&uri, &[])?.be_up_to_date(&app).await?;
+        let params = parse_query(&uri, &[])?;
+        await_consistency(&app, &params).await?;
         Ok::<_, Problem>(app.replica().read(|inventory| settings_body(inventory.config())))
     };
     match look.await {

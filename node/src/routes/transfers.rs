@@ -6,14 +6,15 @@ use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
+use holdfast_http::query::id;
+use holdfast_http::response::{json, problem};
 use holdfast_model::{Command, TransferId};
 use serde::de::DeserializeOwned;
 
 use crate::App;
 use crate::auth::{Asker, may_see};
 use crate::mutate::{MAX_BODY_BYTES, Whole, carry_out, keyed};
-use crate::read::{Params, id};
-use crate::reply::{json, problem};
+use crate::read::{await_consistency, parse_query};
 
 /// The routes of this file.
 pub fn router() -> Router<App> {
@@ -41,8 +42,8 @@ async fn transfer(State(app): State<App>, asker: Asker, Path(transfer): Path<Str
 
 async fn look_at_transfer(app: &App, asker: &Asker, transfer: &str, uri: &Uri) -> Result<Response, Problem> {
     let transfer: TransferId = id(transfer)?;
-    let params = Params::of(uri, &[])?;
-    params.be_up_to_date(app).await?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
     let found = app.replica().read(|inventory| inventory.transfer(transfer)).ok_or_else(|| {
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
