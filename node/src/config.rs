@@ -1,36 +1,23 @@
-//! Settings: flags, then the environment, then a file, then defaults.
+//! Declares the node's settings and validates them into a [`Config`]. `cli` parses them, and `run` starts a node from the
+//! result.
+//!
+//! A flag overrides an environment variable, which overrides the TOML file, which overrides the default.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use clap::error::{ContextKind, ContextValue};
-use clap::{Args, CommandFactory, FromArgMatches, Parser};
+use clap::Args;
 use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
-use holdfast_process::settings::{ConfigError, in_range, listen_address, matches, wrong};
+use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_replica::{Detours, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
-use crate::command::Command;
-use crate::{AuthSettings, FeedOptions, Quota, TokenSettings};
-
-/// One node of a Holdfast cluster: the inventory service.
-///
-/// Each setting may be given as a flag, in the environment as HOLDFAST_ and its name in capitals (HOLDFAST_MAX_QUEUE),
-/// or in a TOML file by its name with underscores (max_queue = 8192); a flag stands over the environment, and the
-/// environment over the file.
-///
-/// Exit codes: 0 it was asked to stop and did; 1 it stopped by itself, and the log says why; 2 it could not start.
-#[derive(Debug, Parser)]
-#[command(name = "holdfast-node", version = holdfast_api::VERSION, args_conflicts_with_subcommands = true)]
-struct Cli {
-    #[command(subcommand)]
-    command: Option<Command>,
-    #[command(flatten)]
-    settings: Settings,
-}
+use crate::auth::{AuthSettings, TokenSettings};
+use crate::feed::FeedOptions;
+use crate::storage::Quota;
 
 settings! {
     config = "HOLDFAST_CONFIG";
@@ -124,21 +111,6 @@ settings! {
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_LOG_LEVEL";
 }
 
-/// The program's command line, as it describes itself.
-#[must_use]
-pub fn command_line() -> clap::Command {
-    Cli::command()
-}
-
-/// What the program was asked to do.
-#[derive(Debug)]
-pub struct Parsed {
-    /// Something else than to run.
-    pub command: Option<Command>,
-    /// How to run.
-    pub config: Option<Config>,
-}
-
 /// Everything that a running node needs to know.
 #[derive(Debug, Clone)]
 pub struct Config {
@@ -172,47 +144,9 @@ pub struct Config {
     pub process: Process,
 }
 
-impl Parsed {
-    /// Reads the command line and the environment of this process. Ends the process for `--help`, `--version`, and for a
-    /// command line that cannot be read.
-    ///
-    /// # Errors
-    /// When a setting is wrong.
-    pub fn from_env() -> Result<Self, ConfigError> {
-        Self::from_args(std::env::args_os())
-    }
-
-    fn from_args(args: impl IntoIterator<Item = std::ffi::OsString>) -> Result<Self, ConfigError> {
-        let matches = matches(Cli::command(), args, from_where)?;
-        let cli = Cli::from_arg_matches(&matches).map_err(|error| ConfigError(error.to_string()))?;
-        if cli.command.is_some() {
-            return Ok(Self { command: cli.command, config: None });
-        }
-        Ok(Self { command: None, config: Some(Config::new(cli.settings.with_file(&matches)?)?) })
-    }
-}
-
-/// Where a value that was not taken came from, when that was not the command line: the library names the flag alone.
-fn from_where(error: &clap::Error) -> String {
-    let (Some(ContextValue::String(flag)), Some(ContextValue::String(value))) =
-        (error.get(ContextKind::InvalidArg), error.get(ContextKind::InvalidValue))
-    else {
-        return String::new();
-    };
-    let flag = flag.trim_start_matches("--").split(' ').next().unwrap_or_default();
-    let command = Cli::command();
-    let name = command.get_arguments().find(|arg| arg.get_long() == Some(flag)).and_then(clap::Arg::get_env);
-    let is_environment = name.and_then(std::env::var_os).is_some_and(|given| given == value.as_str());
-    match name
-        .filter(|_| is_environment && !std::env::args().any(|arg| arg.starts_with(&format!("--{flag}"))))
-    {
-        Some(name) => format!(" (from the environment: {}={value})", name.display()),
-        None => String::new(),
-    }
-}
-
 impl Config {
-    fn new(settings: Settings) -> Result<Self, ConfigError> {
+    /// Validates the settings and applies the defaults.
+    pub(crate) fn new(settings: Settings) -> Result<Self, ConfigError> {
         let id = match settings.id {
             Some(0) => return wrong("id must be 1 or more".to_owned()),
             Some(id) => id,
@@ -479,6 +413,3 @@ fn check_me(me: &Member, cluster: &[Member]) -> Result<(), ConfigError> {
         Some(_) => Ok(()),
     }
 }
-
-#[cfg(test)]
-mod tests;

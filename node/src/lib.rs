@@ -1,29 +1,35 @@
-//! The inventory service of one member: HTTP in front of a replica.
+//! The inventory service of one cluster member: an HTTP API in front of a replica.
 //!
-//! It decides nothing about stock: it turns requests into commands, hands them to the replica or to the leader, and
-//! turns what comes back into answers.
+//! The node makes no decisions about stock. It turns requests into commands, submits them to its replica or forwards them
+//! to the leader, and turns the replies into responses.
+//!
+//! A module imports only from the modules listed below it:
+//!
+//! - `run` starts and stops a node; `cli` parses the command line.
+//! - `config` declares and validates the settings.
+//! - `http::routes` dispatches requests to their handlers.
+//! - `http` holds the handlers' shared state, the read and write paths, and forwarding.
+//! - `auth` authenticates and authorizes; `feed` streams the ledger; `dashboard` serves the web page; `storage` watches
+//!   disk space.
+//! - `errors` and `blocking` are helpers.
 
-mod app;
-mod archive;
 mod auth;
-mod command;
+mod blocking;
+mod cli;
 mod config;
-mod count_lookup;
+mod dashboard;
+mod errors;
 pub mod feed;
-mod forward;
-mod mutate;
-mod numbers;
-mod read;
-mod reply;
-mod routes;
+mod http;
 mod run;
 mod storage;
 
-pub use app::{App, app};
 pub use auth::{Auth, AuthSettings, TokenSettings};
-pub use command::Command;
-pub use config::{Config, Parsed, command_line};
+pub use cli::{Command, Parsed, command_line};
+pub use config::Config;
 pub use feed::FeedOptions;
+pub use http::App;
+pub use http::routes::app;
 pub use run::run;
 pub use storage::Quota;
 

@@ -1,4 +1,4 @@
-//! The process `holdfast-node`: parses, builds a configuration, runs, and turns the result into an exit code.
+//! The `holdfast-node` binary: runs a subcommand or a node, and turns the result into an exit code.
 
 use std::env;
 use std::os::unix::process::CommandExt;

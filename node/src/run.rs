@@ -1,4 +1,4 @@
-//! A node's life: start, serve, and stop when asked, or when the replica stops.
+//! Starts a node, serves requests, and shuts down on a signal or when the replica stops. `main` calls it.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -10,7 +10,10 @@ use holdfast_tls::{Tls, Use};
 use holdfast_trace::Tracer;
 use tokio::sync::oneshot;
 
-use crate::{App, Auth, Config, app};
+use crate::auth::Auth;
+use crate::config::Config;
+use crate::http::App;
+use crate::http::routes::app;
 
 /// A connection whose reader takes nothing is closed after as many times the limit that cuts off a feed: a reader that
 /// comes back in between still finds out why its feed ended.

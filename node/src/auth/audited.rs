@@ -12,13 +12,16 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::Asker;
-use crate::forward::is_of_leader;
 
 /// The same look at secrets by the same caller is written down once in as long: the sync service looks every few seconds.
 const LOOKED_AGAIN: Duration = Duration::from_secs(3600);
 
 /// So many looks are remembered; all are forgotten, and written down again, when there are more.
 const MAX_LOOKS: usize = 10_000;
+
+/// A response extension that marks the leader's response to a forwarded request. The leader has written the audit line.
+#[derive(Clone)]
+pub struct AuditedByLeader;
 
 /// An attempt that is under way. It is written down when it is answered, or when its caller has gone: it may be done all the same.
 pub struct Audited(Option<Attempt>);
@@ -38,7 +41,9 @@ impl Audited {
 
     /// Writes down what came of it; the leader has done so where it was passed on.
     pub fn write(mut self, response: &Response) {
-        if let Some(attempt) = self.0.take().filter(|_| !is_of_leader(response)) {
+        if let Some(attempt) =
+            self.0.take().filter(|_| response.extensions().get::<AuditedByLeader>().is_none())
+        {
             attempt.write(Some(response.status().as_u16()));
         }
     }

@@ -1,21 +1,28 @@
 //! What a change needs by itself: the role, and every store that it touches.
 
+use std::time::Duration;
+
 use holdfast_api::Problem;
 use holdfast_api::access::Judged;
 use holdfast_model::{
     Command, HoldId, Inventory, LetterAction, Line, OrderAction, OrderId, Request as ModelRequest, Role,
     StoreId, SubscriptionAction, TransferId,
 };
+use holdfast_replica::Replica;
 
 use super::Caller;
-use crate::App;
-use crate::reply::of_read_error;
+use crate::errors::of_read_error;
 
 /// Whether a caller may have all of these done.
 ///
 /// # Errors
-/// When one needs a role or a store that it lacks, or this node does not know in time what one touches.
-pub async fn check_commands(app: &App, caller: &Caller, requests: &[ModelRequest]) -> Result<(), Problem> {
+/// When one needs a role or a store that it lacks, or this node does not know within `timeout` what one touches.
+pub async fn check_commands(
+    replica: &Replica,
+    caller: &Caller,
+    requests: &[ModelRequest],
+    timeout: Duration,
+) -> Result<(), Problem> {
     for request in requests {
         caller.judged().needs_role(role_of(&request.command))?;
     }
@@ -24,10 +31,10 @@ pub async fn check_commands(app: &App, caller: &Caller, requests: &[ModelRequest
     }
     // Something is only found by its id once this node has applied all that was acknowledged.
     if requests.iter().any(|request| names_something_known(&request.command)) {
-        let caught_up = app.replica().read_barrier(app.request_timeout()).await;
+        let caught_up = replica.read_barrier(timeout).await;
         caught_up.map_err(|error| of_read_error(&error))?;
     }
-    app.replica().read(|inventory| {
+    replica.read(|inventory| {
         requests.iter().try_for_each(|request| check_stores(caller.judged(), &request.command, inventory))
     })
 }

@@ -21,15 +21,15 @@ use holdfast_api::access::{self, Need, Scope};
 use holdfast_api::{ErrorCode, Problem, header};
 use holdfast_http::{RateLimitStatus, RateLimiter};
 use holdfast_model::{Actor, SecretHash};
+use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
-pub use self::audited::{Audited, Looks};
+pub use self::audited::{Audited, AuditedByLeader, Looks};
 pub use self::caller::{Asker, Caller};
 pub use self::commands::{check_commands, may_see, needs_admin};
 pub use self::jwt::{TokenSettings, Tokens};
 
-use crate::App;
-use crate::reply::of_read_error;
+use crate::errors::of_read_error;
 
 /// How the value of `Authorization` begins (RFC 6750).
 const BEARER: &str = "Bearer ";
@@ -109,12 +109,16 @@ impl Auth {
 
     /// Lets a request in, with who asks; or says why not: nobody known asks, or somebody who may not. Whoever may ask only so
     /// often is counted.
-    pub async fn judge(&self, app: &App, request: &mut Request) -> (Result<(), Problem>, Option<Counted>) {
+    pub async fn authorize(
+        &self,
+        replica: &Replica,
+        request: &mut Request,
+    ) -> (Result<(), Problem>, Option<Counted>) {
         let (access, store) = access::find(access::NODE, request.method().as_str(), request.uri().path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
         }
-        let caller = match self.caller(app, request.headers()).await {
+        let caller = match self.caller(replica, request.headers()).await {
             Ok(caller) => caller,
             Err(refused) => return (Err(refused), None),
         };
@@ -152,7 +156,7 @@ impl Auth {
     ///
     /// # Errors
     /// When there are no credentials, or they are not known.
-    async fn caller(&self, app: &App, headers: &HeaderMap) -> Result<Caller, Problem> {
+    async fn caller(&self, replica: &Replica, headers: &HeaderMap) -> Result<Caller, Problem> {
         let shown = bearer(headers)?;
         if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_one(shown)) {
             return tokens.caller(shown);
@@ -161,7 +165,7 @@ impl Auth {
         if self.admin == Some(secret) {
             return Ok(Caller::administrator());
         }
-        let look = || app.replica().read(|inventory| inventory.api_key(&secret)).map(Caller::from);
+        let look = || replica.read(|inventory| inventory.api_key(&secret)).map(Caller::from);
         if let Some(caller) = look() {
             return Ok(caller);
         }
@@ -170,7 +174,7 @@ impl Auth {
             let detail = "too many keys that are not known are shown here: try again";
             return Err(Problem::new(ErrorCode::RateLimited, detail));
         }
-        app.replica().read_barrier(CATCH_UP).await.map_err(|error| of_read_error(&error))?;
+        replica.read_barrier(CATCH_UP).await.map_err(|error| of_read_error(&error))?;
         look().ok_or_else(|| unauthenticated("the credentials are not known, or not good any more"))
     }
 }

@@ -19,7 +19,7 @@ use super::hub::Seat;
 use super::patience::Patience;
 use super::record;
 use super::ring::Taken;
-use crate::reply::of_ledger_error;
+use crate::errors::of_ledger_error;
 
 /// A stream that has nothing to give for so long gives a bookmark.
 const BOOKMARK_AFTER: Duration = Duration::from_secs(3);

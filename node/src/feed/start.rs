@@ -7,7 +7,7 @@ use holdfast_model::{Inventory, Seq};
 use holdfast_replica::types::Host;
 
 use super::hub::Feed;
-use crate::reply::of_read_error;
+use crate::errors::of_read_error;
 
 impl<H: Host> Feed<H> {
     /// The sequence to go on from: now, when no cursor is given. Waits for up to `patience` until this node has what another

@@ -13,7 +13,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::hub::Feed;
 use super::patience::Patience;
-use crate::mutate::blocking;
+use crate::blocking::blocking;
 
 /// Places looked at before the bytes so far are counted: a page of the state.
 const STEP_PLACES: u32 = 256;

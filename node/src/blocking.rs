@@ -1,0 +1,13 @@
+//! Moves disk reads and long computations off the threads that serve requests. Route handlers, count look-ups and the feed
+//! call it.
+
+use holdfast_api::{ErrorCode, Problem};
+
+/// Runs work that reads the disk beside the threads that serve.
+///
+/// # Errors
+/// When the work panicked.
+pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
+    let failed = |error| Problem::new(ErrorCode::LedgerDamaged, format!("the work ended early: {error}"));
+    tokio::task::spawn_blocking(work).await.map_err(failed)
+}

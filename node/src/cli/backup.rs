@@ -1,0 +1,162 @@
+//! The `verify-backup` and `restore` subcommands. They check backups and create the data directories of a new cluster from
+//! them, without a running cluster.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use holdfast_api::time;
+use holdfast_model::Seq;
+use holdfast_replica::Member;
+use holdfast_replica::backup::{Chain, Checked, Restored, Target, check_file, restore};
+use serde_json::{Value, json};
+
+use crate::config::parse_members;
+
+/// Which backups to check.
+#[derive(Debug, Args)]
+pub struct VerifyBackup {
+    /// A full backup and those that go on from it, in any order
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+    /// Check each file by itself: whether it is whole, not what its log leads to
+    #[arg(long)]
+    each: bool,
+    /// Print JSON
+    #[arg(long, conflicts_with = "each")]
+    json: bool,
+}
+
+/// What to restore, and where to.
+#[derive(Debug, Args)]
+pub struct Restore {
+    /// A full backup and those that go on from it, in any order
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+    /// Members of the new cluster: ID=PEER/HTTP, separated by commas
+    #[arg(long, env = "HOLDFAST_CLUSTER", value_name = "MEMBERS")]
+    cluster: String,
+    /// Directory in which node-1, node-2 and so on are made: data directories of the members
+    #[arg(long, value_name = "DIR")]
+    into: PathBuf,
+    /// Restore what was so right after this sequence, not the end of the backups
+    #[arg(long, value_name = "SEQ", conflicts_with = "time")]
+    seq: Option<u64>,
+    /// Restore what was so at this time in UTC, such as 2026-11-24T13:05:00Z
+    #[arg(long, value_name = "TIME")]
+    time: Option<String>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+impl VerifyBackup {
+    /// Does it; returns what was found, and whether all is well.
+    ///
+    /// # Errors
+    /// When a file cannot be used, in one line.
+    pub fn run(&self) -> Result<(String, bool), String> {
+        if self.each {
+            let heads = self.files.iter().map(|file| check_file(file));
+            let heads: Vec<_> = heads.collect::<Result<_, _>>().map_err(|error| error.to_string())?;
+            let lines = heads.iter().map(|head| format!("whole, up to record {}", head.end.seq));
+            return Ok((lines.collect::<Vec<_>>().join("\n"), true));
+        }
+        let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
+        let checked = chain.verify().map_err(|error| error.to_string())?;
+        let is_well = checked.violations.is_empty();
+        let text = if self.json { checked_json(&checked).to_string() } else { checked_text(&checked) };
+        Ok((text, is_well))
+    }
+}
+
+impl Restore {
+    /// Does it; returns what was done.
+    ///
+    /// # Errors
+    /// When a file cannot be used or nothing can be written, in one line.
+    pub fn run(&self) -> Result<String, String> {
+        let members = parse_members(&self.cluster).map_err(|error| error.to_string())?;
+        if members.is_empty() {
+            return Err("--cluster names no member".to_owned());
+        }
+        let target = match (self.seq, &self.time) {
+            (Some(seq), _) => Target::Seq(Seq(seq)),
+            (None, Some(text)) => Target::Time(time::parse(text).ok_or_else(|| {
+                format!("--time must be a time in UTC, such as 2026-11-24T13:05:00Z, got {text:?}")
+            })?),
+            (None, None) => Target::End,
+        };
+        let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
+        let random = || uuid::Uuid::new_v4().as_u128();
+        let restored =
+            restore(&chain, target, &members, &self.into, random).map_err(|error| error.to_string())?;
+        Ok(if self.json { restored_json(&restored).to_string() } else { restored_text(&restored, &members) })
+    }
+}
+
+fn checked_json(checked: &Checked) -> Value {
+    let reach = checked.reach.iter().map(|reach| json!({"from": reach.from.0, "upto": reach.upto.0}));
+    json!({
+        "seq": checked.end.seq.0,
+        "index": checked.end.index,
+        "at": time::rfc3339(checked.at),
+        "digest": format!("{:032x}", checked.end.digest),
+        "restorable": reach.collect::<Vec<_>>(),
+        "rows": checked.rows,
+        "holds": checked.holds,
+        "orders": checked.orders,
+        "records": checked.records,
+        "violations": checked.violations,
+    })
+}
+
+fn checked_text(checked: &Checked) -> String {
+    let reach = checked.reach.iter().map(|reach| format!("{} to {}", reach.from, reach.upto));
+    let reach = reach.collect::<Vec<_>>().join(", ");
+    let mut text = format!(
+        "ends at record {} (entry {}, {}), digest {:032x}\n{} rows, {} holds, {} orders, {} records\n\
+         can be restored to any record from {reach}\n",
+        checked.end.seq,
+        checked.end.index,
+        time::rfc3339(checked.at),
+        checked.end.digest,
+        checked.rows,
+        checked.holds,
+        checked.orders,
+        checked.records,
+    );
+    match &checked.violations[..] {
+        [] => {
+            text.push_str(
+                "whole: the log leads to this state, the ledger says the same, the invariants hold",
+            );
+        }
+        some => some.iter().for_each(|one| text.push_str(&format!("VIOLATION {one}\n"))),
+    }
+    text
+}
+
+fn restored_json(restored: &Restored) -> Value {
+    json!({
+        "clusterId": restored.cluster.to_string(),
+        "epoch": restored.cluster.epoch(),
+        "seq": restored.seq.0,
+        "at": time::rfc3339(restored.at),
+        "directories": restored.dirs,
+    })
+}
+
+fn restored_text(restored: &Restored, members: &[Member]) -> String {
+    let mut text = format!(
+        "cluster {} at record {} ({}), epoch {}\n",
+        restored.cluster,
+        restored.seq,
+        time::rfc3339(restored.at),
+        restored.cluster.epoch()
+    );
+    for (dir, member) in restored.dirs.iter().zip(members) {
+        text.push_str(&format!("  member {}: {}\n", member.id, dir.display()));
+    }
+    text.push_str("move each directory to its machine and start its node there with --id, --dir, and --peer and --http as --cluster has them");
+    text
+}

@@ -1,0 +1,113 @@
+//! Serves the dashboard, a web page compiled into the binary from the files in this folder. `http::routes` mounts its
+//! router.
+//!
+//! The page reads and changes everything through this node's API, with the credentials of its user. Its files therefore
+//! contain no secrets and grant no rights.
+
+use axum::Router;
+use axum::extract::Path;
+use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS};
+use axum::http::{HeaderValue, Uri};
+use axum::response::Response;
+use axum::routing::get;
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::response::{problem, with_body};
+
+const HTML: &str = "text/html; charset=utf-8";
+const CSS: &str = "text/css; charset=utf-8";
+const JS: &str = "text/javascript; charset=utf-8";
+const SVG: &str = "image/svg+xml";
+
+/// The page asks nobody but this node, and runs nothing but its own files.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+                      base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+const PAGE: &str = include_str!("index.html");
+
+macro_rules! files {
+    ($($name:literal: $kind:expr,)*) => {
+        /// The files beside the page: name, content type, content.
+        const FILES: &[(&str, &str, &str)] = &[$(($name, $kind, include_str!($name))),*];
+    };
+}
+
+files! {
+    "style.css": CSS,
+    "panels.css": CSS,
+    "icon.svg": SVG,
+    "main.js": JS,
+    "api.js": JS,
+    "dom.js": JS,
+    "chart.js": JS,
+    "cluster.js": JS,
+    "feed.js": JS,
+    "row.js": JS,
+    "lists.js": JS,
+    "theme.js": JS,
+    "key.js": JS,
+    "session.js": JS,
+    "stream.js": JS,
+    "dialog.js": JS,
+    "actions.js": JS,
+}
+
+/// The routes of the page and its files. They need no state.
+pub fn router<S: Clone + Send + Sync + 'static>() -> Router<S> {
+    Router::new().route("/", get(page)).route("/dashboard/{file}", get(file))
+}
+
+async fn page() -> Response {
+    shown(HTML, PAGE)
+}
+
+async fn file(Path(name): Path<String>, uri: Uri) -> Response {
+    match FILES.iter().find(|(known, _, _)| *known == name) {
+        Some((_, kind, content)) => shown(kind, content),
+        None => {
+            problem(&Problem::new(ErrorCode::UnknownRoute, format!("there is nothing at {}", uri.path())))
+        }
+    }
+}
+
+fn shown(kind: &'static str, content: &'static str) -> Response {
+    let mut response = with_body(200, kind, content.into());
+    let headers = response.headers_mut();
+    for (name, value) in [
+        (CONTENT_SECURITY_POLICY, POLICY),
+        (REFERRER_POLICY, "no-referrer"),
+        (X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        // Another release has another page.
+        (CACHE_CONTROL, "no-cache"),
+    ] {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_file_that_is_asked_for_is_there_and_none_is_elsewhere() {
+        let known: Vec<String> = FILES.iter().map(|(name, _, _)| format!("/dashboard/{name}")).collect();
+        let mut asked_for = Vec::new();
+        for content in FILES.iter().map(|(_, _, content)| *content).chain([PAGE]) {
+            let quoted = content.split(['"', '\'']);
+            asked_for.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));
+            let imports = content.lines().filter(|line| line.starts_with("import "));
+            for from in imports.filter_map(|line| line.split('"').nth(1)) {
+                asked_for.push(format!("/dashboard/{}", from.strip_prefix("./").expect("a file beside it")));
+            }
+            let elsewhere = content.replace("http://www.w3.org/", "");
+            assert!(!elsewhere.contains("http://") && !elsewhere.contains("https://"));
+        }
+        assert!(asked_for.len() > 5);
+        for name in &asked_for {
+            assert!(known.contains(name), "{name}");
+        }
+        for name in &known {
+            assert!(asked_for.contains(name), "nobody asks for {name}");
+        }
+    }
+}

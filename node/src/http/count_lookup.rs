@@ -1,0 +1,184 @@
+//! Proposes requests that contain late counts: looks each count up in the ledger first, and again if `apply` finds the look-up stale.
+//!
+//! Look-ups run on blocking threads, hold no lock on the state, and take turns on one core, so other writes do not wait for them.
+
+use std::sync::Arc;
+
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_model::{Command, CountBasis, CountLookup, Inventory, ItemId, Refusal, Request, Seq, StoreId};
+use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted, wall_clock};
+use parking_lot::{Mutex, MutexGuard};
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout_at};
+
+use super::App;
+use super::write_path::Attempt;
+use crate::blocking::blocking;
+use crate::errors::{of_ledger_error, of_read_error, of_submit_error};
+
+/// The most requests whose look-ups occupy a blocking thread. Others wait without one, which leaves the pool to the disk.
+const MAX_THREADS: usize = 8;
+
+/// A look-up yields the core after reading this many records, so that a long one does not delay short ones.
+const RECORDS_PER_TURN: u64 = 256;
+
+/// Limits the processor time and threads that look-ups use.
+#[derive(Clone)]
+pub struct LookupLimiter {
+    threads: Arc<Semaphore>,
+    turn: Arc<Mutex<()>>,
+}
+
+impl Default for LookupLimiter {
+    fn default() -> Self {
+        Self { threads: Arc::new(Semaphore::new(MAX_THREADS)), turn: Arc::default() }
+    }
+}
+
+/// Looks up the counts among `requests`, proposes all of them as one entry, and returns one reply for each.
+pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
+    let mut submitted = match attempt(app, requests.clone(), deadline).await {
+        Attempt::Done(submitted) => submitted,
+        failed => return failed,
+    };
+    loop {
+        let is_stale = |position: &usize| submitted.replies[*position].result == Err(Refusal::StaleLookup);
+        let stale: Vec<usize> = (0..requests.len()).filter(is_stale).collect();
+        if stale.is_empty() {
+            return Attempt::Done(submitted);
+        }
+        // A late count has the same effect wherever it is in the log, so it may follow the rest of its batch.
+        let counts = stale.iter().map(|&position| requests[position].clone()).collect();
+        match attempt(app, counts, deadline).await {
+            Attempt::Done(retried) => {
+                submitted.applied_seq = retried.applied_seq;
+                for (position, reply) in stale.into_iter().zip(retried.replies) {
+                    submitted.replies[position] = reply;
+                }
+            }
+            failed if stale.len() == requests.len() => return failed,
+            // Part of the batch was applied, so the client must not be told that nothing was.
+            _ => return Attempt::Refused(of_submit_error(&SubmitError::OutcomeUnknown)),
+        }
+    }
+}
+
+async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
+    let replica = app.replica();
+    let left = || deadline.saturating_duration_since(Instant::now());
+    let other_leader = || replica.leading().filter(|leader| leader.id != replica.me().id);
+    if let Some(leader) = other_leader() {
+        return Attempt::Elsewhere(leader);
+    }
+    // The look-up must include every acknowledged write, or a valid `asOfSeq` would appear to be ahead.
+    if let Err(error) = replica.read_barrier(left()).await {
+        return Attempt::Refused(of_read_error(&error));
+    }
+    if let Some(leader) = other_leader() {
+        return Attempt::Elsewhere(leader);
+    }
+    let looked_up = timeout_at(deadline, look_up(app, requests, deadline)).await;
+    match looked_up.unwrap_or_else(|_| Err(timed_out())) {
+        Ok(mut requests) => Attempt::of_submit(replica.submit(&mut requests, left()).await),
+        Err(problem) => Attempt::Refused(problem),
+    }
+}
+
+async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Result<Vec<Request>, Problem> {
+    let (replica, LookupLimiter { threads, turn }) = (app.replica().clone(), app.lookups().clone());
+    let thread = threads.acquire_owned().await.expect("the semaphore is never closed");
+    let work = move || {
+        let (_thread, mut turn) = (thread, Turn { guard: turn.lock(), steps: 0, deadline });
+        for request in requests.iter_mut().filter(|request| request.command.needs_lookup()) {
+            turn.step()?;
+            attach(&replica, &mut request.command, &mut turn)?;
+        }
+        Ok(requests)
+    };
+    blocking(work).await?
+}
+
+/// One request's use of the core that look-ups share.
+struct Turn<'a> {
+    guard: MutexGuard<'a, ()>,
+    steps: u64,
+    deadline: Instant,
+}
+
+impl Turn<'_> {
+    /// Counts one unit of work. At the end of a turn, lets waiting look-ups run and checks the deadline.
+    fn step(&mut self) -> Result<(), Problem> {
+        self.steps += 1;
+        if self.steps.is_multiple_of(RECORDS_PER_TURN) {
+            MutexGuard::bump(&mut self.guard);
+            if Instant::now() >= self.deadline {
+                return Err(timed_out());
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Why a look-up ended early.
+enum Interrupted {
+    /// The ledger was trimmed meanwhile, or this member has lost its beginning. Only this count is affected.
+    Trimmed(Seq),
+    Failed(Problem),
+}
+
+/// Attaches the look-up that the model version in force needs.
+fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Result<(), Problem> {
+    let Some(query) = replica.read(|inventory| inventory.count_query(command, wall_clock())) else {
+        if let Command::Count { store, item, as_of: Some(basis), .. } = command {
+            *basis = version_2_basis(replica, store, item, basis.seq)?;
+        }
+        return Ok(());
+    };
+    let mut ledger = replica.ledger_reader();
+    let read = |seq| {
+        turn.step().map_err(Interrupted::Failed)?;
+        ledger.read(seq).map_err(|error| match error {
+            LedgerError::Compacted { oldest } => Interrupted::Trimmed(oldest),
+            error => Interrupted::Failed(of_ledger_error(&error)),
+        })
+    };
+    command.attach_lookup(match query.run(read) {
+        Ok(lookup) => lookup,
+        Err(Interrupted::Trimmed(oldest)) => CountLookup::OutOfReach { oldest },
+        Err(Interrupted::Failed(problem)) => return Err(problem),
+    });
+    Ok(())
+}
+
+/// A row's on hand right after `seq`, which model versions 1 and 2 need for a count with `asOfSeq`.
+fn version_2_basis(
+    replica: &Replica,
+    store: &StoreId,
+    item: &ItemId,
+    seq: Seq,
+) -> Result<CountBasis, Problem> {
+    if seq > replica.applied_seq() {
+        // The sequence might be committed by the time the count is applied, and must still be refused then.
+        return Ok(CountBasis { seq: Seq(u64::MAX), on_hand: None });
+    }
+    let row = replica.read(|inventory| inventory.row(store, item));
+    // A row that has not moved since needs no ledger, which may be trimmed.
+    if let Some(row) = row.as_ref().filter(|row| row.last_seq <= seq) {
+        return Ok(CountBasis { seq, on_hand: Some(row.on_hand()) });
+    }
+    let on_hand = match row.map(|row| replica.at(row.last_seq, seq)) {
+        None => None,
+        Some(Ok(movement)) => movement.map(|movement| movement.on_hand()),
+        // Trimmed on every member: the model refuses it. Otherwise this node has lost part of its ledger.
+        Some(Err(LedgerError::Compacted { oldest })) if oldest <= replica.read(Inventory::ledger_start) => {
+            None
+        }
+        Some(Err(error)) => return Err(of_ledger_error(&error)),
+    };
+    Ok(CountBasis { seq, on_hand })
+}
+
+fn timed_out() -> Problem {
+    let detail = "nothing was applied: the counts could not be looked up in the ledger in time; retry, with fewer counts per request";
+    Problem::new(ErrorCode::Overloaded, detail)
+}

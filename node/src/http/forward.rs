@@ -1,0 +1,214 @@
+//! The node's HTTP client. The write path uses it to forward requests to the leader, and `routes::nodes` to query the other
+//! members and the sync service.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::{Body, Bytes};
+use axum::http::header::AUTHORIZATION;
+use axum::http::request::Parts;
+use axum::http::{HeaderName, HeaderValue, Request, StatusCode, Uri};
+use axum::response::Response;
+use holdfast_api::{CLIENT_IDLE_LIMIT, ErrorCode, PROBLEM_JSON, Problem, header};
+use holdfast_http::response::problem;
+use holdfast_replica::{Detours, Member};
+use holdfast_tls::{ClientConfig, Tls};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::{TokioExecutor, TokioTimer};
+use parking_lot::Mutex;
+use tokio::time::timeout;
+
+use crate::auth::AuditedByLeader;
+
+/// How long a connection to the leader may take.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(1000);
+
+/// How long another process may take to say how it stands.
+pub const LOOK_TIMEOUT: Duration = Duration::from_millis(1000);
+
+/// What another process said.
+pub struct Looked {
+    /// The status.
+    pub status: u16,
+    /// What the body is: JSON, or a problem.
+    pub content_type: &'static str,
+    /// The body.
+    pub body: Bytes,
+}
+
+/// What became of a forwarded request.
+pub enum Forwarded {
+    /// The leader's answer.
+    Answer(Response),
+    /// The leader cannot be reached, or does not lead any more: nothing was done.
+    NotTaken,
+    /// It was sent, and no answer came.
+    Unknown,
+}
+
+/// Pools of connections to leaders.
+pub struct Forwarder {
+    pool: Pool,
+    detours: Detours,
+}
+
+enum Pool {
+    Plain(Client<HttpConnector, Body>),
+    Secure(Box<SecurePool>),
+}
+
+/// Connections over TLS.
+type SecureClient = Client<HttpsConnector<HttpConnector>, Body>;
+
+/// A pool over TLS, made anew when the certificates change.
+struct SecurePool {
+    tls: Tls,
+    made: Mutex<(Arc<ClientConfig>, SecureClient)>,
+}
+
+impl SecurePool {
+    fn new(tls: Tls) -> Self {
+        let config = tls.client();
+        let client = secure_client(&config);
+        Self { tls, made: Mutex::new((config, client)) }
+    }
+
+    fn client(&self) -> SecureClient {
+        let config = self.tls.client();
+        let mut made = self.made.lock();
+        if !Arc::ptr_eq(&made.0, &config) {
+            *made = (config.clone(), secure_client(&config));
+        }
+        made.1.clone()
+    }
+}
+
+fn secure_client(config: &ClientConfig) -> SecureClient {
+    let mut connector = connector();
+    connector.enforce_http(false);
+    let secure = HttpsConnectorBuilder::new().with_tls_config(config.clone()).https_only();
+    pool().build(secure.enable_http1().wrap_connector(connector))
+}
+
+fn connector() -> HttpConnector {
+    let mut connector = HttpConnector::new();
+    connector.set_nodelay(true);
+    connector.set_connect_timeout(Some(CONNECT_TIMEOUT));
+    connector
+}
+
+fn pool() -> hyper_util::client::legacy::Builder {
+    let mut pool = Client::builder(TokioExecutor::new());
+    pool.pool_timer(TokioTimer::new()).pool_idle_timeout(CLIENT_IDLE_LIMIT);
+    pool
+}
+
+impl Forwarder {
+    /// A pool with no connection yet; over TLS where the leader speaks it, as this node does.
+    pub fn new(detours: Detours, tls: Option<Tls>) -> Self {
+        let pool = match tls {
+            None => Pool::Plain(pool().build(connector())),
+            Some(tls) => Pool::Secure(Box::new(SecurePool::new(tls))),
+        };
+        Self { pool, detours }
+    }
+
+    /// How the addresses of nodes begin.
+    fn scheme(&self) -> &'static str {
+        match self.pool {
+            Pool::Plain(_) => "http",
+            Pool::Secure(_) => "https",
+        }
+    }
+
+    async fn ask(&self, request: Request<Body>) -> Result<Response, hyper_util::client::legacy::Error> {
+        let response = match &self.pool {
+            Pool::Plain(client) => client.request(request).await,
+            Pool::Secure(pool) => pool.client().request(request).await,
+        };
+        response.map(|response| response.map(Body::new))
+    }
+
+    /// Asks a process for JSON at a path, of `max_bytes` at most, as whoever has these credentials.
+    ///
+    /// # Errors
+    /// Why there is no answer, as the end of a sentence about that process.
+    pub async fn look(
+        &self,
+        address: &str,
+        path: &str,
+        credentials: Option<&HeaderValue>,
+        max_bytes: usize,
+    ) -> Result<Looked, String> {
+        let address = self.detours.get(address).map_or(address, String::as_str);
+        let mut request = Request::get(format!("{}://{address}{path}", self.scheme()));
+        if let Some(credentials) = credentials {
+            request = request.header(AUTHORIZATION, credentials);
+        }
+        let request = request.body(Body::empty());
+        let request = request.map_err(|error| format!("cannot be asked: {error}"))?;
+        let answer = async {
+            let response = self.ask(request).await.map_err(|_| "cannot be reached".to_owned())?;
+            let status = response.status().as_u16();
+            let body = axum::body::to_bytes(response.into_body(), max_bytes).await;
+            let body = body.map_err(|_| "broke off its answer".to_owned())?;
+            let content_type = if status < 400 { "application/json" } else { PROBLEM_JSON };
+            Ok(Looked { status, content_type, body })
+        };
+        timeout(LOOK_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
+    }
+
+    /// Sends a request on to the leader, which works on it for `left` at most.
+    pub async fn forward(&self, leader: &Member, parts: &Parts, body: Bytes, left: Duration) -> Forwarded {
+        let address = self.detours.get(&leader.http).unwrap_or(&leader.http);
+        let target = format!("{}://{address}{}", self.scheme(), path(&parts.uri));
+        let Some(request) = request_to(target, parts, body, left) else { return Forwarded::NotTaken };
+        let sent = self.ask(request).await;
+        match sent {
+            Ok(mut response) => {
+                let is_not_leading = response.status() == StatusCode::SERVICE_UNAVAILABLE
+                    && response.headers().get(NOT_TAKEN).is_some();
+                response.extensions_mut().insert(AuditedByLeader);
+                if is_not_leading { Forwarded::NotTaken } else { Forwarded::Answer(response) }
+            }
+            Err(error) if error.is_connect() => Forwarded::NotTaken,
+            Err(_) => Forwarded::Unknown,
+        }
+    }
+
+    /// The address of the leader as a redirect's target; the path and query stay.
+    pub fn location(&self, leader: &Member, uri: &Uri) -> Option<HeaderValue> {
+        HeaderValue::try_from(format!("{}://{}{}", self.scheme(), leader.http, path(uri))).ok()
+    }
+}
+
+/// Set on the answer to a forwarded request that was not taken: the node that forwarded it may look for the leader again.
+const NOT_TAKEN: HeaderName = HeaderName::from_static("holdfast-not-taken");
+
+/// The answer to a forwarded request that reached a node that does not lead.
+pub fn not_taken() -> Response {
+    let mut response = problem(&Problem::new(ErrorCode::NoLeader, "leadership is changing"));
+    response.headers_mut().insert(NOT_TAKEN, HeaderValue::from_static("1"));
+    response
+}
+
+/// Whether a request was forwarded already.
+pub fn was_forwarded(parts: &Parts) -> bool {
+    parts.headers.contains_key(header::FORWARDED)
+}
+
+fn path(uri: &Uri) -> &str {
+    uri.path_and_query().map_or("/", |path| path.as_str())
+}
+
+fn request_to(target: String, parts: &Parts, body: Bytes, left: Duration) -> Option<Request<Body>> {
+    let mut request = Request::builder().method(parts.method.clone()).uri(target);
+    let kept = ["content-type", "accept", "authorization", header::IDEMPOTENCY_KEY, header::TRACEPARENT];
+    for (name, value) in kept.iter().filter_map(|name| parts.headers.get(*name).map(|value| (*name, value))) {
+        request = request.header(name, value);
+    }
+    request = request.header(header::FORWARDED, "1").header(header::TIMEOUT_MS, header::timeout_ms(left));
+    request.body(Body::from(body)).ok()
+}

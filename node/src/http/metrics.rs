@@ -1,0 +1,170 @@
+//! Renders the node's metrics in the Prometheus format for `GET /metrics`.
+//!
+//! Every node reports the cluster-wide figures (holds, refusals, the ledger) from the state that it has applied. An alert
+//! or a panel must therefore take their maximum across nodes, not their sum.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_metrics::{Text, process};
+use holdfast_model::Stats;
+use holdfast_replica::{Role, Status};
+
+use super::App;
+
+/// Answers that were problems, by code.
+pub struct Problems(Vec<AtomicU64>);
+
+impl Problems {
+    /// None so far.
+    pub fn new() -> Self {
+        Self(ErrorCode::ALL.iter().map(|_| AtomicU64::new(0)).collect())
+    }
+
+    /// One more.
+    pub fn count(&self, code: ErrorCode) {
+        holdfast_metrics::one(&self.0[code as usize]);
+    }
+
+    /// Those that there were any of.
+    fn by_code(&self) -> impl Iterator<Item = (ErrorCode, u64)> {
+        let counts = self.0.iter().map(|count| count.load(Ordering::Relaxed));
+        ErrorCode::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)
+    }
+}
+
+/// All numbers as text.
+pub fn text(app: &App) -> String {
+    let mut out = Text::default();
+    let status = app.replica().status();
+    let stats = app.replica().read(holdfast_model::Inventory::stats);
+    consensus(&mut out, app, &status);
+    commands(&mut out, app, &status);
+    times(&mut out, app);
+    sizes(&mut out, &status);
+    state(&mut out, &stats);
+    refusals(&mut out, app);
+    feed(&mut out, app, &status);
+    process(&mut out);
+    out.into_string()
+}
+
+fn consensus(out: &mut Text, app: &App, status: &Status) {
+    let (id, version) = (status.me.id.to_string(), env!("CARGO_PKG_VERSION"));
+    let cluster = status.cluster_id.as_deref().unwrap_or_default();
+    out.gauges("holdfast_node_info", "Which node this is, and of which cluster and release.")
+        .value(&[("node", &id), ("cluster", cluster), ("version", version)], 1);
+    let leads = status.role == Role::Leader;
+    out.gauge("holdfast_leader", "Whether this node leads.", u8::from(leads));
+    let knows = u8::from(status.leader.is_some());
+    out.gauge("holdfast_leader_known", "Whether this node knows of a leader.", knows);
+    out.gauge("holdfast_term", "The consensus protocol's term.", status.term);
+    let changes = app.replica().meters().leader_changes.load(Ordering::Relaxed);
+    out.counter("holdfast_leader_changes_total", "How often this node learned of another leader.", changes);
+    out.gauge(
+        "holdfast_stopped",
+        "Whether this node has stopped by itself.",
+        u8::from(status.stopped.is_some()),
+    );
+    let is_low = u8::from(app.storage().is_low());
+    out.gauge("holdfast_storage_low", "Whether too little room is left for anything new.", is_low);
+    out.gauge("holdfast_members", "Members of the cluster.", status.members.len());
+    let voters = status.members.iter().filter(|member| member.voter).count();
+    out.gauge("holdfast_voters", "Members of the cluster that have a vote.", voters);
+    let mut lag = out.gauges(
+        "holdfast_peer_lag_entries",
+        "Entries of the log that a member is not known to have; told by the leader alone.",
+    );
+    for member in status.members.iter().filter(|member| leads && member.member.id != status.me.id) {
+        let behind = status.last_log_index.saturating_sub(member.matched_index.unwrap_or_default());
+        lag.value(&[("peer", &member.member.id.to_string())], behind);
+    }
+}
+
+fn commands(out: &mut Text, app: &App, status: &Status) {
+    let meters = app.replica().meters();
+    let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+    out.counters("holdfast_proposals_total", "Commands that this node proposed, by what became of them.")
+        .value(&[("outcome", "applied")], load(&meters.applied_here))
+        .value(&[("outcome", "not_handed")], load(&meters.not_handed))
+        .value(&[("outcome", "unknown")], load(&meters.unknown));
+    let about = "Commands that this node applied, whoever proposed them.";
+    out.counter("holdfast_commands_applied_total", about, load(&meters.commands));
+    out.gauge("holdfast_commands_queued", "Commands that wait to be proposed.", status.queued);
+    out.histograms("holdfast_entry_commands", "Commands in an entry that this node proposed.")
+        .sizes(&[], &meters.entry_commands);
+}
+
+fn times(out: &mut Text, app: &App) {
+    let (replica, meters) = (app.replica(), app.replica().meters());
+    let about = "From when an entry was handed to the log until it was applied, on the leader.";
+    out.histograms("holdfast_commit_seconds", about).seconds(&[], &meters.commit);
+    out.histograms("holdfast_apply_seconds", "Applying an entry, with its part of the ledger.")
+        .seconds(&[], &meters.apply);
+    out.histograms("holdfast_fsync_seconds", "Making durable what was written to the log together.")
+        .seconds(&[], replica.syncs());
+    let about = "Calls to a peer that it answered; those with entries include its own fsync.";
+    let mut calls = out.histograms("holdfast_peer_round_trip_seconds", about);
+    for (peer, channel, times) in meters.round_trips() {
+        calls.seconds(&[("peer", &peer.to_string()), ("channel", channel)], &times);
+    }
+}
+
+fn sizes(out: &mut Text, status: &Status) {
+    for (name, help, value) in [
+        ("holdfast_log_last_index", "Last entry in the log.", status.last_log_index),
+        ("holdfast_applied_index", "Last entry that was applied.", status.applied_index),
+        ("holdfast_applied_seq", "Last record of the ledger.", status.applied_seq.0),
+        ("holdfast_snapshot_index", "Last entry in the newest snapshot.", status.snapshot_index),
+        ("holdfast_purged_index", "Last entry that was cut from the log.", status.purged_index),
+        ("holdfast_log_size_bytes", "The log on disk.", status.log_size_bytes),
+        ("holdfast_snapshot_size_bytes", "The newest snapshot on disk.", status.snapshot_size_bytes),
+        ("holdfast_ledger_size_bytes", "The ledger on disk.", status.ledger_size_bytes),
+    ] {
+        out.gauge(name, help, value);
+    }
+}
+
+fn state(out: &mut Text, stats: &Stats) {
+    out.gauge("holdfast_rows", "Stock rows.", stats.rows);
+    out.gauges("holdfast_holds", "Holds that are open or still remembered, by status.")
+        .value(&[("status", "held")], stats.holds_open)
+        .value(&[("status", "confirmed")], stats.holds_confirmed)
+        .value(&[("status", "released")], stats.holds_released)
+        .value(&[("status", "expired")], stats.holds_expired);
+    let about = "Open holds whose deadline has passed and that have not been ended yet.";
+    out.gauge("holdfast_holds_due", about, stats.holds_due);
+    out.gauges("holdfast_orders", "Orders that are still remembered, by whether they may be paid.")
+        .value(&[("status", "placed")], stats.orders_placed)
+        .value(&[("status", "ended")], stats.orders_ended);
+    for (name, help, value) in [
+        ("holdfast_refunds_due", "Orders for which money is owed.", stats.refunds_due),
+        ("holdfast_transfers_open", "Transfers with goods under way.", stats.transfers_open),
+        ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
+        ("holdfast_dead_letters", "Dead letters.", stats.dead_letters),
+        ("holdfast_keys", "Idempotency keys that are remembered.", stats.keys),
+        ("holdfast_events", "Events of stores that are remembered.", stats.events),
+    ] {
+        out.gauge(name, help, value);
+    }
+}
+
+fn refusals(out: &mut Text, app: &App) {
+    let about = "Commands that this node applied and that were refused, by code.";
+    let mut refused = out.counters("holdfast_refusals_total", about);
+    for (refusal, count) in app.replica().meters().refusals() {
+        refused.value(&[("code", Problem::from(&refusal).code.as_str())], count);
+    }
+    let mut problems =
+        out.counters("holdfast_problems_total", "Answers of this node that were problems, by code.");
+    for (code, count) in app.problems().by_code() {
+        problems.value(&[("code", code.as_str())], count);
+    }
+}
+
+fn feed(out: &mut Text, app: &App, status: &Status) {
+    let (subscribers, slowest) = app.feed().subscribers();
+    out.gauge("holdfast_feed_subscribers", "Subscribers of the feed on this node.", subscribers);
+    let lag = slowest.map_or(0, |seq| status.applied_seq.0.saturating_sub(seq.0));
+    out.gauge("holdfast_feed_lag_records", "Records that the slowest subscriber has not taken.", lag);
+}

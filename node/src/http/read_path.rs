@@ -1,0 +1,37 @@
+//! The steps that the handlers of read requests share: parsing the query, and waiting for the requested consistency.
+
+use axum::http::Uri;
+use holdfast_api::Problem;
+use holdfast_http::query::{Params, QueryRules};
+use holdfast_http::response::malformed;
+
+use super::App;
+use crate::errors::of_read_error;
+
+/// Every route of the node accepts `consistency`, and none ignores a repeated parameter.
+const RULES: QueryRules =
+    QueryRules { rejects_duplicates: true, always_known: &["consistency"], reports_limit_as_number: true };
+
+/// Parses the query of a URI whose route accepts the parameters in `known`.
+///
+/// # Errors
+/// When a parameter cannot be read, is given twice, or is not known: none may be ignored silently.
+pub fn parse_query(uri: &Uri, known: &[&str]) -> Result<Params, Problem> {
+    Params::parse(uri, known, RULES)
+}
+
+/// Waits until this node may serve the read. A `local` read proceeds at once. A `linearizable` read, the default, waits until the
+/// state includes everything that was acknowledged before the request.
+///
+/// # Errors
+/// When the read barrier does not pass in time, or `consistency` has another value.
+pub async fn await_consistency(app: &App, params: &Params) -> Result<(), Problem> {
+    match params.text("consistency") {
+        Some("local") => Ok(()),
+        None | Some("linearizable") => {
+            let barrier = app.replica().read_barrier(app.request_timeout()).await;
+            barrier.map_err(|error| of_read_error(&error))
+        }
+        Some(other) => Err(malformed(format!("consistency must be linearizable or local, got {other:?}"))),
+    }
+}

@@ -1,0 +1,93 @@
+//! `GET /cluster/backup`: streams a backup of this node. Nothing waits for the client, and at most a few mebibytes are
+//! buffered.
+
+use axum::Router;
+use axum::body::{Body, Bytes};
+use axum::extract::State;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, Uri};
+use axum::response::Response;
+use axum::routing::get;
+use futures_util::stream;
+use holdfast_api::{ErrorCode, OCTET_STREAM, Problem};
+use holdfast_http::response::problem;
+use holdfast_replica::backup::{Backup, BackupError};
+use tokio::sync::OwnedSemaphorePermit;
+
+use crate::auth::Audited;
+use crate::blocking::blocking;
+use crate::errors::of_ledger_error;
+use crate::feed::Patience;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new().route("/cluster/backup", get(backup))
+}
+
+/// A backup has everything, the secrets of webhooks included: it is written down who takes one.
+async fn backup(State(app): State<App>, parts: Parts) -> Response {
+    let response = begin(&app, &parts.uri).await.unwrap_or_else(|refused| problem(&refused));
+    Audited::new(&parts).write(&response);
+    response
+}
+
+async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
+    let params = parse_query(uri, &["since"])?;
+    let since = params.text("since").map(str::to_owned);
+    let room = app.admit_backup()?;
+    await_consistency(app, &params).await?;
+    let replica = app.replica().clone();
+    let begun = blocking(move || replica.backup(since.as_deref())).await?;
+    let backup = begun.map_err(|error| of_backup_error(&error))?;
+    tracing::info!(seq = backup.head().end.seq.0, is_full = backup.head().base.is_none(), "a backup is made");
+    let patience = Patience::new(app.feed().options().stall);
+    let sent = Sent { app: app.clone(), backup: Some(backup), patience, _room: room };
+    let body = stream::unfold(sent, |mut sent| async move {
+        let part = sent.next().await.transpose()?;
+        Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was broken off")), sent))
+    });
+    let mut response = Response::new(Body::from_stream(body));
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(OCTET_STREAM));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    Ok(response)
+}
+
+/// A backup on its way to its reader.
+struct Sent {
+    app: App,
+    /// None once it was given whole, or failed.
+    backup: Option<Backup>,
+    patience: Patience,
+    _room: OwnedSemaphorePermit,
+}
+
+impl Sent {
+    /// The next part. An error breaks the connection off, so that nobody takes what came for a whole backup.
+    async fn next(&mut self) -> std::io::Result<Option<Bytes>> {
+        let Some(mut backup) = self.backup.take() else { return Ok(None) };
+        let failed = |problem: Problem| std::io::Error::other(problem.detail);
+        self.patience.check().map_err(failed)?;
+        if let Some(end) = self.app.feed().ended() {
+            return Err(failed(end.clone()));
+        }
+        let part = blocking(move || backup.next_part().map(|part| (part, backup))).await.map_err(failed)?;
+        let (part, backup) = part.map_err(std::io::Error::other)?;
+        self.backup = Some(backup);
+        self.patience.give();
+        Ok(part.map(Bytes::from))
+    }
+}
+
+/// Why there is no backup.
+fn of_backup_error(error: &BackupError) -> Problem {
+    match error {
+        BackupError::Ledger(error) => of_ledger_error(error),
+        BackupError::Base(detail) => Problem::new(ErrorCode::BackupBase, detail.as_str()),
+        BackupError::NoCluster => Problem::new(ErrorCode::NoLeader, error.to_string()),
+        BackupError::Disk(_) => Problem::new(ErrorCode::BackupFailed, error.to_string()),
+    }
+}

@@ -1,0 +1,160 @@
+//! `POST /batch`: many commands in one request and one log entry.
+
+use axum::Router;
+use axum::extract::{Request, State};
+use axum::response::Response;
+use axum::routing::post;
+use holdfast_api::{
+    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
+    OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
+};
+use holdfast_http::BODIES_BYTES;
+use holdfast_http::response::{json, malformed, problem, with_body};
+use holdfast_model::{
+    Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
+};
+use holdfast_replica::Submitted;
+
+use crate::auth::Asker;
+use crate::http::App;
+use crate::http::reply::of_refusal;
+use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_for};
+
+/// The largest body of a batch in JSON, in bytes.
+const MAX_BATCH_BYTES: usize = 64 << 20;
+
+/// The largest body of a batch in the compact encoding, in bytes: 1.6 KiB for each of the most commands. Some bytes of it
+/// can stand for twenty times as many in memory.
+const MAX_COMPACT_BYTES: usize = 16 << 20;
+
+/// The longest key of a whole batch, in bytes.
+const MAX_BATCH_KEY_BYTES: usize = 240;
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new().route("/batch", post(batch))
+}
+
+async fn batch(State(app): State<App>, request: Request) -> Response {
+    let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
+    let buffered = match BufferedRequest::read(&app, request, max_bytes).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    let is_octets = is_octets(&buffered.parts.headers);
+    let requests = match read_commands(&buffered, is_octets) {
+        Ok(requests) => requests,
+        Err(refused) => return problem(&refused),
+    };
+    if requests.is_empty() {
+        if let Err(refused) = buffered.validate_routing_headers(&app) {
+            return problem(&refused);
+        }
+        return answer(
+            &app,
+            is_octets,
+            &[],
+            &Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() },
+        );
+    }
+    // What a few bytes stand for may be large, and waits for its turn.
+    let bytes = app.replica().read(|inventory| inventory.memory_bytes(&requests));
+    if bytes > BODIES_BYTES {
+        let detail = format!("what the commands bring and name may take {BODIES_BYTES} bytes: send fewer");
+        return problem(&Problem::new(ErrorCode::TooLarge, detail));
+    }
+    let Some(_held) = app.bodies().take(bytes) else {
+        return problem(&Problem::new(ErrorCode::Overloaded, "other batches are being worked on"));
+    };
+    let created: Vec<bool> = requests.iter().map(|request| makes_something(&request.command)).collect();
+    execute_all(&app, &buffered, requests, |submitted| answer(&app, is_octets, &created, &submitted)).await
+}
+
+fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<ModelRequest>, Problem> {
+    let commands = if is_octets {
+        let codec::AtMost(commands): WireBatch =
+            codec::decode_fast(&buffered.body).map_err(|error| unreadable(&error.to_string()))?;
+        for (place, one) in commands.iter().enumerate() {
+            check_post_url_in(&one.command)
+                .map_err(|error| malformed(format!("command {place}: {error}")))?;
+        }
+        commands
+    } else {
+        let body: BatchBody = buffered.json().map_err(|problem| match problem.code {
+            ErrorCode::Malformed if problem.detail.contains(codec::TOO_MANY) => unreadable(&problem.detail),
+            _ => problem,
+        })?;
+        body.commands
+    };
+    if let Some(place) = commands.iter().position(|one| is_administrative(&one.command)) {
+        return Err(malformed(format!("command {place} does not belong in a batch")));
+    }
+    let key_of_batch = key_of(buffered)?;
+    let mut requests = Vec::with_capacity(commands.len());
+    for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
+        // A key of the whole batch makes one for each command that has none.
+        let key = idempotency_key.or_else(|| key_of_batch.map(|text| format!("{text}#{place}")));
+        requests.push(request_for(command, "batch", key.as_deref(), Asker::of(&buffered.parts))?);
+    }
+    Ok(requests)
+}
+
+/// A body that holds no batch, or one with too many commands.
+fn unreadable(error: &str) -> Problem {
+    if error.contains(codec::TOO_MANY) {
+        let detail = format!("a batch may have {MAX_BATCH_COMMANDS} commands");
+        return Problem::new(ErrorCode::TooLarge, detail);
+    }
+    malformed(format!("the body cannot be read: {error}"))
+}
+
+/// The key of the whole batch: short enough to have a command's place added.
+fn key_of(buffered: &BufferedRequest) -> Result<Option<&str>, Problem> {
+    let Some(value) = buffered.parts.headers.get(header::IDEMPOTENCY_KEY) else { return Ok(None) };
+    let text = value.to_str().ok().filter(|text| !text.is_empty() && text.len() <= MAX_BATCH_KEY_BYTES);
+    let wrong = || {
+        malformed(format!(
+            "the Idempotency-Key of a batch must have 1 to {MAX_BATCH_KEY_BYTES} printable ASCII characters"
+        ))
+    };
+    text.map(Some).ok_or_else(wrong)
+}
+
+/// Commands that change the cluster rather than stock.
+fn is_administrative(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::Tick
+            | Command::Configure { .. }
+            | Command::TrimLedger { .. }
+            | Command::RaiseModelVersion { .. }
+            | Command::ApiKey { .. }
+    )
+}
+
+/// Commands that make something are answered with 201.
+fn makes_something(command: &Command) -> bool {
+    matches!(
+        command,
+        Command::CreateSku { .. }
+            | Command::Reserve { .. }
+            | Command::Transfer { .. }
+            | Command::Order { action: OrderAction::Place { .. }, .. }
+            | Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. }
+            | Command::DeadLetter { action: LetterAction::Keep { .. }, .. }
+    )
+}
+
+fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {
+    if is_octets {
+        return with_body(200, OCTET_STREAM, codec::encode_fast(&submitted.replies));
+    }
+    let outcomes = submitted.replies.iter().zip(created).map(|(reply, &created)| {
+        let mut outcome = BatchOutcome::of(reply, created);
+        if let Err(refusal) = &reply.result {
+            outcome.body = AnswerBody::Problem(of_refusal(app, refusal));
+        }
+        outcome
+    });
+    json(200, &BatchResult { outcomes: outcomes.collect() })
+}

@@ -1,0 +1,112 @@
+//! Handles many write requests sent as one, which pays the HTTP overhead once. They run concurrently, so that their
+//! commands share a log entry, and each gets the response that it would have got on its own.
+
+use axum::extract::{Extension, Request, State};
+use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
+use axum::http::{HeaderMap, HeaderValue, Method};
+use axum::response::Response;
+use axum::routing::post;
+use axum::{Router, body};
+use futures_util::future::join_all;
+use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
+use holdfast_http::Delayed;
+use holdfast_http::response::{malformed, problem, with_body};
+use holdfast_model::codec;
+
+use super::dispatch::dispatch;
+use crate::http::App;
+use crate::http::write_path::{BufferedRequest, is_octets};
+
+/// The largest body, in bytes: 4 KiB for each of the most requests. What they are answered with is in memory at once.
+const MAX_BYTES: usize = 4 << 20;
+
+/// The router that answers each request.
+#[derive(Clone)]
+pub struct Each(pub Router);
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new().route(CALLS_PATH, post(calls))
+}
+
+async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request: Request) -> Response {
+    let buffered = match BufferedRequest::read(&app, request, MAX_BYTES).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    if !is_octets(&buffered.parts.headers) {
+        let detail = format!("the content type must be {OCTET_STREAM}");
+        return problem(&Problem::new(ErrorCode::UnsupportedMediaType, detail));
+    }
+    let WireCalls(calls) = match codec::decode(&buffered.body) {
+        Ok(calls) => calls,
+        Err(error) => return problem(&malformed(format!("the body cannot be read: {error}"))),
+    };
+    let credentials = buffered.parts.headers.get(AUTHORIZATION);
+    let delay = buffered.parts.extensions.get::<Delayed>().copied();
+    let answers =
+        join_all(calls.into_iter().map(|call| execute(&app, &each, credentials, delay, call))).await;
+    let mut response = with_body(200, OCTET_STREAM, codec::encode(&answers));
+    // Each was counted by itself, and says what is left: then this one does not count.
+    let limits = answers.last().map(|answer| answer.headers.iter()).into_iter().flatten();
+    for (name, value) in limits.filter(|(name, _)| name.starts_with(header::RATE_LIMIT)) {
+        if let (Ok(name), Ok(value)) = (name.parse::<axum::http::HeaderName>(), HeaderValue::from_str(value))
+        {
+            response.headers_mut().insert(name, value);
+        }
+    }
+    response
+}
+
+async fn execute(
+    app: &App,
+    Each(router): &Each,
+    credentials: Option<&HeaderValue>,
+    delay: Option<Delayed>,
+    call: WireCall,
+) -> WireAnswer {
+    let response = match request(credentials, call) {
+        Ok(mut request) => {
+            if let Some(delay) = delay {
+                request.extensions_mut().insert(delay);
+            }
+            let Ok(response) = dispatch(app.clone(), router.clone(), request).await;
+            response
+        }
+        Err(refused) => problem(&refused),
+    };
+    let (parts, body) = response.into_parts();
+    // It was made whole, and nothing holds it up.
+    let body = body::to_bytes(body, usize::MAX).await.unwrap_or_default();
+    WireAnswer {
+        status: parts.status.as_u16(),
+        headers: texts(&parts.headers),
+        // JSON is UTF-8.
+        body: String::from_utf8(body.into()).unwrap_or_default(),
+    }
+}
+
+fn texts(headers: &HeaderMap) -> Vec<(String, String)> {
+    let text = |value: &HeaderValue| value.to_str().unwrap_or_default().to_owned();
+    headers.iter().map(|(name, value)| (name.as_str().to_owned(), text(value))).collect()
+}
+
+/// One of them as the request that it stands for.
+///
+/// # Errors
+/// When it is none, or no change: what is looked at may be a stream that never ends.
+fn request(credentials: Option<&HeaderValue>, call: WireCall) -> Result<Request, Problem> {
+    let WireCall { method, path, headers, body } = call;
+    let method: Method = method.parse().map_err(|_| malformed(format!("{method:?} is no method")))?;
+    if method.is_safe() || path == CALLS_PATH {
+        return Err(malformed(format!("{method} {path} cannot be asked for together with others")));
+    }
+    let mut request = Request::builder().method(method).uri(path).header(CONTENT_TYPE, "application/json");
+    for (name, value) in &headers {
+        request = request.header(name, value);
+    }
+    if let Some(credentials) = credentials {
+        request = request.header(AUTHORIZATION, credentials);
+    }
+    request.body(body.into()).map_err(|error| malformed(error.to_string()))
+}

@@ -1,0 +1,103 @@
+//! The steps around every request: tracing, authorization, routing, error metrics and the cluster headers. `run` serves
+//! [`app`], and `calls` dispatches each of its embedded requests here as well.
+
+use std::convert::Infallible;
+
+use axum::Router;
+use axum::extract::Request;
+use axum::http::header::Entry;
+use axum::http::{HeaderName, HeaderValue, Method};
+use axum::response::Response;
+use holdfast_api::{CALLS_PATH, ErrorCode, access, header};
+use holdfast_http::response::problem;
+use holdfast_http::{as_problem, with_fallbacks};
+use holdfast_model::{ItemId, StoreId};
+use holdfast_trace::{Span, SpanKind};
+use tower::{Service, ServiceExt};
+
+use super::calls::Each;
+use super::inventory;
+use crate::http::App;
+
+/// The service: its routes, and around them what every answer has in common. It stands around the whole router, since a
+/// layer of the router costs a copy of the route and two allocations for each request.
+pub fn app(
+    app: &App,
+) -> impl Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + use<> {
+    let router = with_fallbacks(super::router()).with_state(app.clone());
+    let app = app.clone();
+    tower::service_fn(move |request: Request| dispatch(app.clone(), router.clone(), request))
+}
+
+/// Answers one request.
+pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<Response, Infallible> {
+    if request.uri().path() == CALLS_PATH {
+        request.extensions_mut().insert(Each(router.clone()));
+    }
+    let mut span = span(&app, &mut request);
+    let (authorized, counted) = match app.auth().is_on() {
+        true => app.auth().authorize(app.replica(), &mut request).await,
+        false => (Ok(()), None),
+    };
+    let response = match authorized {
+        Ok(()) => match reserved_row(&request) {
+            Some(row) => inventory::reserve_of(&app, Ok(row), request).await,
+            None => {
+                let Ok(response) = router.oneshot(request).await;
+                as_problem(response)
+            }
+        },
+        Err(refused) => problem(&refused),
+    };
+    if let Some(code) = response.extensions().get::<ErrorCode>() {
+        app.problems().count(*code);
+    }
+    let mut response = add_cluster_headers(&app, response);
+    if let Some(counted) = counted {
+        app.auth().tell(&counted, &mut response);
+    }
+    span.answered(response.status().as_u16());
+    Ok(response)
+}
+
+/// The row of which a request reserves. Most requests do, and what the router does for one costs the leader a fifteenth of what it
+/// does for a reservation; whatever is unusual about one is for the router.
+fn reserved_row(request: &Request) -> Option<(StoreId, ItemId)> {
+    let (store, rest) = until_slash(request.uri().path().strip_prefix("/inventory/")?)?;
+    let (item, "/reserve") = until_slash(rest.strip_prefix("/items/")?)? else { return None };
+    (request.method() == Method::POST).then_some((store.parse().ok()?, item.parse().ok()?))
+}
+
+/// A text up to its first slash, and the rest: names are too short for a search to be worth its beginning.
+fn until_slash(text: &str) -> Option<(&str, &str)> {
+    text.split_at_checked(text.bytes().position(|byte| byte == b'/')?)
+}
+
+/// The span of a request that is traced. What is done for it is within it, here and on the leader.
+fn span(app: &App, request: &mut Request) -> Span {
+    if !app.tracer().is_on() {
+        return Span::default();
+    }
+    let (route, _) = access::find(access::NODE, request.method().as_str(), request.uri().path());
+    let name = format!("{} {}", request.method(), route.path);
+    let mut span = app.tracer().within(request.headers(), SpanKind::Server, name);
+    if let Some(own) = span.traceparent() {
+        span.note("holdfast.node", app.replica().me().id.cast_signed());
+        request.headers_mut().insert(header::TRACEPARENT, own);
+    }
+    span
+}
+
+/// Every answer tells how far this node is and who leads; a forwarded one tells it of the leader already.
+fn add_cluster_headers(app: &App, mut response: Response) -> Response {
+    const APPLIED_SEQ: HeaderName = HeaderName::from_static(header::APPLIED_SEQ);
+    const LEADER: HeaderName = HeaderName::from_static(header::LEADER);
+    let headers = response.headers_mut();
+    headers.entry(APPLIED_SEQ).or_insert_with(|| HeaderValue::from(app.replica().applied_seq().0));
+    if let Entry::Vacant(unsaid) = headers.entry(LEADER)
+        && let Some(address) = app.leader_address()
+    {
+        unsaid.insert(address);
+    }
+    response
+}

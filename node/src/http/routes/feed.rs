@@ -1,0 +1,84 @@
+//! `GET /feed` streams the change feed, and `GET /snapshot` streams a state to start from.
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::body::Body;
+use axum::extract::State;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
+use axum::response::Response;
+use axum::routing::get;
+use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
+use holdfast_http::response::{malformed, problem};
+use holdfast_model::StoreId;
+
+use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+
+/// Tells proxies to pass on what comes as it comes.
+const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new().route("/feed", get(feed)).route("/snapshot", get(snapshot))
+}
+
+async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Response {
+    subscribe(&app, &uri, &headers).await.unwrap_or_else(|refused| problem(&refused))
+}
+
+async fn subscribe(app: &App, uri: &Uri, headers: &HeaderMap) -> Result<Response, Problem> {
+    let format = Format::of(headers).ok_or_else(|| {
+        Problem::new(ErrorCode::NotAcceptable, format!("the feed comes as {EVENT_STREAM} or {NDJSON}"))
+    })?;
+    let asked = Asked::of(uri)?;
+    let cursor = cursor(headers, asked.after.as_deref())?;
+    let room = app.feed().admit()?;
+    let epoch = app.feed().epoch()?;
+    let after = app.feed().start(cursor, &epoch, app.request_timeout()).await?;
+    let filter = Arc::new(asked.filter);
+    let seat = app.feed().join(filter.clone(), after);
+    let reader = Reader::new(Wish { filter, format, epoch }, seat, after, room);
+    Ok(stream(format.content_type(), reader.into_body()))
+}
+
+/// Where a subscriber is: what it saw last stands over what its address says, which stays as it is when it comes again.
+fn cursor(headers: &HeaderMap, after: Option<&str>) -> Result<Option<Cursor>, Problem> {
+    let seen = match headers.get(header::LAST_EVENT_ID) {
+        None => None,
+        Some(value) => Some(value.to_str().map_err(|_| malformed(CursorError.to_string()))?),
+    };
+    let text = seen.filter(|text| !text.is_empty()).or(after);
+    text.map(str::parse).transpose().map_err(|error: CursorError| malformed(error.to_string()))
+}
+
+async fn snapshot(State(app): State<App>, uri: Uri) -> Response {
+    freeze(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
+}
+
+async fn freeze(app: &App, uri: &Uri) -> Result<Response, Problem> {
+    let params = parse_query(uri, &["storeId", "of"])?;
+    let store = params.id::<StoreId>("storeId")?;
+    let what = match params.text("of") {
+        None | Some("rows") => What::Rows,
+        Some("holds") => What::Holds,
+        Some(other) => return Err(malformed(format!("of must be rows or holds, got {other:?}"))),
+    };
+    let room = app.feed().admit_snapshot()?;
+    await_consistency(app, &params).await?;
+    let epoch = app.feed().epoch()?;
+    let frozen = app.replica().read(holdfast_model::Inventory::freeze);
+    let stock = Stock::new(app.feed().clone(), frozen, (what, store), epoch, room);
+    Ok(stream(NDJSON, stock.into_body()))
+}
+
+fn stream(content_type: &'static str, body: Body) -> Response {
+    let mut response = Response::new(body);
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.insert(UNBUFFERED, HeaderValue::from_static("no"));
+    response
+}

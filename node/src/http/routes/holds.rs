@@ -1,0 +1,148 @@
+//! Handlers for `/holds`: holds with any number of lines.
+
+use axum::Router;
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use axum::response::Response;
+use axum::routing::{get, post};
+use holdfast_api::{
+    ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold, lines_of, ttl_ms,
+};
+use holdfast_http::query::id;
+use holdfast_http::response::{json, malformed, problem};
+use holdfast_model::{
+    ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
+};
+use serde::de::DeserializeOwned;
+
+use crate::auth::{Asker, may_see};
+use crate::blocking::blocking;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new()
+        .route("/holds", post(new_hold).get(open_holds))
+        .route("/holds/{holdId}", get(hold))
+        .route("/holds/{holdId}/confirm", post(confirm))
+        .route("/holds/{holdId}/release", post(release))
+        .route("/holds/{holdId}/extend", post(extend))
+}
+
+async fn new_hold(State(app): State<App>, request: Request) -> Response {
+    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    let command =
+        buffered.json::<NewHold>().and_then(|body| keyed(body.into_command(), "holds", &buffered.parts));
+    execute(&app, &buffered, command, true).await
+}
+
+async fn open_holds(State(app): State<App>, uri: Uri) -> Response {
+    list_holds(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
+}
+
+async fn list_holds(app: &App, uri: &Uri) -> Result<Response, Problem> {
+    let params = parse_query(uri, &["storeId", "itemId", "limit"])?;
+    let limit = params.limit()?;
+    let row = match (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?) {
+        (Some(store), Some(item)) => Some(RowKey { store, item }),
+        (None, None) => None,
+        _ => return Err(malformed("storeId and itemId name a row together")),
+    };
+    await_consistency(app, &params).await?;
+    let (mut holds, total) = match row {
+        None => {
+            app.replica().read(|inventory| (inventory.holds_by_deadline(limit), inventory.stats().holds_open))
+        }
+        Some(row) => holds_on(app, row, limit).await?,
+    };
+    let now = app.replica().cluster_time();
+    holds.iter_mut().for_each(|hold| let_pass(hold, now));
+    Ok(json(200, &HoldList { holds: holds.iter().map(Hold::from).collect(), total }))
+}
+
+/// The open holds on a row. They are not kept by row, so all are looked at, beside the threads that serve.
+async fn holds_on(app: &App, row: RowKey, limit: usize) -> Result<(Vec<HoldView>, u64), Problem> {
+    let room = app.feed().admit_snapshot()?;
+    let frozen = app.replica().read(Inventory::freeze);
+    let ((ids, total), _room) = blocking(move || (frozen.holds_on(&row, limit), room)).await?;
+    // Some may have ended meanwhile.
+    let open =
+        |inventory: &Inventory| ids.iter().filter_map(|id| inventory.hold(*id)).filter(is_open).collect();
+    Ok((app.replica().read(open), total))
+}
+
+fn is_open(hold: &HoldView) -> bool {
+    hold.status == HoldStatus::Held
+}
+
+/// Time has passed since the last entry.
+fn let_pass(hold: &mut HoldView, now: ClusterTime) {
+    if let Some(left) = hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
+        *left = hold.expires_at.map_or(0, |deadline| deadline.since(now));
+    }
+}
+
+async fn hold(State(app): State<App>, asker: Asker, Path(hold): Path<String>, uri: Uri) -> Response {
+    look_at_hold(&app, &asker, &hold, &uri).await.unwrap_or_else(|refused| problem(&refused))
+}
+
+async fn look_at_hold(app: &App, asker: &Asker, hold: &str, uri: &Uri) -> Result<Response, Problem> {
+    let hold: HoldId = id(hold)?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
+    let now = app.replica().cluster_time();
+    let found = app.replica().read(|inventory| inventory.hold(hold));
+    let mut found =
+        found.ok_or_else(|| Problem::new(ErrorCode::UnknownHold, format!("there is no hold {hold}")))?;
+    may_see(asker.0.as_ref(), found.lines.iter().map(|line| &line.row.store))?;
+    let_pass(&mut found, now);
+    Ok(json(200, &Hold::from(&found)))
+}
+
+async fn on_hold<B: DeserializeOwned>(
+    app: &App,
+    hold: &str,
+    request: Request,
+    route: &str,
+    command: impl FnOnce(B, HoldId) -> Command,
+) -> Response {
+    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    let command = id(hold)
+        .and_then(|hold| Ok(command(buffered.json()?, hold)))
+        .and_then(|command| keyed(command, route, &buffered.parts));
+    execute(app, &buffered, command, false).await
+}
+
+async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+    let command = |body: ConfirmHold, hold| Command::Confirm {
+        hold,
+        lines: body.lines.map(lines_of),
+        reacquire: body.reacquire,
+    };
+    on_hold(&app, &hold, request, "holds/confirm", command).await
+}
+
+async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+    let command = |body: ReleaseHold, hold| Command::Release {
+        hold,
+        lines: body.lines.map(lines_of),
+        reason: body.reason,
+    };
+    on_hold(&app, &hold, request, "holds/release", command).await
+}
+
+async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+    let command = |body: Extend, hold| Command::Extend {
+        hold,
+        ttl_ms: ttl_ms(Some(body.ttl_seconds)).unwrap_or_default(),
+    };
+    on_hold(&app, &hold, request, "holds/extend", command).await
+}

@@ -1,0 +1,90 @@
+//! Handlers that give an operator a view of the whole cluster from one node: every member's status, the refusals, and the
+//! stores' progress.
+
+use axum::Router;
+use axum::extract::State;
+use axum::http::header::AUTHORIZATION;
+use axum::http::{HeaderMap, HeaderValue, Uri};
+use axum::response::Response;
+use axum::routing::get;
+use futures_util::future::join_all;
+use holdfast_api::{ErrorCode, NodeState, Nodes, Problem, Refusals, RefusedCode, RefusedRow, Status};
+use holdfast_http::response::{json, problem, with_body};
+use holdfast_replica::MemberStatus;
+
+use super::cluster::status_body;
+use crate::http::App;
+use crate::http::forward::{LOOK_TIMEOUT, Looked};
+use crate::http::read_path::parse_query;
+
+/// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
+const MAX_SHOWN_BYTES: usize = 8 << 20;
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new()
+        .route("/cluster/nodes", get(nodes))
+        .route("/refusals", get(refusals))
+        .route("/stores", get(stores))
+}
+
+async fn nodes(State(app): State<App>, headers: HeaderMap) -> Response {
+    let members = app.replica().status().members;
+    let credentials = headers.get(AUTHORIZATION);
+    let nodes = join_all(members.iter().map(|member| ask(&app, member, credentials))).await;
+    json(200, &Nodes { nodes })
+}
+
+/// Asks a member how it stands.
+async fn ask(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>) -> NodeState {
+    let at = &member.member;
+    let said = if at.id == app.replica().me().id {
+        Ok(status_body(app))
+    } else {
+        let looked = app.forwarder().look(&at.http, "/cluster", credentials, MAX_SHOWN_BYTES).await;
+        looked.and_then(|looked| {
+            serde_json::from_slice::<Status>(&looked.body).map_err(|_| "its answer makes no sense".to_owned())
+        })
+    };
+    let (status, error) = match said {
+        Ok(status) => (Some(status), None),
+        Err(error) => (None, Some(error)),
+    };
+    NodeState { id: at.id, http: at.http.clone(), voter: member.voter, status, error }
+}
+
+async fn refusals(State(app): State<App>, uri: Uri) -> Response {
+    let limit = parse_query(&uri, &["limit"]).and_then(|params| params.limit());
+    let limit = match limit {
+        Ok(limit) => limit,
+        Err(refused) => return problem(&refused),
+    };
+    let meters = app.replica().meters();
+    let code = |(refusal, count): (_, u64)| RefusedCode { code: Problem::from(&refusal).code, count };
+    let mut codes: Vec<RefusedCode> = meters.refusals().into_iter().map(code).collect();
+    codes.sort_by_key(|refused| (std::cmp::Reverse(refused.count), refused.code));
+    let rows = meters.most_refused(limit).into_iter().map(|(row, count)| RefusedRow {
+        store_id: row.store.to_string(),
+        item_id: row.item.to_string(),
+        count,
+    });
+    json(200, &Refusals { codes, rows: rows.collect() })
+}
+
+/// How far stores are, as the sync service says it.
+async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> Response {
+    let Some(service) = app.sync() else {
+        return problem(&Problem::new(ErrorCode::NoSync, "this node was started without --sync-address"));
+    };
+    match app.forwarder().look(service, path(&uri), headers.get(AUTHORIZATION), MAX_SHOWN_BYTES).await {
+        Ok(Looked { status, content_type, body }) => with_body(status, content_type, body.into()),
+        Err(error) => {
+            let waited = format!("the sync service at {service} {error} ({} ms)", LOOK_TIMEOUT.as_millis());
+            problem(&Problem::new(ErrorCode::SyncUnavailable, waited))
+        }
+    }
+}
+
+fn path(uri: &Uri) -> &str {
+    uri.path_and_query().map_or("/stores", |path| path.as_str())
+}

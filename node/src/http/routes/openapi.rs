@@ -1,0 +1,45 @@
+//! Serves the OpenAPI document of the node's routes.
+
+use std::sync::LazyLock;
+
+use axum::Router;
+use axum::response::Response;
+use axum::routing::get;
+use holdfast_api::openapi;
+use holdfast_http::response::with_body;
+
+use crate::http::App;
+
+/// The document, made once.
+static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| openapi::node().into_json().to_string().into_bytes());
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new().route(openapi::PATH, get(document))
+}
+
+async fn document() -> Response {
+    with_body(200, "application/json", DOCUMENT.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::http::routes;
+
+    #[test]
+    fn the_document_and_the_router_have_the_same_routes() {
+        let served = openapi::routes_in(&format!("{:?}", routes::router()));
+        assert!(served.contains(&("GET".to_owned(), "/inventory/{storeId}/items/{itemId}".to_owned())));
+        assert!(served.contains(&("DELETE".to_owned(), "/inventory/{storeId}/items/{itemId}".to_owned())));
+        assert_eq!(openapi::node().routes(), served);
+    }
+
+    #[test]
+    fn every_route_says_who_may_ask() {
+        let served = openapi::routes_in(&format!("{:?}", routes::router()));
+        let table = holdfast_api::access::NODE;
+        let listed = table.iter().map(|access| (access.method.to_owned(), access.path.to_owned()));
+        assert_eq!(listed.collect::<std::collections::BTreeSet<_>>(), served);
+    }
+}

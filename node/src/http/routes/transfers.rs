@@ -1,0 +1,85 @@
+//! Handlers for `/transfers`: goods in transit between stores.
+
+use axum::Router;
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use axum::response::Response;
+use axum::routing::{get, post};
+use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
+use holdfast_http::query::id;
+use holdfast_http::response::{json, problem};
+use holdfast_model::{Command, TransferId};
+use serde::de::DeserializeOwned;
+
+use crate::auth::{Asker, may_see};
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// The routes of this file.
+pub fn router() -> Router<App> {
+    Router::new()
+        .route("/transfers", post(new_transfer))
+        .route("/transfers/{transferId}", get(transfer))
+        .route("/transfers/{transferId}/receive", post(receive))
+        .route("/transfers/{transferId}/close", post(close))
+        .route("/transfers/{transferId}/cancel", post(cancel))
+}
+
+async fn new_transfer(State(app): State<App>, request: Request) -> Response {
+    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    let command = buffered
+        .json::<NewTransfer>()
+        .and_then(|body| keyed(body.into_command(), "transfers", &buffered.parts));
+    execute(&app, &buffered, command, true).await
+}
+
+async fn transfer(State(app): State<App>, asker: Asker, Path(transfer): Path<String>, uri: Uri) -> Response {
+    look_at_transfer(&app, &asker, &transfer, &uri).await.unwrap_or_else(|refused| problem(&refused))
+}
+
+async fn look_at_transfer(app: &App, asker: &Asker, transfer: &str, uri: &Uri) -> Result<Response, Problem> {
+    let transfer: TransferId = id(transfer)?;
+    let params = parse_query(uri, &[])?;
+    await_consistency(app, &params).await?;
+    let found = app.replica().read(|inventory| inventory.transfer(transfer)).ok_or_else(|| {
+        Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
+    })?;
+    may_see(asker.0.as_ref(), [&found.from, &found.to].into_iter())?;
+    Ok(json(200, &Transfer::from(&found)))
+}
+
+async fn on_transfer<B: DeserializeOwned>(
+    app: &App,
+    transfer: &str,
+    request: Request,
+    route: &str,
+    command: impl FnOnce(B, TransferId) -> Command,
+) -> Response {
+    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
+        Ok(buffered) => buffered,
+        Err(refused) => return problem(&refused),
+    };
+    let command = id(transfer)
+        .and_then(|transfer| Ok(command(buffered.json()?, transfer)))
+        .and_then(|command| keyed(command, route, &buffered.parts));
+    execute(app, &buffered, command, false).await
+}
+
+async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+    let command = |body: ReceiveTransfer, transfer| Command::ReceiveTransfer { transfer, qty: body.qty };
+    on_transfer(&app, &transfer, request, "transfers/receive", command).await
+}
+
+async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+    let command = |body: Close, transfer| Command::CloseTransfer { transfer, reason: body.reason };
+    on_transfer(&app, &transfer, request, "transfers/close", command).await
+}
+
+async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+    let command = |body: Cancel, transfer| Command::CancelTransfer { transfer, reason: body.reason };
+    on_transfer(&app, &transfer, request, "transfers/cancel", command).await
+}

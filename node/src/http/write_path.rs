@@ -1,0 +1,478 @@
+//! The steps that the handlers of write requests share: buffer the request, attach its idempotency key, authorize its
+//! commands, and propose them here or forward the request to the leader.
+
+use std::time::Duration;
+
+use axum::body::{Body, Bytes};
+use axum::extract::Request;
+use axum::http::header::LOCATION;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
+use axum::response::Response;
+use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
+use holdfast_http::body::{has_content_type, json_object, read_body};
+use holdfast_http::response::{malformed, problem};
+use holdfast_http::{Delayed, MemoryPermit};
+use holdfast_model::{
+    Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
+    Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
+};
+use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
+use holdfast_trace::SpanKind;
+use parking_lot::Mutex;
+use serde::de::DeserializeOwned;
+use tokio::time::{Instant, sleep, timeout_at};
+use uuid::Uuid;
+
+use super::forward::{Forwarded, not_taken, was_forwarded};
+use super::reply::of_reply;
+use super::{App, count_lookup};
+use crate::auth::{Asker, Audited, Caller, check_commands, needs_admin};
+use crate::errors::{of_admin_error, of_submit_error};
+use crate::storage::makes_new;
+
+/// What every request may say, by names that need not be read anew for each.
+const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
+const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
+const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
+
+/// The largest body of a single command, in bytes.
+pub const MAX_BODY_BYTES: usize = 8 << 20;
+
+/// The rules that every member knows.
+const FIRST_MODEL_VERSION: u32 = 1;
+
+/// Between two looks for a leader.
+const LOOK_AGAIN: Duration = Duration::from_millis(10);
+
+/// A request that was read whole.
+pub struct BufferedRequest {
+    /// All but the body.
+    pub parts: Parts,
+    /// The body.
+    pub body: Bytes,
+    /// When its headers had been read, and when its body had.
+    read_at: (Instant, Instant),
+    /// The room that the body takes.
+    _held: MemoryPermit,
+}
+
+impl BufferedRequest {
+    /// Reads a request.
+    ///
+    /// # Errors
+    /// When its body is larger than `max_bytes`, ends too early, finds no room, or does not come in the time of a request.
+    pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
+        let (parts, body) = request.into_parts();
+        let head_read_at = Instant::now();
+        let (body, held) = read_body(app.bodies(), body, max_bytes, app.request_timeout()).await?;
+        Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
+    }
+
+    /// The body as JSON; an absent one stands for `{}`.
+    ///
+    /// # Errors
+    /// When it is of another content type, or not what was expected.
+    pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
+        if self.body.is_empty() {
+            return serde_json::from_slice(b"{}")
+                .map_err(|error| malformed(format!("the body is missing: {error}")));
+        }
+        json_object(&self.parts.headers, &self.body)
+    }
+
+    /// The moment after which the request must not be proposed or forwarded: the end of the node's request timeout, or of the
+    /// client's if that comes first. Time that the request may have spent unread in a socket counts against both.
+    ///
+    /// # Errors
+    /// When `Holdfast-Timeout-Ms` is malformed, or the deadline may have passed before the request was read.
+    fn deadline(&self, app: &App) -> Result<Instant, Problem> {
+        let (head_read_at, body_read_at) = self.read_at;
+        let mut timeout = body_read_at - head_read_at + app.request_timeout();
+        if let Some(value) = self.parts.headers.get(TIMEOUT_MS) {
+            let millis =
+                value.to_str().ok().and_then(|text| text.parse().ok()).filter(|&millis: &u64| millis > 0);
+            let millis =
+                millis.ok_or_else(|| malformed("Holdfast-Timeout-Ms must be whole milliseconds from 1"))?;
+            timeout = timeout.min(Duration::from_millis(millis));
+        }
+        Ok(head_read_at + Delayed::remaining(&self.parts.extensions, timeout)?)
+    }
+
+    /// Whether its caller wants to be sent to the leader rather than have it passed on.
+    ///
+    /// # Errors
+    /// When the wish is not one.
+    fn wants_redirect(&self) -> Result<bool, Problem> {
+        match self.parts.headers.get(REDIRECT).map(HeaderValue::as_bytes) {
+            None | Some(b"0") => Ok(false),
+            Some(b"1") => Ok(true),
+            Some(_) => Err(malformed("Holdfast-Redirect must be 0 or 1")),
+        }
+    }
+
+    /// Checks what it says of the way that it is to take: needed only where it is not carried out.
+    ///
+    /// # Errors
+    /// When its caller's time or wish for a redirect is not one.
+    pub fn validate_routing_headers(&self, app: &App) -> Result<(), Problem> {
+        self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
+    }
+}
+
+/// Whether a body is in the compact encoding.
+pub fn is_octets(headers: &HeaderMap) -> bool {
+    has_content_type(headers, OCTET_STREAM)
+}
+
+/// The request for a command, with the key that came with it.
+///
+/// # Errors
+/// When the key is not one.
+pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelRequest, Problem> {
+    let text = match parts.headers.get(IDEMPOTENCY_KEY) {
+        None => None,
+        Some(value) => Some(value.to_str().map_err(|_| bad_key())?),
+    };
+    request_for(command, route, text, Asker::of(parts))
+}
+
+/// The request of a caller for a command, with the text of a key. A key is the caller's own: another's with the same text
+/// is another key.
+///
+/// # Errors
+/// When the key is not one.
+pub fn request_for(
+    command: Command,
+    route: &str,
+    key: Option<&str>,
+    caller: Option<&Caller>,
+) -> Result<ModelRequest, Problem> {
+    let actor = caller.map(|caller| caller.name.clone());
+    let key = match key {
+        None => None,
+        Some(text)
+            if text.is_empty()
+                || text.len() > 255
+                || text.bytes().any(|byte| !(0x20..0x7f).contains(&byte)) =>
+        {
+            return Err(bad_key());
+        }
+        // The fingerprint is taken before ids are made, so that a repeat without one has the same.
+        Some(text) => {
+            let caller = actor.as_ref().map(Actor::as_str);
+            Some(Key::new(route, caller, text, fingerprint(&command)))
+        }
+    };
+    Ok(ModelRequest { command, key, actor })
+}
+
+fn bad_key() -> Problem {
+    malformed("Idempotency-Key must have 1 to 255 printable ASCII characters")
+}
+
+fn make_id(command: &mut Command) {
+    match command {
+        Command::Reserve { hold, .. } if hold.uuid().is_nil() => *hold = HoldId::from_uuid(Uuid::now_v7()),
+        Command::Transfer { transfer, .. } if transfer.uuid().is_nil() => {
+            *transfer = TransferId::from_uuid(Uuid::now_v7());
+        }
+        Command::Order { order, action } => {
+            if order.uuid().is_nil() {
+                *order = OrderId::from_uuid(Uuid::now_v7());
+            }
+            if let OrderAction::Place { hold, .. } | OrderAction::ReplaceLines { hold, .. } = action
+                && hold.uuid().is_nil()
+            {
+                *hold = HoldId::from_uuid(Uuid::now_v7());
+            }
+        }
+        Command::Subscription { subscription, .. } if subscription.uuid().is_nil() => {
+            *subscription = SubscriptionId::from_uuid(Uuid::now_v7());
+        }
+        Command::DeadLetter { letter, .. } if letter.uuid().is_nil() => {
+            *letter = DeadLetterId::from_uuid(Uuid::now_v7());
+        }
+        _ => {}
+    }
+}
+
+/// Carries out one command and answers with what came of it.
+pub async fn execute(
+    app: &App,
+    buffered: &BufferedRequest,
+    request: Result<ModelRequest, Problem>,
+    created: bool,
+) -> Response {
+    match request {
+        Ok(request) => {
+            execute_all(app, buffered, vec![request], |submitted| {
+                of_reply(app, &submitted.replies[0], created)
+            })
+            .await
+        }
+        Err(refused) => problem(&refused),
+    }
+}
+
+/// Carries out commands in one go and answers with what `answer` makes of it. What is for administrators alone is written down.
+pub async fn execute_all(
+    app: &App,
+    buffered: &BufferedRequest,
+    requests: Vec<ModelRequest>,
+    answer: impl FnOnce(Submitted) -> Response,
+) -> Response {
+    let is_audited = requests.iter().any(|request| needs_admin(&request.command));
+    let audited = is_audited.then(|| Audited::new(&buffered.parts));
+    let response = authorize_and_execute(app, buffered, requests, answer).await;
+    if let Some(audited) = audited {
+        audited.write(&response);
+    }
+    response
+}
+
+async fn authorize_and_execute(
+    app: &App,
+    buffered: &BufferedRequest,
+    mut requests: Vec<ModelRequest>,
+    answer: impl FnOnce(Submitted) -> Response,
+) -> Response {
+    if let Some(caller) = Asker::of(&buffered.parts)
+        && let Err(refused) = check_commands(app.replica(), caller, &requests, app.request_timeout()).await
+    {
+        return problem(&refused);
+    }
+    let can_repeat = requests.iter().all(|request| request.key.is_some() || is_idempotent(&request.command));
+    for request in &mut requests {
+        make_id(&mut request.command);
+    }
+    let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
+    let is_new = requests.iter().any(|request| makes_new(&request.command));
+    let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
+    // Taken out by an attempt, which puts them back when another node leads.
+    let requests = &Mutex::new(requests);
+    let traced = app.tracer().is_on().then_some(&buffered.parts.headers);
+    let submit = |left: Duration| async move {
+        let start = Instant::now();
+        if is_new && app.storage().is_low() && app.replica().leads() {
+            let detail = "too little room is left here: what is held can be confirmed and released, nothing new is taken";
+            return Attempt::Refused(Problem::new(ErrorCode::StorageLow, detail));
+        }
+        if let Err(error) = agree_on_rules(app, rules, left).await {
+            return Attempt::of_admin_error(error);
+        }
+        let committing = traced.filter(|_| app.replica().leads());
+        let _span = committing.map(|headers| app.tracer().within(headers, SpanKind::Internal, "commit"));
+        if has_late_count {
+            let requests = requests.lock().clone();
+            return Box::pin(count_lookup::submit(app, requests, start + left)).await;
+        }
+        let mut mine = std::mem::take(&mut *requests.lock());
+        let submitted = app.replica().submit(&mut mine, left.saturating_sub(start.elapsed())).await;
+        if matches!(submitted, Err(SubmitError::NotLeader { .. })) {
+            *requests.lock() = mine;
+        }
+        Attempt::of_submit(submitted)
+    };
+    match on_leader(app, buffered, can_repeat, submit).await {
+        Ok(submitted) => answer(submitted),
+        Err(response) => response,
+    }
+}
+
+/// Has the cluster follow rules of this version, which commands need: a member of an older release could not even read them.
+///
+/// # Errors
+/// When there is such a member, or one does not answer.
+async fn agree_on_rules(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
+    let replica = app.replica();
+    if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
+        return Ok(());
+    }
+    Box::pin(replica.raise_model_version(Some(needed), left)).await
+}
+
+/// Changes the cluster and answers with what `answer` makes of it; it is written down.
+pub async fn administer<T, F>(
+    app: &App,
+    buffered: &BufferedRequest,
+    change: impl Fn(Duration) -> F,
+    answer: impl FnOnce(T) -> Response,
+) -> Response
+where
+    F: Future<Output = Result<T, AdminError>>,
+{
+    let attempt = |left: Duration| {
+        let change = change(left);
+        async move {
+            match change.await {
+                Ok(done) => Attempt::Done(done),
+                Err(error) => Attempt::of_admin_error(error),
+            }
+        }
+    };
+    let audited = Audited::new(&buffered.parts);
+    let response = match on_leader(app, buffered, false, attempt).await {
+        Ok(done) => answer(done),
+        Err(response) => response,
+    };
+    audited.write(&response);
+    response
+}
+
+/// One attempt on this node.
+pub enum Attempt<T> {
+    Done(T),
+    /// Nothing was done: that one leads.
+    Elsewhere(Member),
+    Refused(Problem),
+}
+
+impl Attempt<Submitted> {
+    /// The attempt that ended with this result of the replica.
+    pub fn of_submit(result: Result<Submitted, SubmitError>) -> Self {
+        match result {
+            Ok(submitted) => Self::Done(submitted),
+            Err(SubmitError::NotLeader { leader }) => Self::Elsewhere(leader),
+            Err(error) => Self::Refused(of_submit_error(&error)),
+        }
+    }
+}
+
+impl<T> Attempt<T> {
+    fn of_admin_error(error: AdminError) -> Self {
+        match error {
+            AdminError::NotLeader { leader } => Self::Elsewhere(leader),
+            error => Self::Refused(of_admin_error(&error)),
+        }
+    }
+}
+
+/// Does something here when this node leads, and otherwise passes the request on; looks for the leader until the
+/// request's time is over, as long as nothing has been done, or doing it again has no effect (`can_repeat`).
+async fn on_leader<T, F: Future<Output = Attempt<T>>>(
+    app: &App,
+    buffered: &BufferedRequest,
+    can_repeat: bool,
+    attempt: impl Fn(Duration) -> F,
+) -> Result<T, Response> {
+    let wishes = buffered.deadline(app).and_then(|deadline| Ok((deadline, buffered.wants_redirect()?)));
+    let (deadline, wants_redirect) = wishes.map_err(|refused| problem(&refused))?;
+    let mut may_be_done = false;
+    loop {
+        let leader = match attempt(deadline.saturating_duration_since(Instant::now())).await {
+            Attempt::Done(done) => return Ok(done),
+            Attempt::Refused(refused) => return Err(final_response(may_be_done, problem(&refused))),
+            Attempt::Elsewhere(leader) => leader,
+        };
+        if was_forwarded(&buffered.parts) {
+            return Err(not_taken());
+        }
+        if wants_redirect {
+            return Err(redirect(app, &leader, &buffered.parts));
+        }
+        let left = deadline.saturating_duration_since(Instant::now());
+        if left.is_zero() {
+            return Err(final_response(may_be_done, problem(&of_submit_error(&SubmitError::NoLeader))));
+        }
+        // What is seldom done is kept apart: every request's future would have room for it, and is moved some times.
+        let forward =
+            Box::pin(app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left));
+        match timeout_at(deadline, forward).await {
+            Ok(Forwarded::Answer(response)) => return Err(final_response(may_be_done, response)),
+            Ok(Forwarded::Unknown) if can_repeat && Instant::now() < deadline => {
+                may_be_done = true;
+                sleep(LOOK_AGAIN).await;
+            }
+            Ok(Forwarded::Unknown) | Err(_) => return Err(unknown()),
+            Ok(Forwarded::NotTaken) if Instant::now() < deadline => sleep(LOOK_AGAIN).await,
+            Ok(Forwarded::NotTaken) => {
+                let nobody = problem(&of_submit_error(&SubmitError::NoLeader));
+                return Err(final_response(may_be_done, nobody));
+            }
+        }
+    }
+}
+
+fn unknown() -> Response {
+    problem(&of_submit_error(&SubmitError::OutcomeUnknown))
+}
+
+/// What the caller is told in the end. That the last attempt was not taken says nothing of an earlier one that may have
+/// been.
+fn final_response(may_be_done: bool, answer: Response) -> Response {
+    let is_not_taken = matches!(
+        answer.status(),
+        StatusCode::UNAUTHORIZED
+            | StatusCode::FORBIDDEN
+            | StatusCode::REQUEST_TIMEOUT
+            | StatusCode::TOO_MANY_REQUESTS
+            | StatusCode::SERVICE_UNAVAILABLE
+    );
+    if may_be_done && is_not_taken { unknown() } else { answer }
+}
+
+/// Whether a command names what it makes or ends, so that the same one again has no other effect. An id that this node
+/// made is not in the request that is passed on: that one would get another.
+fn is_idempotent(command: &Command) -> bool {
+    match command {
+        Command::Confirm { lines: None, .. }
+        | Command::Release { lines: None, .. }
+        | Command::CloseTransfer { .. }
+        | Command::CancelTransfer { .. } => true,
+        Command::Reserve { hold, .. } => !hold.uuid().is_nil(),
+        Command::Transfer { transfer, .. } => !transfer.uuid().is_nil(),
+        Command::Order { order, action } => match action {
+            OrderAction::Place { .. } => !order.uuid().is_nil(),
+            OrderAction::ReplaceLines { hold, .. } => !hold.uuid().is_nil(),
+            OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => true,
+        },
+        Command::Subscription { subscription, action: SubscriptionAction::Subscribe { .. } } => {
+            !subscription.uuid().is_nil()
+        }
+        Command::DeadLetter { letter, action: LetterAction::Keep { .. } | LetterAction::Requeue } => {
+            !letter.uuid().is_nil()
+        }
+        Command::Count { .. } | Command::RecordSale { .. } | Command::Receive { .. } | Command::Fact(_) => {
+            command.event().is_some()
+        }
+        _ => false,
+    }
+}
+
+fn redirect(app: &App, leader: &Member, parts: &Parts) -> Response {
+    let mut response = Response::new(Body::empty());
+    *response.status_mut() = StatusCode::TEMPORARY_REDIRECT;
+    if let Some(location) = app.forwarder().location(leader, &parts.uri) {
+        response.headers_mut().insert(LOCATION, location);
+    }
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    async fn told(may_be_done: bool, answer: Response) -> (u16, String) {
+        let answer = final_response(may_be_done, answer);
+        let status = answer.status().as_u16();
+        let bytes = axum::body::to_bytes(answer.into_body(), 1 << 16).await.expect("a problem is short");
+        let body: serde_json::Value = serde_json::from_slice(&bytes).expect("a problem is JSON");
+        (status, body["code"].as_str().unwrap_or_default().to_owned())
+    }
+
+    #[tokio::test]
+    async fn after_an_attempt_that_may_have_been_taken_nobody_is_told_that_nothing_was_done() {
+        let nobody = || problem(&of_submit_error(&SubmitError::NoLeader));
+        let full = || problem(&of_submit_error(&SubmitError::Overloaded { queued: 1 }));
+        let late = || problem(&Problem::new(ErrorCode::RequestTimeout, "late"));
+        let expired = || problem(&Problem::new(ErrorCode::Unauthenticated, "the token has expired"));
+        for answer in [nobody(), full(), late(), expired()] {
+            assert_eq!(told(true, answer).await, (503, "outcome_unknown".to_owned()));
+        }
+        assert_eq!(told(false, nobody()).await, (503, "no_leader".to_owned()));
+        // What the leader has decided stands, whichever attempt it was.
+        let decided = Problem::new(ErrorCode::InsufficientStock, "short");
+        assert_eq!(told(true, problem(&decided)).await, (409, "insufficient_stock".to_owned()));
+    }
+}
