@@ -201,18 +201,10 @@ fn make_id(command: &mut Command) {
 pub async fn execute(
     app: &App,
     buffered: &BufferedRequest,
-    request: Result<ModelRequest, Problem>,
+    request: ModelRequest,
     created: bool,
 ) -> Response {
-    match request {
-        Ok(request) => {
-            execute_all(app, buffered, vec![request], |submitted| {
-                of_reply(app, &submitted.replies[0], created)
-            })
-            .await
-        }
-        Err(refused) => problem(&refused),
-    }
+    execute_all(app, buffered, vec![request], |submitted| of_reply(app, &submitted.replies[0], created)).await
 }
 
 /// Carries out commands in one go and answers with what `answer` makes of it. What is for administrators alone is written down.

@@ -9,7 +9,7 @@ use holdfast_api::{
     OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
 use holdfast_http::BODIES_BYTES;
-use holdfast_http::response::{json, malformed, problem, with_body};
+use holdfast_http::response::{json, malformed, with_body};
 use holdfast_model::{
     Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
 };
@@ -17,7 +17,7 @@ use holdfast_replica::Submitted;
 
 use crate::auth::Asker;
 use crate::http::App;
-use crate::http::reply::of_refusal;
+use crate::http::reply::{HandlerResult, of_refusal};
 use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_for};
 
 /// The largest body of a batch in JSON, in bytes.
@@ -35,39 +35,28 @@ pub fn router() -> Router<App> {
     Router::new().route("/batch", post(batch))
 }
 
-async fn batch(State(app): State<App>, request: Request) -> Response {
+async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
-    let buffered = match BufferedRequest::read(&app, request, max_bytes).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
+    let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
     let is_octets = is_octets(&buffered.parts.headers);
-    let requests = match read_commands(&buffered, is_octets) {
-        Ok(requests) => requests,
-        Err(refused) => return problem(&refused),
-    };
+    let requests = read_commands(&buffered, is_octets)?;
     if requests.is_empty() {
-        if let Err(refused) = buffered.validate_routing_headers(&app) {
-            return problem(&refused);
-        }
-        return answer(
-            &app,
-            is_octets,
-            &[],
-            &Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() },
-        );
+        buffered.validate_routing_headers(&app)?;
+        let submitted = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
+        return Ok(answer(&app, is_octets, &[], &submitted));
     }
     // What a few bytes stand for may be large, and waits for its turn.
     let bytes = app.replica().read(|inventory| inventory.memory_bytes(&requests));
     if bytes > BODIES_BYTES {
         let detail = format!("what the commands bring and name may take {BODIES_BYTES} bytes: send fewer");
-        return problem(&Problem::new(ErrorCode::TooLarge, detail));
+        return Err(Problem::new(ErrorCode::TooLarge, detail).into());
     }
     let Some(_held) = app.bodies().take(bytes) else {
-        return problem(&Problem::new(ErrorCode::Overloaded, "other batches are being worked on"));
+        return Err(Problem::new(ErrorCode::Overloaded, "other batches are being worked on").into());
     };
     let created: Vec<bool> = requests.iter().map(|request| makes_something(&request.command)).collect();
-    execute_all(&app, &buffered, requests, |submitted| answer(&app, is_octets, &created, &submitted)).await
+    Ok(execute_all(&app, &buffered, requests, |submitted| answer(&app, is_octets, &created, &submitted))
+        .await)
 }
 
 fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<ModelRequest>, Problem> {

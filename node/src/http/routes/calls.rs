@@ -4,7 +4,6 @@
 use axum::extract::{Extension, Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
-use axum::response::Response;
 use axum::routing::post;
 use axum::{Router, body};
 use futures_util::future::join_all;
@@ -15,6 +14,7 @@ use holdfast_model::codec;
 
 use super::dispatch::dispatch;
 use crate::http::App;
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, is_octets};
 
 /// The largest body, in bytes: 4 KiB for each of the most requests. What they are answered with is in memory at once.
@@ -29,19 +29,14 @@ pub fn router() -> Router<App> {
     Router::new().route(CALLS_PATH, post(calls))
 }
 
-async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
+async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BYTES).await?;
     if !is_octets(&buffered.parts.headers) {
         let detail = format!("the content type must be {OCTET_STREAM}");
-        return problem(&Problem::new(ErrorCode::UnsupportedMediaType, detail));
+        return Err(Problem::new(ErrorCode::UnsupportedMediaType, detail).into());
     }
-    let WireCalls(calls) = match codec::decode(&buffered.body) {
-        Ok(calls) => calls,
-        Err(error) => return problem(&malformed(format!("the body cannot be read: {error}"))),
-    };
+    let WireCalls(calls) = codec::decode(&buffered.body)
+        .map_err(|error| malformed(format!("the body cannot be read: {error}")))?;
     let credentials = buffered.parts.headers.get(AUTHORIZATION);
     let delay = buffered.parts.extensions.get::<Delayed>().copied();
     let answers =
@@ -55,7 +50,7 @@ async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request
             response.headers_mut().insert(name, value);
         }
     }
-    response
+    Ok(response)
 }
 
 async fn execute(

@@ -17,6 +17,7 @@ use crate::auth::Audited;
 use crate::blocking::blocking;
 use crate::errors::{of_admin_error, of_ledger_error};
 use crate::http::App;
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
 
 /// How many records are replayed before others get a turn.
@@ -93,21 +94,16 @@ fn role_name(role: Role) -> &'static str {
     }
 }
 
-async fn add(State(app): State<App>, request: Request) -> Response {
-    let read = BufferedRequest::read(&app, request, MAX_BODY_BYTES)
-        .await
-        .and_then(|buffered| Ok((buffered.json::<AddMember>()?, buffered)));
-    let (body, buffered) = match read {
-        Ok(read) => read,
-        Err(refused) => return problem(&refused),
-    };
+async fn add(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: AddMember = buffered.json()?;
     let AddMember { id, peer, http, voter } = body;
     let add =
         |left| app.replica().add_member(Member { id, peer: peer.clone(), http: http.clone() }, voter, left);
-    administer(&app, &buffered, add, |()| json(200, &status_body(&app))).await
+    Ok(administer(&app, &buffered, add, |()| json(200, &status_body(&app))).await)
 }
 
-async fn promote(State(app): State<App>, Path(id): Path<String>, request: Request) -> Response {
+async fn promote(State(app): State<App>, Path(id): Path<String>, request: Request) -> HandlerResult {
     on_member(&app, &id, request, |id, left| {
         let replica = app.replica().clone();
         async move { replica.promote(id, left).await }
@@ -115,7 +111,7 @@ async fn promote(State(app): State<App>, Path(id): Path<String>, request: Reques
     .await
 }
 
-async fn remove(State(app): State<App>, Path(id): Path<String>, request: Request) -> Response {
+async fn remove(State(app): State<App>, Path(id): Path<String>, request: Request) -> HandlerResult {
     on_member(&app, &id, request, |id, left| {
         let replica = app.replica().clone();
         async move { replica.remove_member(id, left).await }
@@ -128,47 +124,32 @@ async fn on_member<F>(
     id: &str,
     request: Request,
     change: impl Fn(u64, std::time::Duration) -> F,
-) -> Response
+) -> HandlerResult
 where
     F: Future<Output = Result<(), replica::AdminError>>,
 {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let id: u64 = match id.parse() {
-        Ok(id) => id,
-        Err(_) => return problem(&malformed(format!("a member's number is a whole number, got {id:?}"))),
-    };
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let id: u64 =
+        id.parse().map_err(|_| malformed(format!("a member's number is a whole number, got {id:?}")))?;
     let is_known = app.replica().status().members.iter().any(|status| status.member.id == id);
     if !is_known {
-        return problem(&Problem::new(ErrorCode::UnknownMember, format!("there is no member {id}")));
+        return Err(Problem::new(ErrorCode::UnknownMember, format!("there is no member {id}")).into());
     }
-    administer(app, &buffered, |left| change(id, left), |()| json(200, &status_body(app))).await
+    Ok(administer(app, &buffered, |left| change(id, left), |()| json(200, &status_body(app))).await)
 }
 
-async fn transfer(State(app): State<App>, request: Request) -> Response {
-    let read = BufferedRequest::read(&app, request, MAX_BODY_BYTES)
-        .await
-        .and_then(|buffered| Ok((buffered.json::<TransferLeadership>()?, buffered)));
-    let (body, buffered) = match read {
-        Ok(read) => read,
-        Err(refused) => return problem(&refused),
-    };
+async fn transfer(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: TransferLeadership = buffered.json()?;
     let transfer = |left| app.replica().transfer_leadership(body.to, left);
-    administer(&app, &buffered, transfer, |()| json(200, &status_body(&app))).await
+    Ok(administer(&app, &buffered, transfer, |()| json(200, &status_body(&app))).await)
 }
 
-async fn raise_model_version(State(app): State<App>, request: Request) -> Response {
-    let read = BufferedRequest::read(&app, request, MAX_BODY_BYTES)
-        .await
-        .and_then(|buffered| Ok((buffered.json::<RaiseModelVersion>()?, buffered)));
-    let (body, buffered) = match read {
-        Ok(read) => read,
-        Err(refused) => return problem(&refused),
-    };
+async fn raise_model_version(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: RaiseModelVersion = buffered.json()?;
     let raise = |left| app.replica().raise_model_version(body.to, left);
-    administer(&app, &buffered, raise, |()| json(200, &status_body(&app))).await
+    Ok(administer(&app, &buffered, raise, |()| json(200, &status_body(&app))).await)
 }
 
 /// A snapshot of this node, whether it leads or not.
@@ -182,13 +163,10 @@ async fn snapshot(State(app): State<App>, parts: Parts) -> Response {
 }
 
 /// Checks the invariants on this node's state, and the state against this node's ledger.
-async fn audit(State(app): State<App>) -> Response {
+async fn audit(State(app): State<App>) -> HandlerResult {
     let frozen = app.replica().read(model::Inventory::freeze);
     let start = app.replica().ledger_start().max(frozen.ledger_start());
-    let replayed = match replay(&app, start, frozen.last_seq()).await {
-        Ok(replayed) => replayed,
-        Err(refused) => return problem(&refused),
-    };
+    let replayed = replay(&app, start, frozen.last_seq()).await?;
     let checked = tokio::task::spawn_blocking(move || {
         let found = match replayed {
             Ok(replay) => frozen.audit_from(start, &replay),
@@ -200,10 +178,9 @@ async fn audit(State(app): State<App>) -> Response {
         };
         (found, frozen.digest(), frozen.last_seq())
     });
-    match checked.await {
-        Ok((found, digest, seq)) => json(200, &audit_body(&found, &digest, seq)),
-        Err(error) => problem(&malformed(format!("the audit ended early: {error}"))),
-    }
+    let (found, digest, seq) =
+        checked.await.map_err(|error| malformed(format!("the audit ended early: {error}")))?;
+    Ok(json(200, &audit_body(&found, &digest, seq)))
 }
 
 fn audit_body(found: &model::Audit, digest: &model::Digest, seq: Seq) -> Audit {

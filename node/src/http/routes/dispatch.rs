@@ -7,7 +7,7 @@ use axum::Router;
 use axum::extract::Request;
 use axum::http::header::Entry;
 use axum::http::{HeaderName, HeaderValue, Method};
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use holdfast_api::{CALLS_PATH, ErrorCode, access, header};
 use holdfast_http::response::problem;
 use holdfast_http::{as_problem, with_fallbacks};
@@ -41,7 +41,7 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
     };
     let response = match authorized {
         Ok(()) => match reserved_row(&request) {
-            Some(row) => inventory::reserve_of(&app, Ok(row), request).await,
+            Some(row) => inventory::reserve_of(&app, Ok(row), request).await.into_response(),
             None => {
                 let Ok(response) = router.oneshot(request).await;
                 as_problem(response)

@@ -10,12 +10,13 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
-use holdfast_http::response::{malformed, problem};
+use holdfast_http::response::malformed;
 use holdfast_model::StoreId;
 
 use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 
 /// Tells proxies to pass on what comes as it comes.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
@@ -25,16 +26,12 @@ pub fn router() -> Router<App> {
     Router::new().route("/feed", get(feed)).route("/snapshot", get(snapshot))
 }
 
-async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> Response {
-    subscribe(&app, &uri, &headers).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn subscribe(app: &App, uri: &Uri, headers: &HeaderMap) -> Result<Response, Problem> {
-    let format = Format::of(headers).ok_or_else(|| {
+async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerResult {
+    let format = Format::of(&headers).ok_or_else(|| {
         Problem::new(ErrorCode::NotAcceptable, format!("the feed comes as {EVENT_STREAM} or {NDJSON}"))
     })?;
-    let asked = Asked::of(uri)?;
-    let cursor = cursor(headers, asked.after.as_deref())?;
+    let asked = Asked::of(&uri)?;
+    let cursor = cursor(&headers, asked.after.as_deref())?;
     let room = app.feed().admit()?;
     let epoch = app.feed().epoch()?;
     let after = app.feed().start(cursor, &epoch, app.request_timeout()).await?;
@@ -54,20 +51,16 @@ fn cursor(headers: &HeaderMap, after: Option<&str>) -> Result<Option<Cursor>, Pr
     text.map(str::parse).transpose().map_err(|error: CursorError| malformed(error.to_string()))
 }
 
-async fn snapshot(State(app): State<App>, uri: Uri) -> Response {
-    freeze(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn freeze(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["storeId", "of"])?;
+async fn snapshot(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "of"])?;
     let store = params.id::<StoreId>("storeId")?;
     let what = match params.text("of") {
         None | Some("rows") => What::Rows,
         Some("holds") => What::Holds,
-        Some(other) => return Err(malformed(format!("of must be rows or holds, got {other:?}"))),
+        Some(other) => return Err(malformed(format!("of must be rows or holds, got {other:?}")).into()),
     };
     let room = app.feed().admit_snapshot()?;
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let epoch = app.feed().epoch()?;
     let frozen = app.replica().read(holdfast_model::Inventory::freeze);
     let stock = Stock::new(app.feed().clone(), frozen, (what, store), epoch, room);

@@ -5,12 +5,13 @@ use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
 use axum::routing::get;
-use holdfast_http::response::{json, problem};
+use holdfast_http::response::json;
 use serde_json::json;
 use std::time::Duration;
 
 use crate::http::App;
 use crate::http::read_path::parse_query;
+use crate::http::reply::HandlerResult;
 
 /// How long an up-to-date read may take for a node to count as ready.
 const READY_TIMEOUT: Duration = Duration::from_millis(1000);
@@ -25,17 +26,14 @@ async fn live() -> Response {
 }
 
 /// Ready: it takes part, is not about to stop, and can give an up-to-date answer, which needs a leader and a majority.
-async fn ready(State(app): State<App>, uri: Uri) -> Response {
-    let is_verbose = match parse_query(&uri, &["verbose"]).and_then(|params| params.flag("verbose")) {
-        Ok(is_verbose) => is_verbose,
-        Err(refused) => return problem(&refused),
-    };
+async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let is_verbose = parse_query(&uri, &["verbose"])?.flag("verbose")?;
     let stopped = app.replica().status().stopped;
     let is_current = stopped.is_none() && app.replica().read_barrier(READY_TIMEOUT).await.is_ok();
     let is_ready = is_current && !app.is_draining();
     let status = if is_ready { 200 } else { 503 };
     if !is_verbose {
-        return json(status, &json!({"ready": is_ready}));
+        return Ok(json(status, &json!({"ready": is_ready})));
     }
     let body = json!({
         "ready": is_ready,
@@ -46,5 +44,5 @@ async fn ready(State(app): State<App>, uri: Uri) -> Response {
         },
         "stopped": stopped,
     });
-    json(status, &body)
+    Ok(json(status, &body))
 }

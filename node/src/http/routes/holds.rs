@@ -3,13 +3,12 @@
 use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{
     ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold, lines_of, ttl_ms,
 };
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{json, malformed};
 use holdfast_model::{
     ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
 };
@@ -19,6 +18,7 @@ use crate::auth::{Asker, may_see};
 use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
@@ -31,34 +31,27 @@ pub fn router() -> Router<App> {
         .route("/holds/{holdId}/extend", post(extend))
 }
 
-async fn new_hold(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command =
-        buffered.json::<NewHold>().and_then(|body| keyed(body.into_command(), "holds", &buffered.parts));
-    execute(&app, &buffered, command, true).await
+async fn new_hold(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewHold = buffered.json()?;
+    let request = keyed(body.into_command(), "holds", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn open_holds(State(app): State<App>, uri: Uri) -> Response {
-    list_holds(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn list_holds(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["storeId", "itemId", "limit"])?;
+async fn open_holds(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "itemId", "limit"])?;
     let limit = params.limit()?;
     let row = match (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?) {
         (Some(store), Some(item)) => Some(RowKey { store, item }),
         (None, None) => None,
-        _ => return Err(malformed("storeId and itemId name a row together")),
+        _ => return Err(malformed("storeId and itemId name a row together").into()),
     };
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let (mut holds, total) = match row {
         None => {
             app.replica().read(|inventory| (inventory.holds_by_deadline(limit), inventory.stats().holds_open))
         }
-        Some(row) => holds_on(app, row, limit).await?,
+        Some(row) => holds_on(&app, row, limit).await?,
     };
     let now = app.replica().cluster_time();
     holds.iter_mut().for_each(|hold| let_pass(hold, now));
@@ -87,14 +80,10 @@ fn let_pass(hold: &mut HoldView, now: ClusterTime) {
     }
 }
 
-async fn hold(State(app): State<App>, asker: Asker, Path(hold): Path<String>, uri: Uri) -> Response {
-    look_at_hold(&app, &asker, &hold, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_hold(app: &App, asker: &Asker, hold: &str, uri: &Uri) -> Result<Response, Problem> {
-    let hold: HoldId = id(hold)?;
-    let params = parse_query(uri, &[])?;
-    await_consistency(app, &params).await?;
+async fn hold(State(app): State<App>, asker: Asker, Path(hold): Path<String>, uri: Uri) -> HandlerResult {
+    let hold: HoldId = id(&hold)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
     let found = app.replica().read(|inventory| inventory.hold(hold));
     let mut found =
@@ -110,18 +99,15 @@ async fn on_hold<B: DeserializeOwned>(
     request: Request,
     route: &str,
     command: impl FnOnce(B, HoldId) -> Command,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = id(hold)
-        .and_then(|hold| Ok(command(buffered.json()?, hold)))
-        .and_then(|command| keyed(command, route, &buffered.parts));
-    execute(app, &buffered, command, false).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let hold = id(hold)?;
+    let command = command(buffered.json()?, hold);
+    let request = keyed(command, route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, false).await)
 }
 
-async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
     let command = |body: ConfirmHold, hold| Command::Confirm {
         hold,
         lines: body.lines.map(lines_of),
@@ -130,7 +116,7 @@ async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Requ
     on_hold(&app, &hold, request, "holds/confirm", command).await
 }
 
-async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
     let command = |body: ReleaseHold, hold| Command::Release {
         hold,
         lines: body.lines.map(lines_of),
@@ -139,7 +125,7 @@ async fn release(State(app): State<App>, Path(hold): Path<String>, request: Requ
     on_hold(&app, &hold, request, "holds/release", command).await
 }
 
-async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> Response {
+async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
     let command = |body: Extend, hold| Command::Extend {
         hold,
         ttl_ms: ttl_ms(Some(body.ttl_seconds)).unwrap_or_default(),

@@ -3,14 +3,13 @@
 use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::{delete, get, post, put};
 use holdfast_api::{
     Adjust, Confirm, Count, ErrorCode, NewSku, Policy, Problem, Receive, Release, Reserve, Retire, Row,
     RowPage, Sale,
 };
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{json, malformed};
 use holdfast_model::{
     Command, HoldId, HoldLineView, Inventory, ItemId, Line, Page, Quantity, RowView, Seq, StoreId,
 };
@@ -19,6 +18,7 @@ use serde::de::DeserializeOwned;
 use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 const ROW: &str = "/inventory/{storeId}/items/{itemId}";
@@ -55,58 +55,49 @@ pub fn unknown_item(store: &StoreId, item: &ItemId) -> Problem {
         .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
 }
 
-async fn new_sku(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command =
-        buffered.json::<NewSku>().and_then(|body| keyed(body.into_command(), "newSKU", &buffered.parts));
-    execute(&app, &buffered, command, true).await
+async fn new_sku(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewSku = buffered.json()?;
+    let request = keyed(body.into_command(), "newSKU", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> Response {
-    look_at_row(&app, &path, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_row(app: &App, path: &RowPath, uri: &Uri) -> Result<Response, Problem> {
-    let (store, item) = names(path)?;
-    let params = parse_query(uri, &["atSeq"])?;
+async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
+    let (store, item) = names(&path)?;
+    let params = parse_query(&uri, &["atSeq"])?;
     let at_seq = params.number("atSeq")?;
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     // Both of one moment: a row that is older than the end would have missed what came in between.
     let look = |inventory: &Inventory| (inventory.row(&store, &item), inventory.last_seq());
     let (found, last) = app.replica().read(look);
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
     match at_seq {
         None => Ok(json(200, &Row::from(&found))),
-        Some(seq) => super::movements::row_at(app, found, last, Seq(seq)).await,
+        Some(seq) => super::movements::row_at(&app, found, last, Seq(seq)).await,
     }
 }
 
-async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> Response {
+async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
     page(&app, &uri, |after, limit| {
         let store: StoreId = id(&store)?;
         Ok(app.replica().read(|inventory| inventory.rows_of_store(&store, after, limit)))
     })
     .await
-    .unwrap_or_else(|refused| problem(&refused))
 }
 
-async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> Response {
+async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
     page(&app, &uri, |after, limit| {
         let item: ItemId = id(&item)?;
         Ok(app.replica().read(|inventory| inventory.rows_of_item(&item, after, limit)))
     })
     .await
-    .unwrap_or_else(|refused| problem(&refused))
 }
 
 async fn page(
     app: &App,
     uri: &Uri,
     look: impl FnOnce(Option<u64>, usize) -> Result<Page<RowView>, Problem>,
-) -> Result<Response, Problem> {
+) -> HandlerResult {
     let params = parse_query(uri, &["after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(app, &params).await?;
@@ -122,35 +113,35 @@ async fn on_row<B: DeserializeOwned>(
     route: &str,
     created: bool,
     command: impl FnOnce(B, StoreId, ItemId) -> Result<Command, Problem>,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = names
-        .and_then(|(store, item)| command(buffered.json()?, store, item))
-        .and_then(|command| keyed(command, route, &buffered.parts));
-    execute(app, &buffered, command, created).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let (store, item) = names?;
+    let request = keyed(command(buffered.json()?, store, item)?, route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, created).await)
 }
 
-async fn reserve(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn reserve(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     reserve_of(&app, names(&path), request).await
 }
 
 /// Reserves of one row.
-pub async fn reserve_of(app: &App, row: Result<(StoreId, ItemId), Problem>, request: Request) -> Response {
+pub async fn reserve_of(
+    app: &App,
+    row: Result<(StoreId, ItemId), Problem>,
+    request: Request,
+) -> HandlerResult {
     let command = |body: Reserve, store, item| Ok(body.into_command(store, item));
     on_row(app, row, request, "reserve", true, command).await
 }
 
-async fn confirm(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn confirm(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let part = |body: &Confirm| (body.hold_id, body.qty);
     let command =
         |body: Confirm, lines| Command::Confirm { hold: body.hold_id, lines, reacquire: body.reacquire };
     on_part(&app, &path, request, "confirm", part, command).await
 }
 
-async fn release(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn release(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let part = |body: &Release| (body.hold_id, body.qty);
     let command = |body: Release, lines| Command::Release { hold: body.hold_id, lines, reason: body.reason };
     on_part(&app, &path, request, "release", part, command).await
@@ -164,19 +155,14 @@ async fn on_part<B: DeserializeOwned>(
     route: &str,
     part: impl FnOnce(&B) -> (HoldId, Option<Quantity>),
     command: impl FnOnce(B, Option<Vec<Line>>) -> Command,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = async {
-        let (store, item) = names(path)?;
-        let body: B = buffered.json()?;
-        let (hold, qty) = part(&body);
-        let lines = lines_on(app, hold, qty, &store, &item).await?;
-        keyed(command(body, lines), route, &buffered.parts)
-    };
-    execute(app, &buffered, command.await, false).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let (store, item) = names(path)?;
+    let body: B = buffered.json()?;
+    let (hold, qty) = part(&body);
+    let lines = lines_on(app, hold, qty, &store, &item).await?;
+    let request = keyed(command(body, lines), route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, false).await)
 }
 
 /// What of a hold the path of a row means: so many of that row, or the whole hold when it is on that row alone.
@@ -213,42 +199,42 @@ async fn lines_on(
     }
 }
 
-async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |body: Adjust, store, item| Ok(body.into_command(store, item));
     on_row(&app, names(&path), request, "adjust", false, command).await
 }
 
-async fn count(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn count(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |body: Count, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "count", false, command).await
 }
 
-async fn sale(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn sale(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |body: Sale, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "sale", false, command).await
 }
 
-async fn receive(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn receive(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |body: Receive, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "receive", false, command).await
 }
 
-async fn policy(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn policy(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |body: Policy, store, item| Ok(body.into_command(store, item));
     on_row(&app, names(&path), request, "policy", false, command).await
 }
 
-async fn retire(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn retire(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |_: Retire, store, item| Ok(Command::RetireSku { store, item, remove: false });
     on_row(&app, names(&path), request, "retire", false, command).await
 }
 
-async fn reactivate(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn reactivate(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |_: Retire, store, item| Ok(Command::ReactivateSku { store, item });
     on_row(&app, names(&path), request, "reactivate", false, command).await
 }
 
-async fn remove(State(app): State<App>, path: RowPath, request: Request) -> Response {
+async fn remove(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let command = |_: Retire, store, item| Ok(Command::RetireSku { store, item, remove: true });
     on_row(&app, names(&path), request, "remove", false, command).await
 }

@@ -3,10 +3,9 @@
 use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::get;
 use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
-use holdfast_http::response::{json, problem};
+use holdfast_http::response::json;
 use holdfast_model::{ItemId, RowView, Seq, StoreId};
 
 use holdfast_replica::{LedgerError, Replica};
@@ -16,6 +15,7 @@ use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 
 /// How many records are looked through for one page of a filter: a page may end early, with where to go on.
 const MAX_LOOKED_THROUGH: usize = 100_000;
@@ -27,19 +27,15 @@ pub fn router() -> Router<App> {
         .route("/inventory/{storeId}/items/{itemId}/movements", get(history))
 }
 
-async fn movements(State(app): State<App>, uri: Uri) -> Response {
-    page(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["after", "limit", "storeId", "itemId"])?;
+async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["after", "limit", "storeId", "itemId"])?;
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let last = app.replica().applied_seq();
     if after > last {
         let detail = format!("the last sequence is {last}");
-        return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0));
+        return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0).into());
     }
     let (mut found, mut looked_through) = (Vec::new(), 0);
     while found.len() < limit && looked_through < MAX_LOOKED_THROUGH {
@@ -67,15 +63,11 @@ async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
     Ok(json(200, &MovementPage { movements: found, next }))
 }
 
-async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> Response {
-    row_history(&app, &path, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn row_history(app: &App, path: &Path<(String, String)>, uri: &Uri) -> Result<Response, Problem> {
-    let (store, item) = names(path)?;
-    let params = parse_query(uri, &["before", "limit"])?;
+async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> HandlerResult {
+    let (store, item) = names(&path)?;
+    let params = parse_query(&uri, &["before", "limit"])?;
     let (before, limit) = (params.number("before")?, params.limit()?);
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let row = app.replica().read(|inventory| inventory.row(&store, &item));
     let last = row.ok_or_else(|| unknown_item(&store, &item))?.last_seq;
     let from = match before {
@@ -87,12 +79,12 @@ async fn row_history(app: &App, path: &Path<(String, String)>, uri: &Uri) -> Res
                 Err(LedgerError::Compacted { .. }) => Ok(None),
                 found => found,
             };
-            read_ledger(app, look).await?.map(|movement| movement.seq)
+            read_ledger(&app, look).await?.map(|movement| movement.seq)
         }
     };
     let found = match from {
         None => Vec::new(),
-        Some(from) => read_ledger(app, move |replica| replica.history(from, limit)).await?,
+        Some(from) => read_ledger(&app, move |replica| replica.history(from, limit)).await?,
     };
     let next = found.last().filter(|movement| movement.prev_seq > Seq(0)).map(|movement| movement.seq.0);
     let movements = found.iter().map(|movement| Record::Movement(Movement::from(movement)));
@@ -109,10 +101,10 @@ async fn read_ledger<T: Send + 'static>(
 }
 
 /// A row as it was right after `seq`: of the row as it is now, when `last` is the last sequence.
-pub async fn row_at(app: &App, row: RowView, last: Seq, seq: Seq) -> Result<Response, Problem> {
+pub async fn row_at(app: &App, row: RowView, last: Seq, seq: Seq) -> HandlerResult {
     if seq > last {
         let detail = format!("the last sequence is {last}");
-        return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0));
+        return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0).into());
     }
     let last_of_row = row.last_seq;
     let found = read_ledger(app, move |replica| replica.at(last_of_row, seq)).await?;

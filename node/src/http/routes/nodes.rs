@@ -9,13 +9,14 @@ use axum::response::Response;
 use axum::routing::get;
 use futures_util::future::join_all;
 use holdfast_api::{ErrorCode, NodeState, Nodes, Problem, Refusals, RefusedCode, RefusedRow, Status};
-use holdfast_http::response::{json, problem, with_body};
+use holdfast_http::response::{json, with_body};
 use holdfast_replica::MemberStatus;
 
 use super::cluster::status_body;
 use crate::http::App;
 use crate::http::forward::{LOOK_TIMEOUT, Looked};
 use crate::http::read_path::parse_query;
+use crate::http::reply::HandlerResult;
 
 /// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
 const MAX_SHOWN_BYTES: usize = 8 << 20;
@@ -53,12 +54,8 @@ async fn ask(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>
     NodeState { id: at.id, http: at.http.clone(), voter: member.voter, status, error }
 }
 
-async fn refusals(State(app): State<App>, uri: Uri) -> Response {
-    let limit = parse_query(&uri, &["limit"]).and_then(|params| params.limit());
-    let limit = match limit {
-        Ok(limit) => limit,
-        Err(refused) => return problem(&refused),
-    };
+async fn refusals(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let limit = parse_query(&uri, &["limit"])?.limit()?;
     let meters = app.replica().meters();
     let code = |(refusal, count): (_, u64)| RefusedCode { code: Problem::from(&refusal).code, count };
     let mut codes: Vec<RefusedCode> = meters.refusals().into_iter().map(code).collect();
@@ -68,19 +65,19 @@ async fn refusals(State(app): State<App>, uri: Uri) -> Response {
         item_id: row.item.to_string(),
         count,
     });
-    json(200, &Refusals { codes, rows: rows.collect() })
+    Ok(json(200, &Refusals { codes, rows: rows.collect() }))
 }
 
 /// How far stores are, as the sync service says it.
-async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> Response {
+async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {
     let Some(service) = app.sync() else {
-        return problem(&Problem::new(ErrorCode::NoSync, "this node was started without --sync-address"));
+        return Err(Problem::new(ErrorCode::NoSync, "this node was started without --sync-address").into());
     };
     match app.forwarder().look(service, path(&uri), headers.get(AUTHORIZATION), MAX_SHOWN_BYTES).await {
-        Ok(Looked { status, content_type, body }) => with_body(status, content_type, body.into()),
+        Ok(Looked { status, content_type, body }) => Ok(with_body(status, content_type, body.into())),
         Err(error) => {
             let waited = format!("the sync service at {service} {error} ({} ms)", LOOK_TIMEOUT.as_millis());
-            problem(&Problem::new(ErrorCode::SyncUnavailable, waited))
+            Err(Problem::new(ErrorCode::SyncUnavailable, waited).into())
         }
     }
 }

@@ -3,20 +3,20 @@
 use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::{get, post, put};
 use holdfast_api::{
     Cancel, ErrorCode, Order, OrderFilter, OrderPage, PayOrder, PlaceOrder, Problem, RefundOrder,
     ReplaceOrderLines,
 };
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{json, malformed};
 use holdfast_model::{ClusterTime, Command, OrderAction, OrderId, OrderView};
 use serde::de::DeserializeOwned;
 
 use crate::auth::{Asker, may_see};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
@@ -30,25 +30,18 @@ pub fn router() -> Router<App> {
         .route("/orders/{orderId}/refund", post(refund))
 }
 
-async fn place(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command =
-        buffered.json::<PlaceOrder>().and_then(|body| keyed(body.into_command(), "orders", &buffered.parts));
-    execute(&app, &buffered, command, true).await
+async fn place(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: PlaceOrder = buffered.json()?;
+    let request = keyed(body.into_command(), "orders", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn list(State(app): State<App>, uri: Uri) -> Response {
-    page(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["status", "after", "limit"])?;
+async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["status", "after", "limit"])?;
     let filter = OrderFilter::of(params.text("status")).map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
     let page = app.replica().read(|inventory| match filter {
         OrderFilter::All => inventory.orders(None, after, limit),
@@ -59,14 +52,10 @@ async fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
     Ok(json(200, &OrderPage { orders, next: page.next }))
 }
 
-async fn order(State(app): State<App>, asker: Asker, Path(order): Path<String>, uri: Uri) -> Response {
-    look_at_order(&app, &asker, &order, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_order(app: &App, asker: &Asker, order: &str, uri: &Uri) -> Result<Response, Problem> {
-    let order: OrderId = id(order)?;
-    let params = parse_query(uri, &[])?;
-    await_consistency(app, &params).await?;
+async fn order(State(app): State<App>, asker: Asker, Path(order): Path<String>, uri: Uri) -> HandlerResult {
+    let order: OrderId = id(&order)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
     let found = app.replica().read(|inventory| inventory.order(order));
     let unknown = || Problem::new(ErrorCode::UnknownOrder, format!("there is no order {order}"));
@@ -90,34 +79,31 @@ async fn on_order<B: DeserializeOwned>(
     request: Request,
     route: &str,
     command: impl FnOnce(B, OrderId) -> Result<Command, String>,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = id(order)
-        .and_then(|order| command(buffered.json()?, order).map_err(malformed))
-        .and_then(|command| keyed(command, route, &buffered.parts));
-    execute(app, &buffered, command, false).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let order = id(order)?;
+    let command = command(buffered.json()?, order).map_err(malformed)?;
+    let request = keyed(command, route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, false).await)
 }
 
-async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: ReplaceOrderLines, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/lines", command).await
 }
 
-async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     on_order(&app, &order, request, "orders/payment", PayOrder::into_command).await
 }
 
-async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: Cancel, order| {
         Ok(Command::Order { order, action: OrderAction::Cancel { reason: body.reason } })
     };
     on_order(&app, &order, request, "orders/cancel", command).await
 }
 
-async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: RefundOrder, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/refund", command).await
 }

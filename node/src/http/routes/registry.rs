@@ -4,18 +4,18 @@ use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
-use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{
     DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewSubscription, Problem, Retire, Subscription,
     SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{json, malformed};
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
@@ -35,21 +35,18 @@ async fn on_registry(
     route: &str,
     created: bool,
     command: impl FnOnce(&BufferedRequest) -> Result<Command, Problem>,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = command(&buffered).and_then(|command| keyed(command, route, &buffered.parts));
-    execute(app, &buffered, command, created).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let request = keyed(command(&buffered)?, route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, created).await)
 }
 
-async fn subscribe(State(app): State<App>, request: Request) -> Response {
+async fn subscribe(State(app): State<App>, request: Request) -> HandlerResult {
     let command = |buffered: &BufferedRequest| Ok(buffered.json::<NewSubscription>()?.into_command());
     on_registry(&app, request, "subscriptions", true, command).await
 }
 
-async fn unsubscribe(State(app): State<App>, Path(text): Path<String>, request: Request) -> Response {
+async fn unsubscribe(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
     let command = |buffered: &BufferedRequest| {
         let Retire {} = buffered.json()?;
         Ok(Command::Subscription { subscription: id(&text)?, action: SubscriptionAction::Unsubscribe })
@@ -57,38 +54,30 @@ async fn unsubscribe(State(app): State<App>, Path(text): Path<String>, request: 
     on_registry(&app, request, "subscriptions/delete", false, command).await
 }
 
-async fn subscriptions(State(app): State<App>, parts: Parts) -> Response {
-    subscription_page(&app, &parts).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn subscription_page(app: &App, parts: &Parts) -> Result<Response, Problem> {
+async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
     let params = parse_query(&parts.uri, &["storeId", "after", "limit", "secrets"])?;
     let (store, with_secrets) = (params.id::<StoreId>("storeId")?, wants_secrets(&params)?);
     let (after, limit) = (params.number("after")?, params.limit()?);
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.subscriptions(store.as_ref(), after, limit));
     if with_secrets {
-        app.auth().looks().write(parts);
+        app.auth().looks().write(&parts);
     }
     let subscriptions = page.items.iter().map(|view| Subscription::of(view, with_secrets)).collect();
     Ok(json(200, &SubscriptionPage { subscriptions, next: page.next }))
 }
 
-async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: Parts) -> Response {
-    look_at_subscription(&app, &text, &parts).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_subscription(app: &App, text: &str, parts: &Parts) -> Result<Response, Problem> {
-    let subscription: SubscriptionId = id(text)?;
+async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: Parts) -> HandlerResult {
+    let subscription: SubscriptionId = id(&text)?;
     let params = parse_query(&parts.uri, &["secrets"])?;
     let with_secrets = wants_secrets(&params)?;
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let found = app.replica().read(|inventory| inventory.subscription(subscription));
     let unknown =
         || Problem::new(ErrorCode::UnknownSubscription, format!("there is no subscription {subscription}"));
     let found = found.ok_or_else(unknown)?;
     if with_secrets {
-        app.auth().looks().write(parts);
+        app.auth().looks().write(&parts);
     }
     Ok(json(200, &Subscription::of(&found, with_secrets)))
 }
@@ -102,13 +91,19 @@ fn wants_secrets(params: &Params) -> Result<bool, Problem> {
     }
 }
 
-async fn keep_letter(State(app): State<App>, request: Request) -> Response {
+async fn keep_letter(State(app): State<App>, request: Request) -> HandlerResult {
     let command =
         |buffered: &BufferedRequest| buffered.json::<NewDeadLetter>()?.into_command().map_err(malformed);
     on_registry(&app, request, "dead-letters", true, command).await
 }
 
-async fn on_letter(app: &App, text: &str, request: Request, route: &str, action: LetterAction) -> Response {
+async fn on_letter(
+    app: &App,
+    text: &str,
+    request: Request,
+    route: &str,
+    action: LetterAction,
+) -> HandlerResult {
     let command = |buffered: &BufferedRequest| {
         let Retire {} = buffered.json()?;
         Ok(Command::DeadLetter { letter: id(text)?, action })
@@ -116,37 +111,29 @@ async fn on_letter(app: &App, text: &str, request: Request, route: &str, action:
     on_registry(app, request, route, false, command).await
 }
 
-async fn requeue_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> Response {
+async fn requeue_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
     on_letter(&app, &text, request, "dead-letters/requeue", LetterAction::Requeue).await
 }
 
-async fn remove_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> Response {
+async fn remove_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
     on_letter(&app, &text, request, "dead-letters/delete", LetterAction::Remove).await
 }
 
-async fn letters(State(app): State<App>, uri: Uri) -> Response {
-    letter_page(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn letter_page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["storeId", "status", "after", "limit"])?;
+async fn letters(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "status", "after", "limit"])?;
     let store = params.id::<StoreId>("storeId")?;
     let status = params.text("status").map(letter_status).transpose().map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    await_consistency(app, &params).await?;
+    await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
     let dead_letters = page.items.iter().map(DeadLetter::from).collect();
     Ok(json(200, &DeadLetterPage { dead_letters, next: page.next }))
 }
 
-async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> Response {
-    look_at_letter(&app, &text, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_letter(app: &App, text: &str, uri: &Uri) -> Result<Response, Problem> {
-    let letter: DeadLetterId = id(text)?;
-    let params = parse_query(uri, &[])?;
-    await_consistency(app, &params).await?;
+async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> HandlerResult {
+    let letter: DeadLetterId = id(&text)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
     let found = app.replica().read(|inventory| inventory.dead_letter(letter));
     let unknown = || Problem::new(ErrorCode::UnknownDeadLetter, format!("there is no dead letter {letter}"));
     Ok(json(200, &DeadLetter::from(&found.ok_or_else(unknown)?)))

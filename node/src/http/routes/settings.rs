@@ -3,14 +3,14 @@
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{Problem, Settings, TrimLedger, settings as settings_body};
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{json, malformed};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
@@ -18,28 +18,17 @@ pub fn router() -> Router<App> {
     Router::new().route("/config", get(config).put(configure)).route("/ledger/trim", post(trim))
 }
 
-async fn config(State(app): State<App>, uri: Uri) -> Response {
-    let look = async {
-        let params = parse_query(&uri, &[])?;
-        await_consistency(&app, &params).await?;
-        Ok::<_, Problem>(app.replica().read(|inventory| settings_body(inventory.config())))
-    };
-    match look.await {
-        Ok(settings) => json(200, &settings),
-        Err(refused) => problem(&refused),
-    }
+async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
+    Ok(json(200, &app.replica().read(|inventory| settings_body(inventory.config()))))
 }
 
-async fn configure(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = buffered
-        .json::<Settings>()
-        .and_then(|body| changes(&body))
-        .and_then(|changes| keyed(Command::Configure { changes }, "config", &buffered.parts));
-    execute(&app, &buffered, command, false).await
+async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let changes = changes(&buffered.json()?)?;
+    let request = keyed(Command::Configure { changes }, "config", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
 }
 
 fn changes(body: &Settings) -> Result<Vec<ConfigChange>, Problem> {
@@ -53,13 +42,9 @@ fn changes(body: &Settings) -> Result<Vec<ConfigChange>, Problem> {
     body.iter().map(change).collect()
 }
 
-async fn trim(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = buffered.json::<TrimLedger>().and_then(|body| {
-        keyed(Command::TrimLedger { before: Seq(body.before) }, "ledger/trim", &buffered.parts)
-    });
-    execute(&app, &buffered, command, false).await
+async fn trim(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: TrimLedger = buffered.json()?;
+    let request = keyed(Command::TrimLedger { before: Seq(body.before) }, "ledger/trim", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
 }

@@ -3,17 +3,17 @@
 use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::response::Response;
 use axum::routing::{get, post};
 use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
 use holdfast_http::query::id;
-use holdfast_http::response::{json, problem};
+use holdfast_http::response::json;
 use holdfast_model::{Command, TransferId};
 use serde::de::DeserializeOwned;
 
 use crate::auth::{Asker, may_see};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
@@ -26,25 +26,22 @@ pub fn router() -> Router<App> {
         .route("/transfers/{transferId}/cancel", post(cancel))
 }
 
-async fn new_transfer(State(app): State<App>, request: Request) -> Response {
-    let buffered = match BufferedRequest::read(&app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = buffered
-        .json::<NewTransfer>()
-        .and_then(|body| keyed(body.into_command(), "transfers", &buffered.parts));
-    execute(&app, &buffered, command, true).await
+async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewTransfer = buffered.json()?;
+    let request = keyed(body.into_command(), "transfers", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn transfer(State(app): State<App>, asker: Asker, Path(transfer): Path<String>, uri: Uri) -> Response {
-    look_at_transfer(&app, &asker, &transfer, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn look_at_transfer(app: &App, asker: &Asker, transfer: &str, uri: &Uri) -> Result<Response, Problem> {
-    let transfer: TransferId = id(transfer)?;
-    let params = parse_query(uri, &[])?;
-    await_consistency(app, &params).await?;
+async fn transfer(
+    State(app): State<App>,
+    asker: Asker,
+    Path(transfer): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
+    let transfer: TransferId = id(&transfer)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
     let found = app.replica().read(|inventory| inventory.transfer(transfer)).ok_or_else(|| {
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
@@ -58,28 +55,25 @@ async fn on_transfer<B: DeserializeOwned>(
     request: Request,
     route: &str,
     command: impl FnOnce(B, TransferId) -> Command,
-) -> Response {
-    let buffered = match BufferedRequest::read(app, request, MAX_BODY_BYTES).await {
-        Ok(buffered) => buffered,
-        Err(refused) => return problem(&refused),
-    };
-    let command = id(transfer)
-        .and_then(|transfer| Ok(command(buffered.json()?, transfer)))
-        .and_then(|command| keyed(command, route, &buffered.parts));
-    execute(app, &buffered, command, false).await
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
+    let transfer = id(transfer)?;
+    let command = command(buffered.json()?, transfer);
+    let request = keyed(command, route, &buffered.parts)?;
+    Ok(execute(app, &buffered, request, false).await)
 }
 
-async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
     let command = |body: ReceiveTransfer, transfer| Command::ReceiveTransfer { transfer, qty: body.qty };
     on_transfer(&app, &transfer, request, "transfers/receive", command).await
 }
 
-async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
     let command = |body: Close, transfer| Command::CloseTransfer { transfer, reason: body.reason };
     on_transfer(&app, &transfer, request, "transfers/close", command).await
 }
 
-async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> Response {
+async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
     let command = |body: Cancel, transfer| Command::CancelTransfer { transfer, reason: body.reason };
     on_transfer(&app, &transfer, request, "transfers/cancel", command).await
 }
