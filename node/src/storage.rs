@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use holdfast_model::{Command, LetterAction, OrderAction, SubscriptionAction};
 use holdfast_replica::Replica;
 
 /// Between two looks. Nobody writes as much as is kept free in that time.
@@ -133,47 +132,6 @@ impl Quota {
         let is_full = self.min_free_bytes > 0 && space.free_bytes < percent(needed, free);
         let is_over = self.max_data_bytes.is_some_and(|most| space.used_bytes > percent(most, used));
         is_full || is_over
-    }
-}
-
-/// Whether a command makes something new that stays. What ends something, and what a store or a payment tells as a fact, is
-/// taken as long as it can be written.
-#[must_use]
-pub fn makes_new(command: &Command) -> bool {
-    match command {
-        Command::CreateSku { .. } | Command::Reserve { .. } | Command::Transfer { .. } => true,
-        Command::Order { action, .. } => match action {
-            OrderAction::Place { .. } | OrderAction::ReplaceLines { .. } => true,
-            OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => false,
-        },
-        Command::Subscription { action, .. } => match action {
-            SubscriptionAction::Subscribe { .. } => true,
-            SubscriptionAction::Unsubscribe => false,
-        },
-        Command::DeadLetter { action, .. } => match action {
-            LetterAction::Keep { .. } => true,
-            LetterAction::Requeue | LetterAction::Remove => false,
-        },
-        Command::Tick
-        | Command::Confirm { .. }
-        | Command::Release { .. }
-        | Command::Extend { .. }
-        | Command::Adjust { .. }
-        | Command::Count { .. }
-        | Command::RecordSale { .. }
-        | Command::Receive { .. }
-        | Command::ReceiveTransfer { .. }
-        | Command::CloseTransfer { .. }
-        | Command::CancelTransfer { .. }
-        | Command::SetPolicy { .. }
-        | Command::Fact(_)
-        | Command::RetireSku { .. }
-        | Command::ReactivateSku { .. }
-        | Command::Configure { .. }
-        | Command::TrimLedger { .. }
-        | Command::RaiseModelVersion { .. }
-        // There are only so many of them.
-        | Command::ApiKey { .. } => false,
     }
 }
 

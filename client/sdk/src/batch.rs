@@ -2,15 +2,12 @@
 //! sent.
 
 use holdfast_api::{BatchCommand, WireReplies};
-use holdfast_model::{
-    ApiKeyAction, Command, HoldId, LetterAction, OrderAction, OrderId, Reply, SubscriptionAction, codec,
-};
+use holdfast_model::{Reply, codec};
 use reqwest::Method;
+use uuid::Uuid;
 
 use crate::attempt::{Call, Payload};
-use crate::calls::{
-    new_dead_letter_id, new_hold_id, new_key, new_order_id, new_subscription_id, new_transfer_id,
-};
+use crate::calls::new_key;
 use crate::{Client, Error};
 
 impl Client {
@@ -49,87 +46,20 @@ impl Client {
     }
 }
 
-/// Gives a command what makes a repeat of it safe, unless it has it.
+/// Makes a command safe to retry: assigns its missing IDs, and adds an idempotency key if it still needs one.
 fn name(request: &mut BatchCommand) {
-    match &mut request.command {
-        Command::Reserve { hold, .. } if hold.uuid().is_nil() => *hold = new_hold_id(),
-        Command::Transfer { transfer, .. } if transfer.uuid().is_nil() => *transfer = new_transfer_id(),
-        Command::Order { order, action } => name_order(order, action),
-        Command::Subscription { subscription, .. } if subscription.uuid().is_nil() => {
-            *subscription = new_subscription_id();
-        }
-        Command::DeadLetter { letter, .. } if letter.uuid().is_nil() => *letter = new_dead_letter_id(),
-        command if is_named(command) => {}
-        _ => {
-            request.idempotency_key.get_or_insert_with(new_key);
-        }
-    }
-}
-
-/// Gives an order and its hold the ids that they lack: what is done to an order is known by these.
-fn name_order(order: &mut OrderId, action: &mut OrderAction) {
-    match action {
-        OrderAction::Place { hold, .. } => {
-            if order.uuid().is_nil() {
-                *order = new_order_id();
-            }
-            name_hold(hold);
-        }
-        OrderAction::ReplaceLines { hold, .. } => name_hold(hold),
-        OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => {}
-    }
-}
-
-fn name_hold(hold: &mut HoldId) {
-    if hold.uuid().is_nil() {
-        *hold = new_hold_id();
-    }
-}
-
-/// Whether a command names something that makes a repeat of it safe.
-pub(crate) fn is_named(command: &Command) -> bool {
-    match command {
-        Command::Tick => true,
-        Command::Reserve { hold, .. } => !hold.uuid().is_nil(),
-        Command::Transfer { transfer, .. } => !transfer.uuid().is_nil(),
-        Command::Order { order, action } => match action {
-            OrderAction::Place { .. } => !order.uuid().is_nil(),
-            OrderAction::ReplaceLines { hold, .. } => !hold.uuid().is_nil(),
-            OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => true,
-        },
-        Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
-        Command::ReceiveTransfer { qty, .. } => qty.is_none(),
-        Command::CloseTransfer { .. } | Command::CancelTransfer { .. } => true,
-        Command::Count { .. } | Command::RecordSale { .. } | Command::Receive { .. } | Command::Fact(_) => {
-            command.event().is_some()
-        }
-        Command::Subscription { subscription, action } => match action {
-            SubscriptionAction::Subscribe { .. } => !subscription.uuid().is_nil(),
-            SubscriptionAction::Unsubscribe => false,
-        },
-        Command::DeadLetter { letter, action } => match action {
-            LetterAction::Keep { .. } | LetterAction::Requeue => !letter.uuid().is_nil(),
-            LetterAction::Remove => false,
-        },
-        Command::CreateSku { .. }
-        | Command::Extend { .. }
-        | Command::Adjust { .. }
-        | Command::SetPolicy { .. }
-        | Command::RetireSku { .. }
-        | Command::ReactivateSku { .. }
-        | Command::Configure { .. }
-        | Command::TrimLedger { .. }
-        | Command::RaiseModelVersion { .. } => false,
-        Command::ApiKey { action, .. } => matches!(action, ApiKeyAction::Create { .. }),
+    request.command.assign_ids(Uuid::now_v7);
+    if !request.command.properties().idempotent {
+        request.idempotency_key.get_or_insert_with(new_key);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use holdfast_model::{ItemId, Line, Quantity, StoreId};
-    use uuid::Uuid;
+    use holdfast_model::{Command, HoldId, ItemId, Line, OrderAction, OrderId, Quantity, StoreId};
 
     use super::*;
+    use crate::calls::new_hold_id;
 
     fn line() -> Line {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());

@@ -17,7 +17,6 @@ use serde_json::{Value, json};
 use uuid::Uuid;
 
 use crate::attempt::Call;
-use crate::batch::is_named;
 use crate::client::{parse, payload};
 use crate::{Client, Error, fast_path};
 
@@ -401,7 +400,8 @@ impl Client {
     pub async fn batch_json(&self, batch: &Value) -> Result<BatchResult, Error> {
         let body =
             BatchBody::deserialize(batch).map_err(|error| Error::Invalid(format!("no batch: {error}")))?;
-        let is_safe = |one: &BatchCommand| one.idempotency_key.is_some() || is_named(&one.command);
+        let is_safe =
+            |one: &BatchCommand| one.idempotency_key.is_some() || one.command.properties().idempotent;
         let repeat = if body.commands.iter().all(is_safe) { Repeat::Named } else { Repeat::Never };
         self.change(Method::POST, "/batch", repeat, batch).await
     }

@@ -240,16 +240,6 @@ impl Command {
         Some((fact.store, fact.event?))
     }
 
-    /// Whether this is a count that states a time or a sequence. The leader must look it up before proposing it: see
-    /// [`crate::Inventory::count_query`].
-    #[must_use]
-    pub fn needs_lookup(&self) -> bool {
-        self.fact().is_some_and(|fact| match fact.kind {
-            FactKind::Count { as_of_seq, .. } => as_of_seq.is_some() || fact.occurred_at.is_some(),
-            FactKind::Sale(_) | FactKind::Receipt(..) => false,
-        })
-    }
-
     /// Attaches a look-up to a count, which turns it into a [`Command::Fact`]. Leaves other commands unchanged.
     pub fn attach_lookup(&mut self, lookup: CountLookup) {
         if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {

@@ -24,6 +24,7 @@ mod order;
 mod outcome;
 #[cfg(feature = "planted-bugs")]
 pub mod planted;
+mod properties;
 mod quantity;
 mod record;
 mod refusal;
@@ -55,6 +56,7 @@ pub use order::{
     Amount, AmountError, Currency, CurrencyError, OrderStatus, Payment, PaymentOutcome, PaymentState,
 };
 pub use outcome::{Outcome, Reply};
+pub use properties::{Effect, Properties, Target};
 pub use quantity::{MAX_TOTAL, Quantity, QuantityError};
 pub use record::{OrderEvent, OrderEventKind, Record};
 pub use refusal::{Refusal, ShortLine};

@@ -5,8 +5,7 @@ use std::time::Duration;
 use holdfast_api::Problem;
 use holdfast_api::access::Judged;
 use holdfast_model::{
-    Command, HoldId, Inventory, LetterAction, Line, OrderAction, OrderId, Request as ModelRequest, Role,
-    StoreId, SubscriptionAction, TransferId,
+    Command, HoldId, Inventory, OrderId, Request as ModelRequest, Role, StoreId, Target, TransferId,
 };
 use holdfast_replica::Replica;
 
@@ -24,13 +23,13 @@ pub async fn check_commands(
     timeout: Duration,
 ) -> Result<(), Problem> {
     for request in requests {
-        caller.judged().needs_role(role_of(&request.command))?;
+        caller.judged().needs_role(request.command.properties().role)?;
     }
     if caller.stores.is_none() {
         return Ok(());
     }
     // Something is only found by its id once this node has applied all that was acknowledged.
-    if requests.iter().any(|request| names_something_known(&request.command)) {
+    if requests.iter().any(|request| needs_state(request.command.properties().target)) {
         let caught_up = replica.read_barrier(timeout).await;
         caught_up.map_err(|error| of_read_error(&error))?;
     }
@@ -41,7 +40,7 @@ pub async fn check_commands(
 
 /// Whether a command is for administrators alone.
 pub fn needs_admin(command: &Command) -> bool {
-    role_of(command) == Role::Admin
+    command.properties().role == Role::Admin
 }
 
 /// Whether a caller may see something of these stores: all must be in its scope.
@@ -58,92 +57,42 @@ pub fn may_see<'a>(
     }
 }
 
-fn role_of(command: &Command) -> Role {
-    match command {
-        Command::Reserve { .. }
-        | Command::Confirm { .. }
-        | Command::Release { .. }
-        | Command::Extend { .. }
-        | Command::Order { .. } => Role::Sell,
-        Command::CreateSku { .. }
-        | Command::Adjust { .. }
-        | Command::Count { .. }
-        | Command::RecordSale { .. }
-        | Command::Receive { .. }
-        | Command::Transfer { .. }
-        | Command::ReceiveTransfer { .. }
-        | Command::CloseTransfer { .. }
-        | Command::CancelTransfer { .. }
-        | Command::SetPolicy { .. }
-        | Command::Fact(_)
-        | Command::RetireSku { .. }
-        | Command::ReactivateSku { .. } => Role::Stock,
-        Command::Tick
-        | Command::Subscription { .. }
-        | Command::DeadLetter { .. }
-        | Command::Configure { .. }
-        | Command::TrimLedger { .. }
-        | Command::RaiseModelVersion { .. }
-        | Command::ApiKey { .. } => Role::Admin,
+/// Whether the stores of `target` must be read from the state, which requires a linearizable read.
+const fn needs_state(target: Target<'_>) -> bool {
+    match target {
+        Target::Hold(_) | Target::Transfer(_) | Target::Order(_) | Target::Subscription(_) => true,
+        Target::Row(..)
+        | Target::NewHold(_)
+        | Target::NewTransfer { .. }
+        | Target::Store(_)
+        | Target::ApiKey(_)
+        | Target::Cluster => false,
     }
 }
 
-/// Whether what a command touches is told by something that is there already.
-fn names_something_known(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::Confirm { .. }
-            | Command::Release { .. }
-            | Command::Extend { .. }
-            | Command::ReceiveTransfer { .. }
-            | Command::CloseTransfer { .. }
-            | Command::CancelTransfer { .. }
-            | Command::Order { .. }
-            | Command::Subscription { action: SubscriptionAction::Unsubscribe, .. }
-    )
-}
-
 fn check_stores(caller: Judged<'_>, command: &Command, inventory: &Inventory) -> Result<(), Problem> {
-    let of_lines = |lines: &[Line]| lines.iter().try_for_each(|line| caller.needs_store(&line.store));
-    match command {
-        Command::CreateSku { store, .. }
-        | Command::Adjust { store, .. }
-        | Command::Count { store, .. }
-        | Command::RecordSale { store, .. }
-        | Command::Receive { store, .. }
-        | Command::SetPolicy { store, .. }
-        | Command::RetireSku { store, .. }
-        | Command::ReactivateSku { store, .. }
-        | Command::Subscription { action: SubscriptionAction::Subscribe { store, .. }, .. }
-        | Command::DeadLetter { action: LetterAction::Keep { store, .. }, .. } => caller.needs_store(store),
-        Command::Fact(fact) => caller.needs_store(&fact.store),
-        Command::Reserve { lines, .. } => of_lines(lines),
-        Command::Confirm { hold, .. } | Command::Release { hold, .. } | Command::Extend { hold, .. } => {
-            check_hold(caller, *hold, inventory)
-        }
-        Command::Transfer { from, to, .. } => {
+    let properties = command.properties();
+    let check_lines =
+        || properties.lines.unwrap_or_default().iter().try_for_each(|line| caller.needs_store(&line.store));
+    match properties.target {
+        Target::Row(store, _) | Target::Store(store) => caller.needs_store(store),
+        Target::NewHold(_) => check_lines(),
+        // A partial confirm or release can only affect rows of the hold.
+        Target::Hold(hold) => check_hold(caller, hold, inventory),
+        Target::NewTransfer { from, to, .. } => {
             caller.needs_store(from)?;
             caller.needs_store(to)
         }
-        Command::ReceiveTransfer { transfer, .. }
-        | Command::CloseTransfer { transfer, .. }
-        | Command::CancelTransfer { transfer, .. } => check_transfer(caller, *transfer, inventory),
-        Command::Order { order, action } => {
-            if let OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. } = action {
-                of_lines(lines)?;
-            }
-            check_order(caller, *order, inventory)
+        Target::Transfer(transfer) => check_transfer(caller, transfer, inventory),
+        Target::Order(order) => {
+            check_lines()?;
+            check_order(caller, order, inventory)
         }
-        Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe } => {
-            let found = inventory.subscription(*subscription);
+        Target::Subscription(subscription) => {
+            let found = inventory.subscription(subscription);
             found.map_or(Ok(()), |subscription| caller.needs_store(&subscription.store))
         }
-        Command::Tick
-        | Command::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
-        | Command::Configure { .. }
-        | Command::TrimLedger { .. }
-        | Command::RaiseModelVersion { .. }
-        | Command::ApiKey { .. } => Err(caller.in_some_stores()),
+        Target::ApiKey(_) | Target::Cluster => Err(caller.in_some_stores()),
     }
 }
 

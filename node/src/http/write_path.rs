@@ -13,10 +13,7 @@ use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
 use holdfast_http::body::{has_content_type, json_object, read_body};
 use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Delayed, MemoryPermit};
-use holdfast_model::{
-    Actor, Command, DeadLetterId, HoldId, Inventory, Key, LetterAction, OrderAction, OrderId,
-    Request as ModelRequest, SubscriptionAction, SubscriptionId, TransferId, fingerprint,
-};
+use holdfast_model::{Actor, Command, Effect, Inventory, Key, Request as ModelRequest, fingerprint};
 use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
@@ -29,7 +26,6 @@ use super::reply::of_reply;
 use super::{App, count_lookup};
 use crate::auth::{Asker, Audited, Caller, check_commands, needs_admin};
 use crate::errors::{of_admin_error, of_submit_error};
-use crate::storage::makes_new;
 
 /// What every request may say, by names that need not be read anew for each.
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
@@ -171,32 +167,6 @@ fn bad_key() -> Problem {
     malformed("Idempotency-Key must have 1 to 255 printable ASCII characters")
 }
 
-fn make_id(command: &mut Command) {
-    match command {
-        Command::Reserve { hold, .. } if hold.uuid().is_nil() => *hold = HoldId::from_uuid(Uuid::now_v7()),
-        Command::Transfer { transfer, .. } if transfer.uuid().is_nil() => {
-            *transfer = TransferId::from_uuid(Uuid::now_v7());
-        }
-        Command::Order { order, action } => {
-            if order.uuid().is_nil() {
-                *order = OrderId::from_uuid(Uuid::now_v7());
-            }
-            if let OrderAction::Place { hold, .. } | OrderAction::ReplaceLines { hold, .. } = action
-                && hold.uuid().is_nil()
-            {
-                *hold = HoldId::from_uuid(Uuid::now_v7());
-            }
-        }
-        Command::Subscription { subscription, .. } if subscription.uuid().is_nil() => {
-            *subscription = SubscriptionId::from_uuid(Uuid::now_v7());
-        }
-        Command::DeadLetter { letter, .. } if letter.uuid().is_nil() => {
-            *letter = DeadLetterId::from_uuid(Uuid::now_v7());
-        }
-        _ => {}
-    }
-}
-
 /// Carries out one command and answers with what came of it.
 pub async fn execute(
     app: &App,
@@ -234,12 +204,13 @@ async fn authorize_and_execute(
     {
         return problem(&refused);
     }
-    let can_repeat = requests.iter().all(|request| request.key.is_some() || is_idempotent(&request.command));
+    let can_repeat =
+        requests.iter().all(|request| request.key.is_some() || request.command.properties().idempotent);
     for request in &mut requests {
-        make_id(&mut request.command);
+        request.command.assign_ids(Uuid::now_v7);
     }
     let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
-    let is_new = requests.iter().any(|request| makes_new(&request.command));
+    let is_new = requests.iter().any(|request| request.command.properties().effect != Effect::Updates);
     let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
     // Taken out by an attempt, which puts them back when another node leads.
     let requests = &Mutex::new(requests);
@@ -402,34 +373,6 @@ fn final_response(may_be_done: bool, answer: Response) -> Response {
             | StatusCode::SERVICE_UNAVAILABLE
     );
     if may_be_done && is_not_taken { unknown() } else { answer }
-}
-
-/// Whether a command names what it makes or ends, so that the same one again has no other effect. An id that this node
-/// made is not in the request that is passed on: that one would get another.
-fn is_idempotent(command: &Command) -> bool {
-    match command {
-        Command::Confirm { lines: None, .. }
-        | Command::Release { lines: None, .. }
-        | Command::CloseTransfer { .. }
-        | Command::CancelTransfer { .. } => true,
-        Command::Reserve { hold, .. } => !hold.uuid().is_nil(),
-        Command::Transfer { transfer, .. } => !transfer.uuid().is_nil(),
-        Command::Order { order, action } => match action {
-            OrderAction::Place { .. } => !order.uuid().is_nil(),
-            OrderAction::ReplaceLines { hold, .. } => !hold.uuid().is_nil(),
-            OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => true,
-        },
-        Command::Subscription { subscription, action: SubscriptionAction::Subscribe { .. } } => {
-            !subscription.uuid().is_nil()
-        }
-        Command::DeadLetter { letter, action: LetterAction::Keep { .. } | LetterAction::Requeue } => {
-            !letter.uuid().is_nil()
-        }
-        Command::Count { .. } | Command::RecordSale { .. } | Command::Receive { .. } | Command::Fact(_) => {
-            command.event().is_some()
-        }
-        _ => false,
-    }
 }
 
 fn redirect(app: &App, leader: &Member, parts: &Parts) -> Response {

@@ -10,9 +10,7 @@ use holdfast_api::{
 };
 use holdfast_http::BODIES_BYTES;
 use holdfast_http::response::{json, malformed, with_body};
-use holdfast_model::{
-    Command, LetterAction, OrderAction, Request as ModelRequest, SubscriptionAction, codec,
-};
+use holdfast_model::{Effect, Request as ModelRequest, codec};
 use holdfast_replica::Submitted;
 
 use crate::auth::Asker;
@@ -54,7 +52,8 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let Some(_held) = app.bodies().take(bytes) else {
         return Err(Problem::new(ErrorCode::Overloaded, "other batches are being worked on").into());
     };
-    let created: Vec<bool> = requests.iter().map(|request| makes_something(&request.command)).collect();
+    let created: Vec<bool> =
+        requests.iter().map(|request| request.command.properties().effect == Effect::Creates).collect();
     Ok(execute_all(&app, &buffered, requests, |submitted| answer(&app, is_octets, &created, &submitted))
         .await)
 }
@@ -75,7 +74,7 @@ fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<Mode
         })?;
         body.commands
     };
-    if let Some(place) = commands.iter().position(|one| is_administrative(&one.command)) {
+    if let Some(place) = commands.iter().position(|one| !one.command.properties().batchable) {
         return Err(malformed(format!("command {place} does not belong in a batch")));
     }
     let key_of_batch = key_of(buffered)?;
@@ -107,31 +106,6 @@ fn key_of(buffered: &BufferedRequest) -> Result<Option<&str>, Problem> {
         ))
     };
     text.map(Some).ok_or_else(wrong)
-}
-
-/// Commands that change the cluster rather than stock.
-fn is_administrative(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::Tick
-            | Command::Configure { .. }
-            | Command::TrimLedger { .. }
-            | Command::RaiseModelVersion { .. }
-            | Command::ApiKey { .. }
-    )
-}
-
-/// Commands that make something are answered with 201.
-fn makes_something(command: &Command) -> bool {
-    matches!(
-        command,
-        Command::CreateSku { .. }
-            | Command::Reserve { .. }
-            | Command::Transfer { .. }
-            | Command::Order { action: OrderAction::Place { .. }, .. }
-            | Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. }
-            | Command::DeadLetter { action: LetterAction::Keep { .. }, .. }
-    )
 }
 
 fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {

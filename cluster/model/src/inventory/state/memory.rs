@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use super::Inventory;
 use crate::entry::LINE_BYTES;
-use crate::{Command, HoldId, OrderAction, Request};
+use crate::{Command, HoldId, OrderAction, Request, Target};
 
 impl Inventory {
     /// About how many bytes of memory `requests` take: what they bring, and what they name. A few bytes may name a hold of a
@@ -16,13 +16,7 @@ impl Inventory {
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
         let brought: usize = requests.iter().map(Request::memory_bytes).sum();
         let names_more = |request: &Request| {
-            matches!(
-                request.command,
-                Command::Confirm { .. }
-                    | Command::Release { .. }
-                    | Command::Extend { .. }
-                    | Command::Order { .. }
-            )
+            matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
         };
         if !requests.iter().any(names_more) {
             return brought;
@@ -34,28 +28,34 @@ impl Inventory {
 
     /// How many lines and payments a command names: of what is there, and of what those before it will have `made`.
     fn named(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
-        match command {
-            Command::Reserve { hold, lines, .. } => {
-                made.insert(hold.uuid(), lines.len());
+        let properties = command.properties();
+        let lines = properties.lines.unwrap_or_default().len();
+        match properties.target {
+            Target::NewHold(hold) => {
+                made.insert(hold.uuid(), lines);
                 0
             }
-            Command::Confirm { hold, .. } | Command::Release { hold, .. } | Command::Extend { hold, .. } => {
-                self.lines_of(*hold).max(made.get(&hold.uuid()).copied().unwrap_or_default())
+            Target::Hold(hold) => {
+                self.lines_of(hold).max(made.get(&hold.uuid()).copied().unwrap_or_default())
             }
-            Command::Order { order, action } => {
-                let known = self.orders.find(*order).map_or(0, |ix| {
+            Target::Order(order) => {
+                let known = self.orders.find(order).map_or(0, |ix| {
                     let order = self.orders.get(ix);
                     order.payments.len() + self.lines_of(order.hold)
                 });
+                let payments =
+                    usize::from(matches!(command, Command::Order { action: OrderAction::Pay { .. }, .. }));
                 let made = made.entry(order.uuid()).or_default();
-                *made += match action {
-                    OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. } => lines.len(),
-                    OrderAction::Pay { .. } => 1,
-                    OrderAction::Cancel { .. } | OrderAction::Refund { .. } => 0,
-                };
+                *made += lines + payments;
                 known + *made
             }
-            _ => 0,
+            Target::Row(..)
+            | Target::NewTransfer { .. }
+            | Target::Transfer(_)
+            | Target::Store(_)
+            | Target::Subscription(_)
+            | Target::ApiKey(_)
+            | Target::Cluster => 0,
         }
     }
 

@@ -5,48 +5,27 @@
 use std::collections::BTreeSet;
 
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Command, Line, OrderAction, RowKey};
+use crate::{Command, Line, RowKey, Target};
 
 /// The rows that a command names, or that what it names is about, in an order that a repeat of it has too.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
-    match command {
-        Command::CreateSku { store, item, .. }
-        | Command::Adjust { store, item, .. }
-        | Command::Count { store, item, .. }
-        | Command::RecordSale { store, item, .. }
-        | Command::Receive { store, item, .. }
-        | Command::SetPolicy { store, item, .. }
-        | Command::RetireSku { store, item, .. }
-        | Command::ReactivateSku { store, item } => {
-            vec![RowKey { store: store.clone(), item: item.clone() }]
-        }
-        Command::Fact(fact) => vec![RowKey { store: fact.store.clone(), item: fact.item.clone() }],
-        Command::Reserve { lines, .. }
-        | Command::Confirm { lines: Some(lines), .. }
-        | Command::Release { lines: Some(lines), .. }
-        | Command::Order {
-            action: OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. },
-            ..
-        } => distinct(lines),
-        Command::Confirm { hold, .. } | Command::Release { hold, .. } => state.rows_of_hold(*hold),
-        Command::Transfer { item, from, to, .. } => {
+    let properties = command.properties();
+    if let Some(lines) = properties.lines {
+        return distinct(lines);
+    }
+    match properties.target {
+        Target::Row(store, item) => vec![RowKey { store: store.clone(), item: item.clone() }],
+        Target::Hold(hold) => state.rows_of_hold(hold),
+        Target::NewTransfer { item, from, to, .. } => {
             [from, to].map(|store| RowKey { store: store.clone(), item: item.clone() }).to_vec()
         }
-        Command::ReceiveTransfer { transfer, .. }
-        | Command::CloseTransfer { transfer, .. }
-        | Command::CancelTransfer { transfer, .. } => state.rows_of_transfer(*transfer),
-        Command::Order {
-            action: OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. },
-            ..
-        }
-        | Command::Subscription { .. }
-        | Command::DeadLetter { .. }
-        | Command::Tick
-        | Command::Extend { .. }
-        | Command::Configure { .. }
-        | Command::TrimLedger { .. }
-        | Command::RaiseModelVersion { .. }
-        | Command::ApiKey { .. } => Vec::new(),
+        Target::Transfer(transfer) => state.rows_of_transfer(transfer),
+        Target::NewHold(_)
+        | Target::Order(_)
+        | Target::Store(_)
+        | Target::Subscription(_)
+        | Target::ApiKey(_)
+        | Target::Cluster => Vec::new(),
     }
 }
 
@@ -59,18 +38,11 @@ fn distinct(lines: &[Line]) -> Vec<RowKey> {
 
 /// How many of `row` the command asked for; 0 when it does not say.
 pub fn requested(command: &Command, row: &RowKey) -> u64 {
-    match command {
-        Command::Reserve { lines, .. }
-        | Command::Confirm { lines: Some(lines), .. }
-        | Command::Release { lines: Some(lines), .. }
-        | Command::Order {
-            action: OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. },
-            ..
-        } => lines
-            .iter()
-            .filter(|line| line.store == row.store && line.item == row.item)
-            .fold(0, |sum, line| sum.saturating_add(line.qty.get())),
-        Command::Transfer { qty, .. } => qty.get(),
-        _ => 0,
+    if let Command::Transfer { qty, .. } = command {
+        return qty.get();
     }
+    let lines = command.properties().lines.unwrap_or_default().iter();
+    lines
+        .filter(|line| line.store == row.store && line.item == row.item)
+        .fold(0, |sum, line| sum.saturating_add(line.qty.get()))
 }

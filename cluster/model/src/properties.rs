@@ -1,0 +1,359 @@
+//! The table of command properties. Authorization, retries, admission control and deduplication all read it.
+//!
+//! The match has no wildcard, so a new [`Command`] does not compile until it has a row here.
+
+use uuid::Uuid;
+
+use crate::{
+    Actor, Command, DeadLetterId, FactKind, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction,
+    OrderId, Role, StoreId, SubscriptionAction, SubscriptionId, TransferId,
+};
+
+/// What other components need to know about a command without applying it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Properties<'a> {
+    /// The role that the caller needs.
+    pub role: Role,
+    /// What the command acts on, which determines the stores that the caller needs access to.
+    pub target: Target<'a>,
+    /// The lines that the command carries, if any.
+    pub lines: Option<&'a [Line]>,
+    /// Whether the command adds to the state.
+    pub effect: Effect,
+    /// Whether a retry is safe without an idempotency key. A command that leaves its ID to the node is not idempotent, because each
+    /// attempt would get a different ID.
+    pub idempotent: bool,
+    /// Whether the leader must attach a ledger look-up before proposing it: see [`crate::Inventory::count_query`].
+    pub needs_lookup: bool,
+    /// Whether it may appear in a batch. Commands that administer the cluster may not.
+    pub batchable: bool,
+    /// The model version that every member must support before the command enters the log. Older members cannot decode it.
+    pub model_version: u32,
+}
+
+/// What a command acts on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Target<'a> {
+    /// One stock row.
+    Row(&'a StoreId, &'a ItemId),
+    /// A hold that the command creates on the rows of its lines.
+    NewHold(HoldId),
+    /// An existing hold.
+    Hold(HoldId),
+    /// A transfer that the command creates.
+    NewTransfer {
+        /// The transfer.
+        transfer: TransferId,
+        /// The item.
+        item: &'a ItemId,
+        /// The source store.
+        from: &'a StoreId,
+        /// The destination store.
+        to: &'a StoreId,
+    },
+    /// An existing transfer.
+    Transfer(TransferId),
+    /// An order. A retried `Place` finds one too, so this covers new and existing orders.
+    Order(OrderId),
+    /// A subscription or dead letter that the command creates for this store.
+    Store(&'a StoreId),
+    /// An existing subscription.
+    Subscription(SubscriptionId),
+    /// An API key.
+    ApiKey(&'a Actor),
+    /// Something that belongs to no single store.
+    Cluster,
+}
+
+/// Whether a command adds to the state.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Effect {
+    /// Creates a resource: the response is 201. Refused while disk space is low.
+    Creates,
+    /// Takes more space for an existing resource. Refused while disk space is low.
+    Grows,
+    /// Ends something, records what has already happened, or changes state of bounded size. Accepted for as long as the log can be
+    /// written.
+    Updates,
+}
+
+impl<'a> Properties<'a> {
+    /// A row of the table with the most common values for the remaining columns.
+    const fn new(
+        role: Role,
+        target: Target<'a>,
+        effect: Effect,
+        idempotent: bool,
+        model_version: u32,
+    ) -> Self {
+        Self {
+            role,
+            target,
+            lines: None,
+            effect,
+            idempotent,
+            needs_lookup: false,
+            batchable: true,
+            model_version,
+        }
+    }
+
+    const fn administrative(target: Target<'a>, model_version: u32) -> Self {
+        Self { batchable: false, ..Self::new(Role::Admin, target, Effect::Updates, false, model_version) }
+    }
+
+    const fn with_lines(self, lines: Option<&'a [Line]>) -> Self {
+        Self { lines, ..self }
+    }
+}
+
+impl Command {
+    /// This command's row of the table.
+    #[must_use]
+    #[inline]
+    pub const fn properties(&self) -> Properties<'_> {
+        use Effect::{Creates, Grows, Updates};
+        use Role::{Admin, Sell, Stock};
+
+        // Columns: role, target, effect, idempotent, model version.
+        match self {
+            Self::CreateSku { store, item, .. } => {
+                Properties::new(Stock, Target::Row(store, item), Creates, false, 1)
+            }
+            Self::Adjust { store, item, .. }
+            | Self::SetPolicy { store, item, .. }
+            | Self::RetireSku { store, item, .. } => {
+                Properties::new(Stock, Target::Row(store, item), Updates, false, 1)
+            }
+            Self::ReactivateSku { store, item } => {
+                Properties::new(Stock, Target::Row(store, item), Updates, false, 3)
+            }
+            Self::RecordSale { store, item, event, .. } | Self::Receive { store, item, event, .. } => {
+                Properties::new(Stock, Target::Row(store, item), Updates, event.is_some(), 1)
+            }
+            Self::Count { store, item, as_of, event, .. } => Properties {
+                needs_lookup: as_of.is_some() || event.is_some(),
+                ..Properties::new(Stock, Target::Row(store, item), Updates, event.is_some(), 1)
+            },
+            Self::Fact(fact) => {
+                let has_event = matches!(fact.occurred, Occurred::Event(_));
+                let has_time = !matches!(fact.occurred, Occurred::Unstated);
+                Properties {
+                    needs_lookup: matches!(fact.kind, FactKind::Count { as_of_seq, .. } if as_of_seq.is_some() || has_time),
+                    ..Properties::new(Stock, Target::Row(&fact.store, &fact.item), Updates, has_event, 3)
+                }
+            }
+
+            Self::Reserve { hold, lines, .. } => {
+                Properties::new(Sell, Target::NewHold(*hold), Creates, !hold.uuid().is_nil(), 1)
+                    .with_lines(Some(lines.as_slice()))
+            }
+            Self::Confirm { hold, lines, .. } | Self::Release { hold, lines, .. } => {
+                let part = if let Some(lines) = lines { Some(lines.as_slice()) } else { None };
+                Properties::new(Sell, Target::Hold(*hold), Updates, part.is_none(), 1).with_lines(part)
+            }
+            Self::Extend { hold, .. } => Properties::new(Sell, Target::Hold(*hold), Updates, false, 1),
+
+            Self::Transfer { transfer, item, from, to, .. } => {
+                let target = Target::NewTransfer { transfer: *transfer, item, from, to };
+                Properties::new(Stock, target, Creates, !transfer.uuid().is_nil(), 1)
+            }
+            Self::ReceiveTransfer { transfer, qty } => {
+                Properties::new(Stock, Target::Transfer(*transfer), Updates, qty.is_none(), 1)
+            }
+            Self::CloseTransfer { transfer, .. } | Self::CancelTransfer { transfer, .. } => {
+                Properties::new(Stock, Target::Transfer(*transfer), Updates, true, 1)
+            }
+
+            Self::Order { order, action } => {
+                let target = Target::Order(*order);
+                match action {
+                    OrderAction::Place { lines, .. } => {
+                        Properties::new(Sell, target, Creates, !order.uuid().is_nil(), 1)
+                            .with_lines(Some(lines.as_slice()))
+                    }
+                    OrderAction::ReplaceLines { hold, lines } => {
+                        Properties::new(Sell, target, Grows, !hold.uuid().is_nil(), 1)
+                            .with_lines(Some(lines.as_slice()))
+                    }
+                    OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => {
+                        Properties::new(Sell, target, Updates, true, 1)
+                    }
+                }
+            }
+
+            Self::Subscription { subscription, action } => match action {
+                SubscriptionAction::Subscribe { store, .. } => {
+                    Properties::new(Admin, Target::Store(store), Creates, !subscription.uuid().is_nil(), 1)
+                }
+                SubscriptionAction::Unsubscribe => {
+                    Properties::new(Admin, Target::Subscription(*subscription), Updates, false, 1)
+                }
+            },
+            Self::DeadLetter { letter, action } => match action {
+                LetterAction::Keep { store, .. } => {
+                    Properties::new(Admin, Target::Store(store), Creates, !letter.uuid().is_nil(), 1)
+                }
+                LetterAction::Requeue => Properties::new(Admin, Target::Cluster, Updates, true, 1),
+                LetterAction::Remove => Properties::new(Admin, Target::Cluster, Updates, false, 1),
+            },
+
+            Self::Tick | Self::Configure { .. } | Self::TrimLedger { .. } => {
+                Properties::administrative(Target::Cluster, 1)
+            }
+            Self::RaiseModelVersion { to } => Properties::administrative(Target::Cluster, *to),
+            Self::ApiKey { name, .. } => Properties::administrative(Target::ApiKey(name), 2),
+        }
+    }
+
+    /// The model version that every member must support before this command enters the log.
+    #[must_use]
+    pub const fn model_version(&self) -> u32 {
+        self.properties().model_version
+    }
+
+    /// Whether this is a count that states a time or a sequence, which the leader must look up before proposing it.
+    #[must_use]
+    pub const fn needs_lookup(&self) -> bool {
+        self.properties().needs_lookup
+    }
+
+    /// Replaces each nil ID of a resource that this command creates with one from `new_id`.
+    pub fn assign_ids(&mut self, mut new_id: impl FnMut() -> Uuid) {
+        let mut or_new = |id: Uuid| if id.is_nil() { new_id() } else { id };
+        match self {
+            Self::Reserve { hold, .. }
+            | Self::Order { action: OrderAction::ReplaceLines { hold, .. }, .. } => {
+                *hold = HoldId::from_uuid(or_new(hold.uuid()));
+            }
+            Self::Order { order, action: OrderAction::Place { hold, .. } } => {
+                *order = OrderId::from_uuid(or_new(order.uuid()));
+                *hold = HoldId::from_uuid(or_new(hold.uuid()));
+            }
+            Self::Transfer { transfer, .. } => *transfer = TransferId::from_uuid(or_new(transfer.uuid())),
+            Self::Subscription { subscription, action: SubscriptionAction::Subscribe { .. } } => {
+                *subscription = SubscriptionId::from_uuid(or_new(subscription.uuid()));
+            }
+            Self::DeadLetter { letter, action: LetterAction::Keep { .. } } => {
+                *letter = DeadLetterId::from_uuid(or_new(letter.uuid()));
+            }
+            Self::Order {
+                action: OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. },
+                ..
+            }
+            | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
+            | Self::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
+            | Self::Tick
+            | Self::CreateSku { .. }
+            | Self::Confirm { .. }
+            | Self::Release { .. }
+            | Self::Extend { .. }
+            | Self::Adjust { .. }
+            | Self::Count { .. }
+            | Self::RecordSale { .. }
+            | Self::Receive { .. }
+            | Self::ReceiveTransfer { .. }
+            | Self::CloseTransfer { .. }
+            | Self::CancelTransfer { .. }
+            | Self::SetPolicy { .. }
+            | Self::RetireSku { .. }
+            | Self::Configure { .. }
+            | Self::TrimLedger { .. }
+            | Self::RaiseModelVersion { .. }
+            | Self::ApiKey { .. }
+            | Self::Fact(_)
+            | Self::ReactivateSku { .. } => {}
+        }
+    }
+
+    /// The hold that this command names.
+    pub(crate) const fn hold(&self) -> Option<HoldId> {
+        if let Target::NewHold(hold) | Target::Hold(hold) = self.properties().target {
+            Some(hold)
+        } else {
+            None
+        }
+    }
+
+    /// The transfer that this command names.
+    pub(crate) const fn transfer(&self) -> Option<TransferId> {
+        if let Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) = self.properties().target {
+            Some(transfer)
+        } else {
+            None
+        }
+    }
+
+    /// The API key that this command names.
+    pub(crate) const fn api_key(&self) -> Option<&Actor> {
+        if let Target::ApiKey(name) = self.properties().target { Some(name) } else { None }
+    }
+
+    /// The order that this command names.
+    pub(crate) const fn order(&self) -> Option<OrderId> {
+        if let Target::Order(order) = self.properties().target { Some(order) } else { None }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ClusterTime, Entry, Inventory, Quantity, Request};
+
+    #[test]
+    fn receiving_a_whole_transfer_is_idempotent_and_receiving_a_part_is_not() {
+        let [from, to] = ["S1", "S2"].map(|store| StoreId::new(store).unwrap());
+        let (item, qty) = (ItemId::new("A").unwrap(), Quantity::new(2).unwrap());
+        let transfer = TransferId::from_uuid(Uuid::from_u128(1));
+        let create =
+            |store: &StoreId| Command::CreateSku { store: store.clone(), item: item.clone(), opening: 5 };
+        let whole = Command::ReceiveTransfer { transfer, qty: None };
+        let commands = [
+            create(&from),
+            create(&to),
+            Command::Transfer {
+                transfer,
+                item,
+                from,
+                to,
+                qty,
+                at_once: false,
+                reason: None,
+                reference: None,
+            },
+            whole.clone(),
+            whole.clone(),
+        ];
+        let requests = commands.map(|command| Request { command, key: None, actor: None }).to_vec();
+        let replies =
+            Inventory::new().apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests }).replies;
+
+        assert!(replies[3].result.is_ok() && !replies[3].replayed);
+        assert!(replies[4].replayed && replies[4].result == replies[3].result);
+        assert!(whole.properties().idempotent);
+        assert!(!Command::ReceiveTransfer { transfer, qty: Some(qty) }.properties().idempotent);
+    }
+
+    #[test]
+    fn assigning_ids_makes_a_creating_command_idempotent_and_keeps_the_callers_ids() {
+        let (nil, given, generated) = (Uuid::nil(), Uuid::from_u128(1), Uuid::from_u128(2));
+        let place = |order, hold| Command::Order {
+            order: OrderId::from_uuid(order),
+            action: OrderAction::Place {
+                hold: HoldId::from_uuid(hold),
+                lines: Vec::new(),
+                ttl_ms: None,
+                owner: None,
+                reference: None,
+            },
+        };
+        assert!(!place(nil, nil).properties().idempotent);
+        for (mut command, expected) in
+            [(place(nil, nil), place(generated, generated)), (place(given, nil), place(given, generated))]
+        {
+            command.assign_ids(|| generated);
+            assert_eq!(command, expected);
+            assert!(command.properties().idempotent);
+        }
+    }
+}
