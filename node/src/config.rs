@@ -12,7 +12,7 @@ use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
 use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
 use holdfast_process::{Process, settings};
-use holdfast_replica::{Detours, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
+use holdfast_replica::{AddressOverrides, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
 use crate::auth::{AuthSettings, TokenSettings};
@@ -117,7 +117,7 @@ pub struct Config {
     /// What the replica starts from.
     pub replica: Options,
     /// Where other addresses are dialled than those of the members.
-    pub detours: Detours,
+    pub address_overrides: AddressOverrides,
     /// Where clients are served.
     pub http: SocketAddr,
     /// Where the certificates for clients are; none without TLS.
@@ -214,7 +214,7 @@ impl Config {
         };
         Ok(Self {
             replica,
-            detours: detours(settings.via.as_deref().unwrap_or_default())?,
+            address_overrides: address_overrides(settings.via.as_deref().unwrap_or_default())?,
             http: listen_http,
             tls: settings.tls,
             peer_tls: settings.peer_tls,
@@ -369,8 +369,8 @@ pub(crate) fn parse_members(text: &str) -> Result<Vec<Member>, ConfigError> {
     Ok(members)
 }
 
-fn detours(text: &str) -> Result<Detours, ConfigError> {
-    let mut detours = Detours::new();
+fn address_overrides(text: &str) -> Result<AddressOverrides, ConfigError> {
+    let mut address_overrides = AddressOverrides::new();
     for part in list(text) {
         let pair = part.split_once('=').filter(|(known, dialled)| is_address(known) && is_address(dialled));
         let Some((known, dialled)) = pair else {
@@ -378,11 +378,11 @@ fn detours(text: &str) -> Result<Detours, ConfigError> {
                 "via must be ADDRESS=ADDRESS, separated by commas, such as 10.0.0.2:8087=127.0.0.1:9087, got {part:?}"
             ));
         };
-        if detours.insert(known.to_owned(), dialled.to_owned()).is_some() {
+        if address_overrides.insert(known.to_owned(), dialled.to_owned()).is_some() {
             return wrong(format!("via names {known} twice"));
         }
     }
-    Ok(detours)
+    Ok(address_overrides)
 }
 
 fn is_address(text: &str) -> bool {

@@ -51,10 +51,11 @@ pub async fn run(config: Config) -> Outcome {
         Ok(tracer) => tracer,
         Err(error) => return Outcome::CannotStart(error),
     };
-    let replica = match Replica::start(config.replica.clone(), config.detours.clone(), peer_tls).await {
-        Ok(replica) => replica,
-        Err(error) => return Outcome::CannotStart(error.to_string()),
-    };
+    let replica =
+        match Replica::start(config.replica.clone(), config.address_overrides.clone(), peer_tls).await {
+            Ok(replica) => replica,
+            Err(error) => return Outcome::CannotStart(error.to_string()),
+        };
     tracing::info!(
         node = config.replica.me.id,
         http = %config.http,
@@ -64,9 +65,10 @@ pub async fn run(config: Config) -> Outcome {
         "started"
     );
     let timeout = Duration::from_millis(config.request_timeout_ms);
-    let service = App::new(replica.clone(), timeout, config.feed, config.detours, tls.clone(), auth)
-        .with_sync(config.sync_address)
-        .with_tracer(tracer.clone());
+    let service =
+        App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
+            .with_sync(config.sync_address)
+            .with_tracer(tracer.clone());
     tokio::spawn(watch_for_keys(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let (stop, stopped) = oneshot::channel::<()>();

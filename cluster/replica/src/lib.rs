@@ -20,12 +20,12 @@ pub mod transport;
 pub mod types;
 pub mod workbench;
 
-pub use host::tcp::Detours;
-pub use host::{Host, Live, Moment, Random, wall_clock};
+pub use host::tcp::AddressOverrides;
+pub use host::{Host, Moment, ProductionHost, Random, wall_clock};
 pub use open::recover_alone;
 pub use replica::Replica;
 pub use start::Parts;
-pub use storage::applied_state::Witness;
+pub use storage::applied_state::ApplyObserver;
 pub use storage::meters::Meters;
 pub use types::{
     AdminError, LedgerError, Member, MemberStatus, NodeId, Options, ReadError, Role, StartError, Status,

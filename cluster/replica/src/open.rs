@@ -6,8 +6,8 @@ use holdfast_tls::Tls;
 use tokio::net::TcpListener;
 
 use crate::host::file_disk::FileDisk;
-use crate::host::tcp::{self, Detours, TcpNetwork};
-use crate::host::{Live, wall_clock};
+use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
+use crate::host::{ProductionHost, wall_clock};
 use crate::replica::Replica;
 use crate::start::Parts;
 use crate::storage::LEDGER_DIR;
@@ -19,12 +19,16 @@ use crate::types::{Member, Options, StartError};
 /// How much of a snapshot travels in one message, in bytes.
 const SNAPSHOT_PART_BYTES: usize = 1 << 20;
 
-impl Replica<Live> {
+impl Replica<ProductionHost> {
     /// Opens the directory, recovers, listens for peers, and takes part; members speak TLS where `tls` is given.
     ///
     /// # Errors
     /// When the directory, the address or the files do not allow it: one line that says what to do.
-    pub async fn start(options: Options, detours: Detours, tls: Option<Tls>) -> Result<Self, StartError> {
+    pub async fn start(
+        options: Options,
+        address_overrides: AddressOverrides,
+        tls: Option<Tls>,
+    ) -> Result<Self, StartError> {
         let lock = lock_dir(&options.dir)?;
         let listener = TcpListener::bind(&options.listen)
             .await
@@ -34,10 +38,10 @@ impl Replica<Live> {
             ledger: Arc::new(SledPlace::new(&options.dir.join(LEDGER_DIR))),
             log_limits: Limits::default(),
             snapshot_part_bytes: SNAPSHOT_PART_BYTES,
-            network: TcpNetwork::new(detours, tls.clone()),
+            network: TcpNetwork::new(address_overrides, tls.clone()),
             wall: Arc::new(wall_clock),
             random: Arc::new(|| uuid::Uuid::new_v4().as_u128()),
-            witness: None,
+            observer: None,
         };
         let replica = Self::start_on(options, parts).await?;
         let (service, stop) = (replica.clone(), replica.clone());
@@ -67,7 +71,7 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
 pub fn recover_alone(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
     let _lock = lock_dir(dir)?;
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
-    crate::membership::force_new_cluster::alone::<Live>(
+    crate::membership::force_new_cluster::alone::<ProductionHost>(
         &disk,
         &dir.join(LEDGER_DIR),
         me,

@@ -11,7 +11,7 @@ use openraft::{AsyncRuntime, ServerState};
 
 use crate::backup::{Backup, BackupError};
 use crate::host::disk::Disk as _;
-use crate::host::{Host, Live};
+use crate::host::{Host, ProductionHost};
 use crate::membership::change;
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::storage::ledger::Reader;
@@ -21,7 +21,7 @@ use crate::types::{
 };
 
 /// One member's share of the replicated store. Cheap to clone: a handle.
-pub struct Replica<H: Host = Live>(pub(crate) Arc<RaftNode<H>>);
+pub struct Replica<H: Host = ProductionHost>(pub(crate) Arc<RaftNode<H>>);
 
 impl<H: Host> Clone for Replica<H> {
     fn clone(&self) -> Self {

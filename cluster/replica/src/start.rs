@@ -22,13 +22,13 @@ use crate::raft::state_machine::Machine;
 use crate::raft::{RaftNode, clock_sync, compaction, consistency_check, ledger_repair};
 use crate::replica::Replica;
 use crate::storage::Files;
-use crate::storage::applied_state::{At, State, Witness};
+use crate::storage::applied_state::{ApplyObserver, At, State};
 use crate::storage::identity::Identity;
 use crate::storage::ledger::{Ledger, Place};
 use crate::storage::log::{Limits, Log};
 use crate::storage::snapshot::Snapshots;
 use crate::transport::follower_acks::Followers;
-use crate::transport::inflight_limiter::Places;
+use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::{self, Peers};
 use crate::types::{Options, Peer, StartError, Stop};
 
@@ -49,7 +49,7 @@ pub struct Parts<H: Host> {
     /// Randomness for ids.
     pub random: Random,
     /// Sees what is applied; nobody does in production.
-    pub witness: Option<Arc<dyn Witness>>,
+    pub observer: Option<Arc<dyn ApplyObserver>>,
 }
 
 impl<H: Host> Replica<H> {
@@ -64,7 +64,7 @@ impl<H: Host> Replica<H> {
         let identity = Identity::open_or_create(disk.clone(), options.me.id, (parts.random)())
             .map_err(|error| StartError(error.to_string()))?;
         let me = Peer { member: options.me.clone(), incarnation: identity.incarnation() };
-        let recovered = recover::<H>(&disk, &*parts.ledger, parts.log_limits, parts.witness)?;
+        let recovered = recover::<H>(&disk, &*parts.ledger, parts.log_limits, parts.observer)?;
         if identity.cluster().is_some() {
             outlive_lease(began, options.timing.lease()).await;
         }
@@ -132,12 +132,12 @@ impl<H: Host> Replica<H> {
             clock: clock.clone(),
             wall: parts.wall,
             max_entry_commands: options.max_entry_commands,
-            places: Places::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
+            places: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
         };
         let files = Files { disk, identity, snapshots, log };
         let replica =
             Self(Arc::new(RaftNode { raft, peers, service, state, queue, clock, reads, stop, files }));
-        replica.set_going(options, proposer, suspect, parts.random);
+        replica.spawn_tasks(options, proposer, suspect, parts.random);
         Ok(replica)
     }
 
@@ -146,12 +146,12 @@ impl<H: Host> Replica<H> {
         self.0.service.clone().answer(message).await
     }
 
-    fn set_going(&self, options: Options, proposer: Proposer<H>, suspect: Arc<AtomicBool>, random: Random) {
+    fn spawn_tasks(&self, options: Options, proposer: Proposer<H>, suspect: Arc<AtomicBool>, random: Random) {
         let node = &self.0;
         detach::<H>(proposer.run());
         detach::<H>(node.reads.clone().run(node.raft.clone()));
         detach::<H>(watch_for_end(node.clone()));
-        detach::<H>(compaction::keep_house(node.clone(), options.snapshot_min_log_bytes));
+        detach::<H>(compaction::compaction_loop(node.clone(), options.snapshot_min_log_bytes));
         detach::<H>(ledger_repair::run(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));
         detach::<H>(compaction::drop_trimmed(node.clone()));
@@ -188,7 +188,7 @@ fn recover<H: Host>(
     disk: &H::Disk,
     ledger: &dyn Place,
     limits: Limits,
-    witness: Option<Arc<dyn Witness>>,
+    observer: Option<Arc<dyn ApplyObserver>>,
 ) -> Result<Recovered<H>, StartError> {
     let fail = |error: std::io::Error| StartError(error.to_string());
     let snapshots = Snapshots::open(disk.clone()).map_err(fail)?;
@@ -219,7 +219,7 @@ fn recover<H: Host>(
             "a part of the log is damaged and may have been acknowledged: this member does not vote until it has caught up"
         );
     }
-    let state = Arc::new(State::new(At::new(inventory, last, membership), ledger, witness));
+    let state = Arc::new(State::new(At::new(inventory, last, membership), ledger, observer));
     Ok(Recovered { state, snapshots: Arc::new(snapshots), log, now, suspect })
 }
 

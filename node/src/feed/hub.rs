@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use holdfast_api::{Epoch, ErrorCode, Problem};
 use holdfast_model::Seq;
-use holdfast_replica::types::Host;
-use holdfast_replica::{LedgerError, Live, Replica};
+use holdfast_replica::Host;
+use holdfast_replica::{LedgerError, ProductionHost, Replica};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::task::yield_now;
@@ -42,7 +42,7 @@ pub struct FeedOptions {
 }
 
 /// The feed of one node. Cheap to clone: a handle.
-pub struct Feed<H: Host = Live>(Arc<Inner<H>>);
+pub struct Feed<H: Host = ProductionHost>(Arc<Inner<H>>);
 
 impl<H: Host> Clone for Feed<H> {
     fn clone(&self) -> Self {
@@ -217,7 +217,7 @@ impl<H: Host> Feed<H> {
 }
 
 /// A subscriber's place in the ring, until it is dropped.
-pub struct Seat<H: Host = Live> {
+pub struct Seat<H: Host = ProductionHost> {
     feed: Feed<H>,
     key: u64,
     bell: Arc<Notify>,

@@ -6,11 +6,11 @@
 use std::time::Duration;
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_replica::types::Host;
-use holdfast_replica::{Live, Moment};
+use holdfast_replica::Host;
+use holdfast_replica::{Moment, ProductionHost};
 
 /// Watches one stream.
-pub struct Patience<H: Host = Live> {
+pub struct Patience<H: Host = ProductionHost> {
     limit: Duration,
     given_at: Option<Moment<H>>,
 }

@@ -9,8 +9,8 @@ use axum::body::{Body, Bytes};
 use futures_util::stream;
 use holdfast_api::{Epoch, Problem};
 use holdfast_model::Seq;
-use holdfast_replica::types::Host;
-use holdfast_replica::{LedgerError, Live, Moment, Replica};
+use holdfast_replica::Host;
+use holdfast_replica::{LedgerError, Moment, ProductionHost, Replica};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::block::{Format, write_wanted};
@@ -42,7 +42,7 @@ pub struct Wish {
 }
 
 /// One subscriber.
-pub struct Reader<H: Host = Live> {
+pub struct Reader<H: Host = ProductionHost> {
     wish: Arc<Wish>,
     seat: Seat<H>,
     /// The last record that it has had, or that is nothing for it.

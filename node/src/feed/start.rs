@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_api::{Cursor, Epoch, ErrorCode, Problem};
 use holdfast_model::{Inventory, Seq};
-use holdfast_replica::types::Host;
+use holdfast_replica::Host;
 
 use super::hub::Feed;
 use crate::errors::of_read_error;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::http::HeaderValue;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::{BODIES_BYTES, MemoryBudget};
-use holdfast_replica::{Detours, Replica};
+use holdfast_replica::{AddressOverrides, Replica};
 use holdfast_tls::Tls;
 use holdfast_trace::Tracer;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -45,19 +45,19 @@ struct Inner {
 }
 
 impl App {
-    /// The service in front of a replica, which reaches the leader by `detours`, and over TLS where `tls` is given. Who may
+    /// The service in front of a replica, which reaches the leader by `address_overrides`, and over TLS where `tls` is given. Who may
     /// ask is for `auth` to say.
     #[must_use]
     pub fn new(
         replica: Replica,
         request_timeout: Duration,
         feed: FeedOptions,
-        detours: Detours,
+        address_overrides: AddressOverrides,
         tls: Option<Tls>,
         auth: Auth,
     ) -> Self {
         let feed = Feed::new(replica.clone(), feed);
-        let forwarder = Forwarder::new(detours, tls);
+        let forwarder = Forwarder::new(address_overrides, tls);
         let (bodies, is_draining) = (MemoryBudget::new(BODIES_BYTES), AtomicBool::new(false));
         let own_address = HeaderValue::try_from(&replica.me().http).ok();
         let backups = Arc::new(Semaphore::new(BACKUPS));

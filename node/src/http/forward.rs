@@ -11,7 +11,7 @@ use axum::http::{HeaderName, HeaderValue, Request, StatusCode, Uri};
 use axum::response::Response;
 use holdfast_api::{CLIENT_IDLE_LIMIT, ErrorCode, PROBLEM_JSON, Problem, header};
 use holdfast_http::response::problem;
-use holdfast_replica::{Detours, Member};
+use holdfast_replica::{AddressOverrides, Member};
 use holdfast_tls::{ClientConfig, Tls};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
@@ -51,7 +51,7 @@ pub enum Forwarded {
 /// Pools of connections to leaders.
 pub struct Forwarder {
     pool: Pool,
-    detours: Detours,
+    address_overrides: AddressOverrides,
 }
 
 enum Pool {
@@ -107,12 +107,12 @@ fn pool() -> hyper_util::client::legacy::Builder {
 
 impl Forwarder {
     /// A pool with no connection yet; over TLS where the leader speaks it, as this node does.
-    pub fn new(detours: Detours, tls: Option<Tls>) -> Self {
+    pub fn new(address_overrides: AddressOverrides, tls: Option<Tls>) -> Self {
         let pool = match tls {
             None => Pool::Plain(pool().build(connector())),
             Some(tls) => Pool::Secure(Box::new(SecurePool::new(tls))),
         };
-        Self { pool, detours }
+        Self { pool, address_overrides }
     }
 
     /// How the addresses of nodes begin.
@@ -142,7 +142,7 @@ impl Forwarder {
         credentials: Option<&HeaderValue>,
         max_bytes: usize,
     ) -> Result<Looked, String> {
-        let address = self.detours.get(address).map_or(address, String::as_str);
+        let address = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut request = Request::get(format!("{}://{address}{path}", self.scheme()));
         if let Some(credentials) = credentials {
             request = request.header(AUTHORIZATION, credentials);
@@ -162,7 +162,7 @@ impl Forwarder {
 
     /// Sends a request on to the leader, which works on it for `left` at most.
     pub async fn forward(&self, leader: &Member, parts: &Parts, body: Bytes, left: Duration) -> Forwarded {
-        let address = self.detours.get(&leader.http).unwrap_or(&leader.http);
+        let address = self.address_overrides.get(&leader.http).unwrap_or(&leader.http);
         let target = format!("{}://{address}{}", self.scheme(), path(&parts.uri));
         let Some(request) = request_to(target, parts, body, left) else { return Forwarded::NotTaken };
         let sent = self.ask(request).await;

@@ -259,7 +259,7 @@ impl Cluster {
             network: SimNetwork { net: self.0.net.clone(), me: slot.id },
             wall: Arc::new(wall_clock(world.clone(), slot.wall_offset_ms.clone())),
             random: Arc::new(move || world.draw(|rng| rng.u128(1..))),
-            witness: Some(self.0.oracle.eyes(slot.id)),
+            observer: Some(self.0.oracle.eyes(slot.id)),
         }
     }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_model::codec;
 use holdfast_replica::host::network::{Channel, Network};
-use holdfast_replica::transport::message::{Answer, Ask, Envelope};
+use holdfast_replica::transport::message::{Envelope, PeerRequest, PeerResponse};
 use holdfast_replica::{NodeId, Replica};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
@@ -221,7 +221,7 @@ impl Net {
     fn note(&self, from: NodeId, to: NodeId, request: &[u8], answer: &[u8]) {
         let numbers = [from, to, hash(request), hash(answer)];
         let asked = codec::decode::<Envelope>(request).ok();
-        let answered = codec::decode::<Answer>(answer).ok();
+        let answered = codec::decode::<PeerResponse>(answer).ok();
         let (Some(envelope), Some(answer)) = (asked, answered) else {
             self.0.world.report("network", "a message could not be read");
             return;
@@ -229,7 +229,7 @@ impl Net {
         self.0.world.trace(&numbers, || {
             format!("{from}->{to} {} : {}", asked_in_words(&envelope.ask), answered_in_words(&answer))
         });
-        if matches!(answer, Answer::Installed(_)) {
+        if matches!(answer, PeerResponse::Installed(_)) {
             self.0.world.fault(Fault::SnapshotInstalled);
         }
         self.0.oracle.heard(to, &envelope, &answer);
@@ -237,7 +237,7 @@ impl Net {
 
     /// Noted before it is delivered: whoever installs it may go down before it can answer.
     fn note_snapshot(&self, to: NodeId, request: &[u8]) {
-        if let Ok(Envelope { ask: Ask::SnapshotPart { name, install: Some(_), .. }, .. }) =
+        if let Ok(Envelope { ask: PeerRequest::SnapshotPart { name, install: Some(_), .. }, .. }) =
             codec::decode(request)
         {
             self.0.state.lock().sent_snapshots.entry(to).or_default().insert(name);
@@ -329,12 +329,12 @@ impl Network for SimNetwork {
 /// Whether a message has a part of a snapshot of which the peer has taken others.
 fn is_on_the_way(request: &[u8]) -> bool {
     let envelope = codec::decode::<Envelope>(request);
-    envelope.is_ok_and(|it| matches!(it.ask, Ask::SnapshotPart { offset: 1.., .. }))
+    envelope.is_ok_and(|it| matches!(it.ask, PeerRequest::SnapshotPart { offset: 1.., .. }))
 }
 
-fn asked_in_words(ask: &Ask) -> String {
+fn asked_in_words(ask: &PeerRequest) -> String {
     match ask {
-        Ask::Append(append) => {
+        PeerRequest::Append(append) => {
             let upto = append.entries.last().map(|entry| entry.log_id);
             format!(
                 "append term {} {} entries up to {upto:?} after {:?} commit {:?}",
@@ -344,17 +344,17 @@ fn asked_in_words(ask: &Ask) -> String {
                 append.commit.map(|commit| commit.index)
             )
         }
-        Ask::SnapshotPart { name, offset, bytes, install } => {
+        PeerRequest::SnapshotPart { name, offset, bytes, install } => {
             format!("{name} {offset}+{} install {install:?}", bytes.0.len())
         }
         other => format!("{other:?}"),
     }
 }
 
-fn answered_in_words(answer: &Answer) -> String {
+fn answered_in_words(answer: &PeerResponse) -> String {
     match answer {
-        Answer::LedgerBlocks(blocks) => format!("{} blocks", blocks.len()),
-        Answer::Probe(probe) => format!("member {} of {:?}", probe.me.member.id, probe.cluster),
+        PeerResponse::LedgerBlocks(blocks) => format!("{} blocks", blocks.len()),
+        PeerResponse::Probe(probe) => format!("member {} of {:?}", probe.me.member.id, probe.cluster),
         other => format!("{other:?}"),
     }
 }

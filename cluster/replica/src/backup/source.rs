@@ -11,7 +11,7 @@ use openraft::EntryPayload;
 
 use super::head::{Head, Point};
 use super::record::{Counts, Item, StateHead};
-use crate::host::{Host, Live};
+use crate::host::{Host, ProductionHost};
 use crate::raft::RaftNode;
 use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
@@ -43,7 +43,7 @@ pub enum BackupError {
 }
 
 /// A backup in the making. Its calls block.
-pub struct Backup<H: Host = Live> {
+pub struct Backup<H: Host = ProductionHost> {
     head: Head,
     log: Log<H>,
     ledger: Ledger,

@@ -1,4 +1,4 @@
-//! Real files in one directory: what [`crate::Live`] runs on. Decides nothing about what is written, and when it is
+//! Real files in one directory: what [`crate::ProductionHost`] runs on. Decides nothing about what is written, and when it is
 //! synced.
 
 use std::fs::{File, OpenOptions};
@@ -131,7 +131,7 @@ impl Disk for FileDisk {
         let (jobs, handed) = channel::<Job>();
         let aside = move || {
             let Ok(job) = handed.recv() else { return };
-            give_way();
+            set_idle_priority();
             job();
         };
         let builder = std::thread::Builder::new().name("holdfast-aside".to_owned());
@@ -152,7 +152,7 @@ impl Disk for FileDisk {
 }
 
 /// Lets every other thread go before this one. Where that can't be, the work is done all the same.
-fn give_way() {
+fn set_idle_priority() {
     #[cfg(target_os = "linux")]
     {
         use thread_priority::{

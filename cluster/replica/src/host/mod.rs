@@ -1,6 +1,6 @@
 //! What a replica runs on: an async runtime, a disk, a network and clocks.
 //!
-//! Each is a seam. [`Live`] fills them with tokio, files and TCP, and the simulator substitutes deterministic versions.
+//! Each is a seam. [`ProductionHost`] fills them with tokio, files and TCP, and the simulator substitutes deterministic versions.
 
 pub mod disk;
 pub mod file_disk;
@@ -17,7 +17,7 @@ use holdfast_model::UtcMillis;
 use openraft::AsyncRuntime;
 
 pub use self::moment::Moment;
-pub use self::production::{Live, wall_clock};
+pub use self::production::{ProductionHost, wall_clock};
 
 /// The environment of a replica.
 pub trait Host:

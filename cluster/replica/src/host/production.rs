@@ -11,9 +11,9 @@ use super::tcp::TcpNetwork;
 
 /// Tokio, files and TCP.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Live;
+pub struct ProductionHost;
 
-impl Host for Live {
+impl Host for ProductionHost {
     type Runtime = TokioRuntime;
     type Disk = FileDisk;
     type Network = TcpNetwork;

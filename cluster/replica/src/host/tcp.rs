@@ -108,13 +108,13 @@ fn passed_on(reader: Reader) -> oneshot::Receiver<Reader> {
 
 /// Where another address is dialled than the one under which a member is known: there is a proxy or a translation of
 /// addresses in between.
-pub type Detours = BTreeMap<String, String>;
+pub type AddressOverrides = BTreeMap<String, String>;
 
 /// Calls to peers over TCP.
 #[derive(Clone)]
 pub struct TcpNetwork {
     tls: Option<Tls>,
-    detours: Arc<Detours>,
+    address_overrides: Arc<AddressOverrides>,
     connections: Arc<Mutex<BTreeMap<(String, Channel), Connection>>>,
     distrust: Arc<Distrust>,
 }
@@ -135,13 +135,18 @@ impl Distrust {
 
 impl TcpNetwork {
     /// A network without a connection yet; over TLS where `tls` is given.
-    pub fn new(detours: Detours, tls: Option<Tls>) -> Self {
-        Self { tls, detours: Arc::new(detours), connections: Arc::default(), distrust: Arc::default() }
+    pub fn new(address_overrides: AddressOverrides, tls: Option<Tls>) -> Self {
+        Self {
+            tls,
+            address_overrides: Arc::new(address_overrides),
+            connections: Arc::default(),
+            distrust: Arc::default(),
+        }
     }
 
     /// A new connection to the member known as `address`, whose certificate must say so whichever way it is reached.
     async fn connect(&self, address: &str, channel: Channel) -> io::Result<Line> {
-        let dialled = self.detours.get(address).map_or(address, String::as_str);
+        let dialled = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut stream = TcpStream::connect(dialled).await?;
         stream.set_nodelay(true)?;
         let Some(tls) = &self.tls else {
@@ -213,14 +218,14 @@ async fn greet(stream: &mut (impl AsyncWrite + Unpin), channel: Channel) -> io::
 
 /// Answers calls that come to `listener` until `shutdown` resolves; over TLS where `tls` is given. Calls of one connection
 /// are answered in order.
-pub async fn serve<F, Answer>(
+pub async fn serve<F, PeerResponse>(
     listener: TcpListener,
     tls: Option<Tls>,
     answer: F,
     shutdown: impl Future<Output = ()>,
 ) where
-    F: Fn(Bytes) -> Answer + Clone + Send + 'static,
-    Answer: Future<Output = Bytes> + Send + 'static,
+    F: Fn(Bytes) -> PeerResponse + Clone + Send + 'static,
+    PeerResponse: Future<Output = Bytes> + Send + 'static,
 {
     let mut connections = tokio::task::JoinSet::new();
     let room = Arc::new(Semaphore::new(SHARED_STEPS));
@@ -263,11 +268,11 @@ pub async fn serve<F, Answer>(
     }
 }
 
-async fn serve_connection<S, F, Answer>(mut stream: S, answer: F, room: Arc<Semaphore>)
+async fn serve_connection<S, F, PeerResponse>(mut stream: S, answer: F, room: Arc<Semaphore>)
 where
     S: AsyncRead + AsyncWrite + Unpin,
-    F: Fn(Bytes) -> Answer,
-    Answer: Future<Output = Bytes>,
+    F: Fn(Bytes) -> PeerResponse,
+    PeerResponse: Future<Output = Bytes>,
 {
     let mut preamble = [0; PREAMBLE.len() + 1];
     let greeted = timeout(PREAMBLE_TIMEOUT, stream.read_exact(&mut preamble)).await;

@@ -14,7 +14,7 @@ use crate::host::disk::Disk as _;
 use crate::host::{Host, Random};
 use crate::raft::RaftNode;
 use crate::raft::state_machine::Machine;
-use crate::transport::message::{Answer, ProbeAnswer};
+use crate::transport::message::{PeerResponse, ProbeAnswer};
 use crate::transport::peer_client::{CallError, Peers};
 use crate::types::{ClusterId, Member, NodeId, Options, Peer, Types};
 
@@ -156,11 +156,11 @@ pub async fn join<H: Host>(
         let mut leader = None;
         for address in &candidates {
             match peers.ask_to_join(address, PATIENCE).await {
-                Ok(Answer::Admitted) => {
+                Ok(PeerResponse::Admitted) => {
                     leader = Some(address.clone());
                     break;
                 }
-                Ok(Answer::NotLeader(Some(member))) => {
+                Ok(PeerResponse::NotLeader(Some(member))) => {
                     leader = Some(member.peer);
                     break;
                 }

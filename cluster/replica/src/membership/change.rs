@@ -11,7 +11,7 @@ use openraft::{AsyncRuntime, ChangeMembers, Instant as _};
 use crate::host::{Host, Moment};
 use crate::raft::RaftNode;
 use crate::transport::PROBE_TIMEOUT;
-use crate::transport::message::{Answer, Refused};
+use crate::transport::message::{PeerResponse, Refused};
 use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
 
 /// Between two looks at whether a change has come about.
@@ -48,8 +48,8 @@ pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Re
     let peer = Peer { member, incarnation: answer.me.incarnation };
     loop {
         match node.service.admit(peer.clone(), voter).await {
-            Ok(Answer::Admitted) if !voter || is_voter(node, id) => return Ok(()),
-            Ok(Answer::NotLeader(_)) => return Err(not_leading(node)),
+            Ok(PeerResponse::Admitted) if !voter || is_voter(node, id) => return Ok(()),
+            Ok(PeerResponse::NotLeader(_)) => return Err(not_leading(node)),
             Ok(_) | Err(Refused::Stopped) => {}
             Err(refused) => return Err(AdminError::Invalid(refused.to_string())),
         }

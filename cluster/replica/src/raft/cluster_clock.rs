@@ -95,10 +95,10 @@ mod tests {
     use tokio::time::advance;
 
     use super::*;
-    use crate::host::Live;
+    use crate::host::ProductionHost;
     use crate::types::Types;
 
-    type TestClock = Clock<InstantOf<Types<Live>>>;
+    type TestClock = Clock<InstantOf<Types<ProductionHost>>>;
 
     const fn ms(ms: u64) -> Duration {
         Duration::from_millis(ms)

@@ -13,7 +13,7 @@ use crate::host::disk::Disk as _;
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Takes a snapshot when the log since the last one has outgrown it, and cuts the log behind the older of the two.
-pub async fn keep_house<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
+pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
     while node.stop.reason().is_none() {
         H::Runtime::sleep(POLL_INTERVAL).await;
         node.service.drop_stale_incoming().await;

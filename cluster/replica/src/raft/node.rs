@@ -10,7 +10,7 @@ use openraft::{AsyncRuntime, Raft};
 
 use super::cluster_clock::Clock;
 use super::peer_service::Service;
-use super::proposal_queue::{Fate, Queue, Ticket};
+use super::proposal_queue::{ProposalResult, Queue, Ticket};
 use super::read_index::ReadRounds;
 use super::state_machine::Machine;
 use crate::host::{Host, Moment};
@@ -79,11 +79,11 @@ impl<H: Host> RaftNode<H> {
                     let mine =
                         ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
                     match mine.fate().await {
-                        Fate::Applied(replies) => {
+                        ProposalResult::Applied(replies) => {
                             return Ok(Submitted { replies, applied_seq: self.state.applied_seq() });
                         }
-                        Fate::Unknown => return Err(SubmitError::OutcomeUnknown),
-                        Fate::NotHanded(given_back) => {
+                        ProposalResult::Unknown => return Err(SubmitError::OutcomeUnknown),
+                        ProposalResult::NotHanded(given_back) => {
                             *requests = given_back;
                             *ticket = None;
                             H::Runtime::sleep(LEADER_POLL).await;

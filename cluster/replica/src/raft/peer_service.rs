@@ -23,7 +23,7 @@ use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
 use crate::storage::snapshot::{Incoming, Snapshots};
 use crate::transport::message::{
-    Answer, Append, AppendAnswer, Ask, EntryRecord, Envelope, ProbeAnswer, Refused, VoteAsk,
+    Append, AppendAnswer, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk,
 };
 use crate::types::{
     Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
@@ -86,43 +86,43 @@ impl<H: Host> Service<H> {
     /// The answer to one message.
     pub async fn answer(self, message: Bytes) -> Bytes {
         let answer = match codec::decode::<Envelope>(&message) {
-            Ok(envelope) => self.handle(envelope).await.unwrap_or_else(Answer::Refused),
-            Err(error) => Answer::Refused(Refused::Invalid(error.to_string())),
+            Ok(envelope) => self.handle(envelope).await.unwrap_or_else(PeerResponse::Refused),
+            Err(error) => PeerResponse::Refused(Refused::Invalid(error.to_string())),
         };
         Bytes::from(codec::encode(&answer))
     }
 
-    async fn handle(&self, envelope: Envelope) -> Result<Answer, Refused> {
+    async fn handle(&self, envelope: Envelope) -> Result<PeerResponse, Refused> {
         if self.0.stop.reason().is_some() {
             return Err(Refused::Stopped);
         }
-        if let Ask::Probe { .. } = envelope.ask {
-            return Ok(Answer::Probe(self.placement()));
+        if let PeerRequest::Probe { .. } = envelope.ask {
+            return Ok(PeerResponse::Probe(self.placement()));
         }
         self.check(&envelope).await?;
         match envelope.ask {
-            Ask::Probe { .. } => Ok(Answer::Probe(self.placement())),
-            Ask::Join => self.admit(envelope.from, true).await,
-            Ask::Append(append) => self.append(append).await,
-            Ask::PreVote(ask) => self.vote(ask, false).await,
-            Ask::Vote(ask) => self.vote(ask, true).await,
-            Ask::TransferLeader { from_leader, last } => self.take_over(from_leader, last).await,
-            Ask::ReadIndex => Ok(match self.0.reads.leader_index(&self.0.raft).await {
-                Some(index) => Answer::ReadIndex(index),
-                None => Answer::NotLeader(self.leader()),
+            PeerRequest::Probe { .. } => Ok(PeerResponse::Probe(self.placement())),
+            PeerRequest::Join => self.admit(envelope.from, true).await,
+            PeerRequest::Append(append) => self.append(append).await,
+            PeerRequest::PreVote(ask) => self.vote(ask, false).await,
+            PeerRequest::Vote(ask) => self.vote(ask, true).await,
+            PeerRequest::TransferLeader { from_leader, last } => self.take_over(from_leader, last).await,
+            PeerRequest::ReadIndex => Ok(match self.0.reads.leader_index(&self.0.raft).await {
+                Some(index) => PeerResponse::ReadIndex(index),
+                None => PeerResponse::NotLeader(self.leader()),
             }),
-            Ask::SnapshotPart { name, offset, bytes, install } => {
+            PeerRequest::SnapshotPart { name, offset, bytes, install } => {
                 self.take_part(name, offset, bytes.0, install).await
             }
-            Ask::LedgerBlocks { after, upto } => self.ledger_blocks(after, upto).await,
-            Ask::Digest { index } => Ok(Answer::Digest(self.0.state.digest_at(index))),
-            Ask::ModelVersion => Ok(Answer::ModelVersion(MODEL_VERSION)),
-            Ask::ClusterTime => Ok(Answer::ClusterTime(self.0.clock.reading())),
-            Ask::LedgerGap => Ok(Answer::LedgerGap(self.0.state.ledger.gap())),
+            PeerRequest::LedgerBlocks { after, upto } => self.ledger_blocks(after, upto).await,
+            PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
+            PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(MODEL_VERSION)),
+            PeerRequest::ClusterTime => Ok(PeerResponse::ClusterTime(self.0.clock.reading())),
+            PeerRequest::LedgerGap => Ok(PeerResponse::LedgerGap(self.0.state.ledger.gap())),
         }
     }
 
-    async fn ledger_blocks(&self, after: Seq, upto: Seq) -> Result<Answer, Refused> {
+    async fn ledger_blocks(&self, after: Seq, upto: Seq) -> Result<PeerResponse, Refused> {
         // Looked at first: what is not in the ledger then will not come from the log any more.
         let applied = self.0.state.applied_seq();
         let ledger = self.0.state.ledger.clone();
@@ -132,7 +132,7 @@ impl<H: Host> Service<H> {
         if !has_next && applied < upto {
             return Err(Refused::Invalid(format!("it has applied movements up to {applied} only")));
         }
-        Ok(Answer::LedgerBlocks(blocks.into_iter().map(|(seq, bytes)| (seq, Blob(bytes))).collect()))
+        Ok(PeerResponse::LedgerBlocks(blocks.into_iter().map(|(seq, bytes)| (seq, Blob(bytes))).collect()))
     }
 
     fn placement(&self) -> ProbeAnswer {
@@ -163,7 +163,9 @@ impl<H: Host> Service<H> {
         }
         match (envelope.cluster, inner.identity.cluster()) {
             (Some(theirs), Some(mine)) if theirs != mine => Err(Refused::OtherCluster(mine)),
-            (None, Some(mine)) if !matches!(envelope.ask, Ask::Join) => Err(Refused::OtherCluster(mine)),
+            (None, Some(mine)) if !matches!(envelope.ask, PeerRequest::Join) => {
+                Err(Refused::OtherCluster(mine))
+            }
             (Some(theirs), None)
                 if envelope.to == me.member.id && envelope.to_incarnation == me.incarnation =>
             {
@@ -175,7 +177,7 @@ impl<H: Host> Service<H> {
         }
     }
 
-    async fn append(&self, append: Append) -> Result<Answer, Refused> {
+    async fn append(&self, append: Append) -> Result<PeerResponse, Refused> {
         let request = AppendEntriesRequest {
             vote: append.vote.vote::<H>(),
             prev_log_id: append.prev.map(LogIdRecord::log_id::<H>),
@@ -183,7 +185,7 @@ impl<H: Host> Service<H> {
             leader_commit: append.commit.map(LogIdRecord::log_id::<H>),
         };
         let response = self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)?;
-        Ok(Answer::Append(match response {
+        Ok(PeerResponse::Append(match response {
             AppendEntriesResponse::Success => AppendAnswer::Success,
             AppendEntriesResponse::PartialSuccess(upto) => {
                 AppendAnswer::Partial(upto.as_ref().map(LogIdRecord::of::<H>))
@@ -193,7 +195,7 @@ impl<H: Host> Service<H> {
         }))
     }
 
-    async fn vote(&self, ask: VoteAsk, is_real: bool) -> Result<Answer, Refused> {
+    async fn vote(&self, ask: VoteAsk, is_real: bool) -> Result<PeerResponse, Refused> {
         if self.0.suspect.load(Ordering::Acquire) {
             return Err(Refused::CatchingUp);
         }
@@ -203,14 +205,18 @@ impl<H: Host> Service<H> {
         let response: Result<VoteResponse<Types<H>>, _> =
             if is_real { self.0.raft.vote(request).await } else { self.0.raft.pre_vote(request).await };
         let response = response.map_err(|_| Refused::Stopped)?;
-        Ok(Answer::Vote {
+        Ok(PeerResponse::Vote {
             vote: VoteRecord::of::<H>(&response.vote),
             granted: response.vote_granted,
             last: response.last_log_id.as_ref().map(LogIdRecord::of::<H>),
         })
     }
 
-    async fn take_over(&self, from_leader: VoteRecord, last: Option<LogIdRecord>) -> Result<Answer, Refused> {
+    async fn take_over(
+        &self,
+        from_leader: VoteRecord,
+        last: Option<LogIdRecord>,
+    ) -> Result<PeerResponse, Refused> {
         if self.0.suspect.load(Ordering::Acquire) {
             return Err(Refused::CatchingUp);
         }
@@ -220,8 +226,8 @@ impl<H: Host> Service<H> {
             last.map(LogIdRecord::log_id::<H>),
         );
         match self.0.raft.handle_transfer_leader(request).await.map_err(|_| Refused::Stopped)? {
-            Ok(()) => Ok(Answer::TransferTaken),
-            Err(error) => Ok(Answer::TransferRefused(error.to_string())),
+            Ok(()) => Ok(PeerResponse::TransferTaken),
+            Err(error) => Ok(PeerResponse::TransferRefused(error.to_string())),
         }
     }
 
@@ -231,7 +237,7 @@ impl<H: Host> Service<H> {
         offset: u64,
         bytes: Bytes,
         install: Option<VoteRecord>,
-    ) -> Result<Answer, Refused> {
+    ) -> Result<PeerResponse, Refused> {
         let earlier = self.take_incoming(|(incoming, _)| offset == 0 || incoming.expects(&name, offset));
         if offset > 0 && earlier.is_none() {
             return Err(Refused::Invalid(format!(
@@ -251,7 +257,7 @@ impl<H: Host> Service<H> {
         let Some(vote) = install else {
             let end = incoming.size_bytes();
             *self.0.incoming.lock() = Some((incoming, InstantOf::<Types<H>>::now()));
-            return Ok(Answer::PartTaken(end));
+            return Ok(PeerResponse::PartTaken(end));
         };
         let file = self.0.disk.run(move || incoming.finish()).await.map_err(invalid)?;
         let snapshot = snapshot_of::<H>(file).map_err(invalid)?;
@@ -260,7 +266,7 @@ impl<H: Host> Service<H> {
         let snapshots = self.0.snapshots.clone();
         self.0.disk.run(move || snapshots.forget_loaded()).await;
         let response = installed.map_err(|_| Refused::Stopped)?;
-        Ok(Answer::Installed(VoteRecord::of::<H>(&response.vote)))
+        Ok(PeerResponse::Installed(VoteRecord::of::<H>(&response.vote)))
     }
 
     /// The snapshot that is being received, when it is the one that is meant.
@@ -286,10 +292,10 @@ impl<H: Host> Service<H> {
     ///
     /// # Errors
     /// When its number is taken by another directory, or the cluster is busy with another change.
-    pub async fn admit(&self, peer: Peer, voter: bool) -> Result<Answer, Refused> {
+    pub async fn admit(&self, peer: Peer, voter: bool) -> Result<PeerResponse, Refused> {
         let raft = &self.0.raft;
         if !raft.is_leader() {
-            return Ok(Answer::NotLeader(self.leader()));
+            return Ok(PeerResponse::NotLeader(self.leader()));
         }
         let id = peer.member.id;
         let (known, is_voter) = self.0.state.look(|at| {
@@ -301,7 +307,7 @@ impl<H: Host> Service<H> {
             let change = ChangeMembers::AddVoterIds(BTreeSet::from([id]));
             raft.change_membership(change, false).await.map_err(invalid)?;
         }
-        Ok(Answer::Admitted)
+        Ok(PeerResponse::Admitted)
     }
 
     fn has_caught_up(&self, id: NodeId) -> bool {

@@ -21,7 +21,7 @@ pub const MAX_ENTRY_BYTES: usize = 64 << 20;
 
 /// What became of commands that waited.
 #[derive(Debug)]
-pub enum Fate {
+pub enum ProposalResult {
     /// They were applied.
     Applied(Vec<Reply>),
     /// They were not handed to the log, and are given back: this member does not lead, or not safely.
@@ -38,7 +38,7 @@ pub struct Waiting {
     bytes: usize,
     deadline: ClusterTime,
     stage: Arc<AtomicU8>,
-    fate: oneshot::Sender<Fate>,
+    fate: oneshot::Sender<ProposalResult>,
 }
 
 impl Waiting {
@@ -55,7 +55,7 @@ impl Waiting {
     /// Returns the commands to their caller without proposing them.
     pub fn give_back(mut self) {
         let requests = std::mem::take(&mut self.requests);
-        self.settle(Fate::NotHanded(requests));
+        self.settle(ProposalResult::NotHanded(requests));
     }
 
     /// How many they are, or were.
@@ -69,7 +69,7 @@ impl Waiting {
     }
 
     /// Tells their caller.
-    pub fn settle(self, fate: Fate) {
+    pub fn settle(self, fate: ProposalResult) {
         // A caller that has stopped waiting needs no answer.
         let _ = self.fate.send(fate);
     }
@@ -78,13 +78,13 @@ impl Waiting {
 /// The caller's end.
 pub struct Ticket {
     stage: Arc<AtomicU8>,
-    fate: oneshot::Receiver<Fate>,
+    fate: oneshot::Receiver<ProposalResult>,
 }
 
 impl Ticket {
     /// What became of the commands.
-    pub async fn fate(&mut self) -> Fate {
-        (&mut self.fate).await.unwrap_or(Fate::Unknown)
+    pub async fn fate(&mut self) -> ProposalResult {
+        (&mut self.fate).await.unwrap_or(ProposalResult::Unknown)
     }
 
     /// Gives up. True when the commands were not handed to the log, and now never will be.

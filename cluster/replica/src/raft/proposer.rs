@@ -22,11 +22,11 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use crate::host::{Host, WallClock, detach};
 use crate::raft::cluster_clock::Clock;
-use crate::raft::proposal_queue::{Fate, Queue, Waiting};
+use crate::raft::proposal_queue::{ProposalResult, Queue, Waiting};
 use crate::raft::state_machine::Machine;
 use crate::storage::applied_state::State;
 use crate::transport::PROBE_TIMEOUT;
-use crate::transport::inflight_limiter::Places;
+use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::Peers;
 use crate::types::{Proposal, Types};
 
@@ -72,8 +72,8 @@ pub struct Proposer<H: Host> {
     pub wall: WallClock,
     /// The most commands in one entry.
     pub max_entry_commands: usize,
-    /// Places for entries that are proposed and not committed yet.
-    pub places: Places,
+    /// Permits for entries that are proposed and not committed yet.
+    pub places: InflightLimiter,
 }
 
 /// What the consensus library says of an entry.
@@ -96,7 +96,7 @@ impl<H: Host> Proposer<H> {
         loop {
             let mut place = proposer.places.take(1).await;
             proposer.keep_apart().await;
-            proposer.hear_more().await;
+            proposer.yield_to_fill_batch().await;
             let mut callers = proposer.next().await;
             let needed = proposer.places.needed(callers.iter().map(Waiting::bytes).sum());
             place.merge(proposer.places.take(needed - 1).await);
@@ -126,7 +126,7 @@ impl<H: Host> Proposer<H> {
     }
 
     /// Lets everything else that is due go first, so that commands that have come already travel along.
-    async fn hear_more(&self) {
+    async fn yield_to_fill_batch(&self) {
         let mut heard = 0;
         for _ in 0..HEARD_AGAIN {
             let waiting = self.queue.len();
@@ -290,14 +290,14 @@ impl<H: Host> Proposer<H> {
                     } else {
                         replies.by_ref().take(caller.commands()).collect()
                     };
-                    caller.settle(Fate::Applied(own));
+                    caller.settle(ProposalResult::Applied(own));
                 }
             }
             Ended::NotTaken(requests) => {
                 let mut requests = requests.into_iter();
                 for caller in callers {
                     let own = requests.by_ref().take(caller.commands()).collect();
-                    caller.settle(Fate::NotHanded(own));
+                    caller.settle(ProposalResult::NotHanded(own));
                 }
                 if is_tick {
                     // The lease is gone, or leadership is being handed over: not before the next heartbeat.
@@ -306,7 +306,7 @@ impl<H: Host> Proposer<H> {
             }
             Ended::Unknown => {
                 for caller in callers {
-                    caller.settle(Fate::Unknown);
+                    caller.settle(ProposalResult::Unknown);
                 }
             }
         }

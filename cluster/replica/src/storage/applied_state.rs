@@ -8,14 +8,14 @@ use holdfast_model::{Applied, Entry, Inventory, Record, Seq};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
-use crate::storage::digest_history::Recent;
+use crate::storage::digest_history::DigestHistory;
 use crate::storage::ledger::Ledger;
 use crate::storage::meters::Meters;
-use crate::storage::tail_cache::Fresh;
+use crate::storage::tail_cache::TailCache;
 use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
 
 /// Sees what a member applies, as it happens: a seam for the simulator, which checks every step.
-pub trait Witness: Send + Sync {
+pub trait ApplyObserver: Send + Sync {
     /// An entry of commands was applied; `state` is what came of it.
     fn applied(&self, at: LogIdRecord, entry: &Entry, applied: &Applied, state: &Inventory);
 
@@ -29,8 +29,8 @@ pub struct State {
     progress: Notify,
     applied_index: AtomicU64,
     log_bytes: AtomicU64,
-    digests: Mutex<Recent>,
-    witness: Option<Arc<dyn Witness>>,
+    digests: Mutex<DigestHistory>,
+    observer: Option<Arc<dyn ApplyObserver>>,
     /// Every record that was applied.
     pub ledger: Ledger,
     /// What is counted and measured.
@@ -86,22 +86,22 @@ pub struct At {
     /// The last membership applied.
     pub membership: MembershipRecord,
     /// The newest records of the ledger.
-    pub fresh: Fresh,
+    pub fresh: TailCache,
 }
 
 impl At {
     /// A state that did not come about here.
     pub fn new(inventory: Inventory, last: Option<LogIdRecord>, membership: MembershipRecord) -> Self {
-        Self { inventory, last, membership, fresh: Fresh::default() }
+        Self { inventory, last, membership, fresh: TailCache::default() }
     }
 }
 
 impl State {
     /// The state as it was recovered.
-    pub fn new(at: At, ledger: Ledger, witness: Option<Arc<dyn Witness>>) -> Self {
+    pub fn new(at: At, ledger: Ledger, observer: Option<Arc<dyn ApplyObserver>>) -> Self {
         let index = at.last.map_or(0, |last| last.index);
-        if let Some(witness) = &witness {
-            witness.replaced(at.last, &at.inventory);
+        if let Some(observer) = &observer {
+            observer.replaced(at.last, &at.inventory);
         }
         Self {
             at: RwLock::new(at),
@@ -109,7 +109,7 @@ impl State {
             applied_index: AtomicU64::new(index),
             log_bytes: AtomicU64::new(0),
             digests: Mutex::default(),
-            witness,
+            observer,
             ledger,
             meters: Meters::default(),
         }
@@ -121,7 +121,7 @@ impl State {
     }
 
     /// Applies one entry of commands. A movement can be found in the ledger as soon as the state shows it. The entry's records
-    /// stay here: what is returned has none. Where nobody is asked for replies, it has only refusals, unless there is a witness.
+    /// stay here: what is returned has none. Where nobody is asked for replies, it has only refusals, unless there is a observer.
     ///
     /// # Errors
     /// When the ledger cannot be written: the member must stop.
@@ -134,16 +134,16 @@ impl State {
         let start = Instant::now();
         let mut at = self.at.write();
         let is_followed = at.fresh.is_followed();
-        let is_kept = is_followed || self.witness.is_some();
+        let is_kept = is_followed || self.observer.is_some();
         let mut writing = Writing { ledger: &self.ledger, done: Ok(()), kept: is_kept.then(Vec::new) };
-        let is_asked = is_asked || self.witness.is_some();
+        let is_asked = is_asked || self.observer.is_some();
         let mut applied = at.inventory.apply_in_parts(entry, is_asked, &mut |records| writing.begin(records));
         let (written, records) = writing.end(std::mem::take(&mut applied.records));
         at.last = Some(last);
         self.digests.lock().note(last.index, at.inventory.digest().total());
         applied.records = records;
-        if let Some(witness) = &self.witness {
-            witness.applied(last, entry, &applied, &at.inventory);
+        if let Some(observer) = &self.observer {
+            observer.applied(last, entry, &applied, &at.inventory);
         }
         // Only now, since a member whose ledger fails is read until it has stopped: it must know how far its state is.
         written?;
@@ -175,8 +175,8 @@ impl State {
     #[must_use = "to drop it takes long"]
     pub fn replace(&self, with: At) -> At {
         let index = with.last.map_or(0, |last| last.index);
-        if let Some(witness) = &self.witness {
-            witness.replaced(with.last, &with.inventory);
+        if let Some(observer) = &self.observer {
+            observer.replaced(with.last, &with.inventory);
         }
         let mut at = self.at.write();
         let old = std::mem::replace(&mut *at, with);

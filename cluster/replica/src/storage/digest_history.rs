@@ -7,9 +7,9 @@ const REMEMBERED: usize = 4096;
 
 /// The digests after the last entries.
 #[derive(Default)]
-pub struct Recent(VecDeque<(u64, u128)>);
+pub struct DigestHistory(VecDeque<(u64, u128)>);
 
-impl Recent {
+impl DigestHistory {
     /// Takes note of the digest after entry `index`.
     pub fn note(&mut self, index: u64, digest: u128) {
         if self.0.len() == REMEMBERED {
@@ -36,7 +36,7 @@ mod tests {
 
     #[test]
     fn the_last_digests_are_remembered() {
-        let mut recent = Recent::default();
+        let mut recent = DigestHistory::default();
         for index in 0..2 * REMEMBERED as u64 {
             recent.note(index, u128::from(index));
         }

@@ -14,7 +14,7 @@ const UNASKED: u32 = 64;
 
 /// The records of the last entries, without a hole.
 #[derive(Debug, Default)]
-pub struct Fresh {
+pub struct TailCache {
     entries: VecDeque<Vec<Record>>,
     count: usize,
     /// Somebody has asked since the last entry was added.
@@ -23,7 +23,7 @@ pub struct Fresh {
     unasked: u32,
 }
 
-impl Fresh {
+impl TailCache {
     /// Whether what the next entry makes is to be added.
     pub fn is_followed(&mut self) -> bool {
         self.unasked = if std::mem::take(self.asked.get_mut()) { 0 } else { self.unasked.saturating_add(1) };
@@ -80,15 +80,15 @@ mod tests {
         })
     }
 
-    fn of_entries(sizes: &[usize]) -> Fresh {
-        let mut fresh = Fresh::default();
+    fn of_entries(sizes: &[usize]) -> TailCache {
+        let mut fresh = TailCache::default();
         entries(sizes).for_each(|records| fresh.add(records));
         fresh
     }
 
     const NONE: [u64; 0] = [];
 
-    fn seqs(fresh: &Fresh, after: u64, limit: usize) -> Vec<u64> {
+    fn seqs(fresh: &TailCache, after: u64, limit: usize) -> Vec<u64> {
         fresh.after(Seq(after), limit).iter().map(|record| record.seq().0).collect()
     }
 
@@ -101,15 +101,15 @@ mod tests {
         assert_eq!(seqs(&fresh, 5, 10), [6]);
         assert_eq!(seqs(&fresh, 6, 10), NONE);
         assert_eq!(seqs(&fresh, 9, 10), NONE);
-        assert_eq!(seqs(&Fresh::default(), 0, 10), NONE);
+        assert_eq!(seqs(&TailCache::default(), 0, 10), NONE);
     }
 
     #[test]
     fn nothing_is_kept_for_nobody() {
         let unasked = u64::from(UNASKED);
         let mut entries = entries(&[1; UNASKED as usize + 2]);
-        let mut fresh = Fresh::default();
-        let mut add_next = |fresh: &mut Fresh| {
+        let mut fresh = TailCache::default();
+        let mut add_next = |fresh: &mut TailCache| {
             let records = entries.next().unwrap();
             if fresh.is_followed() {
                 fresh.add(records);

@@ -14,11 +14,11 @@ use tokio::net::{TcpListener, TcpStream};
 use super::inventory;
 use crate::host::file_disk::FileDisk;
 use crate::host::network::{Channel, Network};
-use crate::host::tcp::{self, Detours, TcpNetwork};
+use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 use crate::storage::identity::Identity;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::transport::message::{
-    Answer, Append, AppendAnswer, Ask, EntryRecord, Envelope, ProbeAnswer, Refused, VoteAsk,
+    Append, AppendAnswer, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk,
 };
 use crate::types::{Blob, ClusterId, LogIdRecord, Member, MembershipRecord, PayloadRecord, Peer, VoteRecord};
 
@@ -52,19 +52,24 @@ fn asks() -> Vec<Vec<u8>> {
     ];
     let vote = || VoteAsk { vote: VOTE, last: ID, leadership_transfer: true };
     let asks = [
-        Ask::Probe { founders: vec![peer().member; 3] },
-        Ask::Join,
-        Ask::Append(Append { vote: VOTE, prev: ID, entries, commit: ID }),
-        Ask::PreVote(vote()),
-        Ask::Vote(vote()),
-        Ask::TransferLeader { from_leader: VOTE, last: ID },
-        Ask::ReadIndex,
-        Ask::SnapshotPart { name: "snapshot-1-1".to_owned(), offset: 7, bytes: blob(), install: Some(VOTE) },
-        Ask::LedgerBlocks { after: Seq(1), upto: Seq(9) },
-        Ask::Digest { index: 9 },
-        Ask::ModelVersion,
-        Ask::LedgerGap,
-        Ask::ClusterTime,
+        PeerRequest::Probe { founders: vec![peer().member; 3] },
+        PeerRequest::Join,
+        PeerRequest::Append(Append { vote: VOTE, prev: ID, entries, commit: ID }),
+        PeerRequest::PreVote(vote()),
+        PeerRequest::Vote(vote()),
+        PeerRequest::TransferLeader { from_leader: VOTE, last: ID },
+        PeerRequest::ReadIndex,
+        PeerRequest::SnapshotPart {
+            name: "snapshot-1-1".to_owned(),
+            offset: 7,
+            bytes: blob(),
+            install: Some(VOTE),
+        },
+        PeerRequest::LedgerBlocks { after: Seq(1), upto: Seq(9) },
+        PeerRequest::Digest { index: 9 },
+        PeerRequest::ModelVersion,
+        PeerRequest::LedgerGap,
+        PeerRequest::ClusterTime,
     ];
     let envelope =
         |ask| Envelope { cluster: Some(ClusterId(5)), from: peer(), to: 1, to_incarnation: 9, ask };
@@ -79,25 +84,25 @@ fn answers() -> Vec<Vec<u8>> {
         founders: vec![peer().member],
     };
     let answers = [
-        Answer::Probe(probe),
-        Answer::NotLeader(Some(peer().member)),
-        Answer::Append(AppendAnswer::Partial(ID)),
-        Answer::Append(AppendAnswer::HigherVote(VOTE)),
-        Answer::Vote { vote: VOTE, granted: true, last: ID },
-        Answer::TransferRefused("no".to_owned()),
-        Answer::ReadIndex(9),
-        Answer::LedgerBlocks(vec![(Seq(1), Blob(Bytes::from_static(b"block"))); 3]),
-        Answer::Refused(Refused::Invalid("no".to_owned())),
-        Answer::Digest(Some(u128::MAX)),
-        Answer::ModelVersion(9),
-        Answer::LedgerGap(Some((Seq(1), Seq(9)))),
+        PeerResponse::Probe(probe),
+        PeerResponse::NotLeader(Some(peer().member)),
+        PeerResponse::Append(AppendAnswer::Partial(ID)),
+        PeerResponse::Append(AppendAnswer::HigherVote(VOTE)),
+        PeerResponse::Vote { vote: VOTE, granted: true, last: ID },
+        PeerResponse::TransferRefused("no".to_owned()),
+        PeerResponse::ReadIndex(9),
+        PeerResponse::LedgerBlocks(vec![(Seq(1), Blob(Bytes::from_static(b"block"))); 3]),
+        PeerResponse::Refused(Refused::Invalid("no".to_owned())),
+        PeerResponse::Digest(Some(u128::MAX)),
+        PeerResponse::ModelVersion(9),
+        PeerResponse::LedgerGap(Some((Seq(1), Seq(9)))),
     ];
     answers.iter().map(codec::encode).collect()
 }
 
 fn read_as_message(bytes: &[u8]) {
     drop(within(FACTOR, bytes, codec::decode::<Envelope>));
-    drop(within(FACTOR, bytes, codec::decode::<Answer>));
+    drop(within(FACTOR, bytes, codec::decode::<PeerResponse>));
 }
 
 proptest! {
@@ -129,22 +134,23 @@ fn long_list(whole: &impl Serialize, length_at_end: usize, element: &[u8], count
 #[test]
 fn lists_that_are_too_long_are_not_read_to_their_end() {
     let envelope = |ask| Envelope { cluster: None, from: peer(), to: 0, to_incarnation: 0, ask };
-    let probe = envelope(Ask::Probe { founders: Vec::new() });
-    let append = envelope(Ask::Append(Append { vote: VOTE, prev: None, entries: Vec::new(), commit: None }));
+    let probe = envelope(PeerRequest::Probe { founders: Vec::new() });
+    let append =
+        envelope(PeerRequest::Append(Append { vote: VOTE, prev: None, entries: Vec::new(), commit: None }));
     let count = 1 << 20;
     for bytes in [
         long_list(&probe, 1, &[0, 0, 0], count),
         // The entries stand before what is committed.
         long_list(&append, 2, &[0, 0, 0, 0], count),
-        long_list(&Answer::LedgerBlocks(Vec::new()), 1, &[0, 0], count),
+        long_list(&PeerResponse::LedgerBlocks(Vec::new()), 1, &[0, 0], count),
     ] {
         let error = within(2, &bytes, |bytes| {
             let envelope = codec::decode::<Envelope>(bytes).map(drop);
-            envelope.and(codec::decode::<Answer>(bytes).map(drop))
+            envelope.and(codec::decode::<PeerResponse>(bytes).map(drop))
         });
         assert!(error.is_err());
         let is_too_long = |error: codec::CodecError| error.to_string().contains(codec::TOO_MANY);
-        let errors = [codec::decode::<Envelope>(&bytes).err(), codec::decode::<Answer>(&bytes).err()];
+        let errors = [codec::decode::<Envelope>(&bytes).err(), codec::decode::<PeerResponse>(&bytes).err()];
         assert!(errors.into_iter().flatten().any(is_too_long));
     }
     let record = MembershipRecord::default();
@@ -250,7 +256,7 @@ async fn say_to_peers(bytes: &[u8]) {
     assert!(answer.len() <= bytes.len(), "no more is answered than was asked");
     let asked = Bytes::from_static(b"a message");
     let patience = Duration::from_secs(60);
-    let network = TcpNetwork::new(Detours::new(), None);
+    let network = TcpNetwork::new(AddressOverrides::new(), None);
     let answered = network.call(&address, Channel::Control, asked.clone(), patience).await;
     assert_eq!(answered.unwrap(), asked);
     assert!(!serving.is_finished());

@@ -9,7 +9,7 @@ use openraft::type_config::TypeConfigExt;
 use tempfile::TempDir;
 
 use super::{entry, inventory};
-use crate::host::Live;
+use crate::host::ProductionHost;
 use crate::host::file_disk::FileDisk;
 use crate::recover_alone;
 use crate::storage::LEDGER_DIR;
@@ -19,9 +19,9 @@ use crate::storage::log::Log;
 use crate::types::{ClusterId, LogIdRecord, Member, Proposal, StartError, Types, VoteRecord};
 
 /// A row's entry in the log.
-fn logged(row: u64) -> EntryOf<Types<Live>> {
+fn logged(row: u64) -> EntryOf<Types<ProductionHost>> {
     let proposal = Proposal { bytes: codec::encode(&entry(row)).into(), entry: None };
-    let id = LogIdRecord { term: 1, index: row - 1 }.log_id::<Live>();
+    let id = LogIdRecord { term: 1, index: row - 1 }.log_id::<ProductionHost>();
     RaftEntry::new(id, EntryPayload::Normal(proposal))
 }
 
@@ -30,9 +30,9 @@ async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     Identity::open_or_create(disk.clone(), 1, 7).unwrap().found(ClusterId(9)).unwrap();
-    let mut log = Log::<Live>::open(disk).unwrap();
-    log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<Live>()).await.unwrap();
-    let (sender, durable) = Types::<Live>::oneshot();
+    let mut log = Log::<ProductionHost>::open(disk).unwrap();
+    log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<ProductionHost>()).await.unwrap();
+    let (sender, durable) = Types::<ProductionHost>::oneshot();
     let entries: Vec<_> = (1..=in_log).map(logged).collect();
     log.append(entries, IOFlushed::signal(sender)).await.unwrap();
     durable.await.unwrap().unwrap();
@@ -60,8 +60,8 @@ async fn movements_of_entries_that_its_log_has_lost_are_gone_from_its_ledger() {
 #[tokio::test]
 async fn it_does_not_begin_in_the_middle_of_its_log() {
     let dir = survivor(5, 5).await;
-    let mut log = Log::<Live>::open(FileDisk::open(dir.path()).unwrap()).unwrap();
-    log.purge(LogIdRecord { term: 1, index: 2 }.log_id::<Live>()).await.unwrap();
+    let mut log = Log::<ProductionHost>::open(FileDisk::open(dir.path()).unwrap()).unwrap();
+    log.purge(LogIdRecord { term: 1, index: 2 }.log_id::<ProductionHost>()).await.unwrap();
     drop(log);
     let refused = recover(&dir).unwrap_err().to_string();
     assert!(refused.contains("no whole snapshot reaches that far"), "{refused}");

@@ -7,7 +7,7 @@ use openraft::StorageError;
 use openraft::testing::log::{StoreBuilder, Suite};
 use tempfile::TempDir;
 
-use crate::host::Live;
+use crate::host::ProductionHost;
 use crate::host::file_disk::FileDisk;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::state_machine::Machine;
@@ -22,8 +22,11 @@ struct Builder {
     shared: TempDir,
 }
 
-impl StoreBuilder<Types<Live>, Log<Live>, Machine<Live>, TempDir> for Builder {
-    async fn build(&self) -> Result<(TempDir, Log<Live>, Machine<Live>), StorageError<Types<Live>>> {
+impl StoreBuilder<Types<ProductionHost>, Log<ProductionHost>, Machine<ProductionHost>, TempDir> for Builder {
+    async fn build(
+        &self,
+    ) -> Result<(TempDir, Log<ProductionHost>, Machine<ProductionHost>), StorageError<Types<ProductionHost>>>
+    {
         let dir = TempDir::with_prefix("holdfast-suite-").unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();

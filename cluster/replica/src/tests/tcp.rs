@@ -10,14 +10,14 @@ use tokio::sync::Barrier;
 use tokio::time::timeout;
 
 use crate::host::network::{Channel, Network};
-use crate::host::tcp::{self, Detours, TcpNetwork};
+use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Where a member answers as it is said.
-async fn member<Answer>(answer: impl Fn(Bytes) -> Answer + Clone + Send + 'static) -> String
+async fn member<PeerResponse>(answer: impl Fn(Bytes) -> PeerResponse + Clone + Send + 'static) -> String
 where
-    Answer: Future<Output = Bytes> + Send + 'static,
+    PeerResponse: Future<Output = Bytes> + Send + 'static,
 {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
@@ -36,7 +36,7 @@ async fn entries_do_not_wait_until_others_are_answered() {
         }
     })
     .await;
-    let network = TcpNetwork::new(Detours::new(), None);
+    let network = TcpNetwork::new(AddressOverrides::new(), None);
     let call = async |message| {
         network.call(&address, Channel::Entries, Bytes::from_static(message), PATIENCE).await.unwrap()
     };
@@ -48,7 +48,7 @@ async fn entries_do_not_wait_until_others_are_answered() {
 async fn after_a_call_that_was_given_up_nobody_gets_the_answer_of_another() {
     let address =
         member(async |message: Bytes| if message == "never" { pending().await } else { message }).await;
-    let network = TcpNetwork::new(Detours::new(), None);
+    let network = TcpNetwork::new(AddressOverrides::new(), None);
     for channel in [Channel::Entries, Channel::Control] {
         let call = async |message, patience| {
             network.call(&address, channel, Bytes::from_static(message), patience).await
@@ -71,7 +71,7 @@ async fn connections_that_were_given_up_while_a_member_started_leave_room_for_th
     for _ in 0..tcp::MAX_CONNECTIONS {
         drop(TcpStream::connect(address).await.unwrap());
     }
-    let network = TcpNetwork::new(Detours::new(), None);
+    let network = TcpNetwork::new(AddressOverrides::new(), None);
     let (address, message) = (address.to_string(), Bytes::from_static(b"first"));
     let call = network.call(&address, Channel::Entries, message, PATIENCE);
     tokio::select! {
@@ -85,7 +85,7 @@ async fn connections_that_were_given_up_while_a_member_started_leave_room_for_th
 async fn the_connection_of_a_call_that_was_given_up_is_closed() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
-    let network = TcpNetwork::new(Detours::new(), None);
+    let network = TcpNetwork::new(AddressOverrides::new(), None);
     let call = network.call(&address, Channel::Bulk, Bytes::from_static(b"never"), Duration::from_millis(50));
     let (answer, accepted) = tokio::join!(call, listener.accept());
     assert!(answer.is_err());

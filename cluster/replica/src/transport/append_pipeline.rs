@@ -17,8 +17,8 @@ use tokio::task::unconstrained;
 
 use crate::host::Host;
 use crate::host::network::{Channel, ENTRIES_AT_ONCE};
-use crate::transport::inflight_limiter::Places;
-use crate::transport::message::{Answer, Append, AppendAnswer, Ask, EntryRecord};
+use crate::transport::inflight_limiter::InflightLimiter;
+use crate::transport::message::{Append, AppendAnswer, EntryRecord, PeerRequest, PeerResponse};
 use crate::transport::peer_client::{CallError, Peers, unreachable};
 use crate::types::{Blob, LogIdRecord, MembershipRecord, PayloadRecord, Peer, Types, VoteRecord};
 
@@ -33,7 +33,7 @@ const MAX_DOUBLINGS: u32 = 3;
 pub type Told<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
 
 /// The way to one member.
-pub struct Way<H: Host> {
+pub struct AppendPipeline<H: Host> {
     /// All members.
     pub peers: Peers<H>,
     /// The one that it leads to.
@@ -55,13 +55,13 @@ struct Request<H: Host> {
     is_cut: bool,
 }
 
-impl<H: Host> Way<H> {
+impl<H: Host> AppendPipeline<H> {
     /// Sends requests. Their answers come in order, up to the first to which those after it do not fit.
     pub fn send<S>(self, requests: S) -> BoxStream<'static, Told<H>>
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static,
     {
-        let (way, places) = (Arc::new(self), Places::new(ENTRIES_AT_ONCE, APPEND_BYTES));
+        let (way, places) = (Arc::new(self), InflightLimiter::new(ENTRIES_AT_ONCE, APPEND_BYTES));
         let calls = up_to(requests.map(Request::<H>::new), |request| request.is_cut).map(move |request| {
             let (way, places) = (way.clone(), places.clone());
             // They begin in order. None may be held up for having had its share of the processor: the next would overtake it.
@@ -72,7 +72,7 @@ impl<H: Host> Way<H> {
     }
 
     /// Makes a call; says also whether those after it are in vain.
-    async fn call(&self, request: Request<H>, places: &Places) -> (Told<H>, bool) {
+    async fn call(&self, request: Request<H>, places: &InflightLimiter) -> (Told<H>, bool) {
         let Request { append, prev, last, is_cut } = request;
         let needed = places.needed(append.entries.iter().map(|entry| entry.bytes.0.len()).sum());
         let _place = places.take(needed).await;
@@ -81,8 +81,9 @@ impl<H: Host> Way<H> {
         let late = self.late.load(Ordering::Relaxed);
         let patience = self.patience.saturating_mul((1 << late) * (1 + ahead));
         let sent = InstantOf::<Types<H>>::now();
-        let answer = self.peers.call_peer(&self.to, self.channel, Ask::Append(append), patience).await;
-        if let Ok(Answer::Append(answer)) = &answer {
+        let answer =
+            self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), patience).await;
+        if let Ok(PeerResponse::Append(answer)) = &answer {
             let follows = !matches!(answer, AppendAnswer::HigherVote(_));
             self.peers.followers().note(self.to.member.id, sent, follows);
         }
@@ -94,14 +95,14 @@ impl<H: Host> Way<H> {
             Err(_) => {}
         }
         let told = match (answer, prev) {
-            (Ok(Answer::Append(AppendAnswer::Success)), _) => Ok(Ok(last)),
-            (Ok(Answer::Append(AppendAnswer::Partial(upto))), _) => {
+            (Ok(PeerResponse::Append(AppendAnswer::Success)), _) => Ok(Ok(last)),
+            (Ok(PeerResponse::Append(AppendAnswer::Partial(upto))), _) => {
                 Ok(Ok(upto.map(LogIdRecord::log_id::<H>)))
             }
-            (Ok(Answer::Append(AppendAnswer::Conflict)), Some(prev)) => {
+            (Ok(PeerResponse::Append(AppendAnswer::Conflict)), Some(prev)) => {
                 Ok(Err(StreamAppendError::Conflict(prev)))
             }
-            (Ok(Answer::Append(AppendAnswer::HigherVote(vote))), _) => {
+            (Ok(PeerResponse::Append(AppendAnswer::HigherVote(vote))), _) => {
                 Ok(Err(StreamAppendError::HigherVote(vote.vote::<H>())))
             }
             (Ok(_), _) => Err(unreachable(&CallError::Senseless).into()),

@@ -97,17 +97,18 @@ mod tests {
     use openraft::entry::RaftEntry;
 
     use super::*;
-    use crate::host::Live;
+    use crate::host::ProductionHost;
     use crate::types::{LogIdRecord, Proposal};
 
-    type Request = AppendEntriesRequest<Types<Live>>;
+    type Request = AppendEntriesRequest<Types<ProductionHost>>;
 
     /// A request after entry `prev` that says that `commit` is committed, with so many entries.
     fn request(prev: u64, commit: u64, entries: u64) -> Request {
-        let id = |index| LogIdRecord { term: 1, index }.log_id::<Live>();
-        let blank = |index| openraft::alias::EntryOf::<Types<Live>>::new(id(index), EntryPayload::Blank);
+        let id = |index| LogIdRecord { term: 1, index }.log_id::<ProductionHost>();
+        let blank =
+            |index| openraft::alias::EntryOf::<Types<ProductionHost>>::new(id(index), EntryPayload::Blank);
         AppendEntriesRequest {
-            vote: openraft::alias::VoteOf::<Types<Live>>::new(1, 1),
+            vote: openraft::alias::VoteOf::<Types<ProductionHost>>::new(1, 1),
             prev_log_id: Some(id(prev)),
             leader_commit: Some(id(commit)),
             entries: (prev + 1..=prev + entries).map(blank).collect(),
@@ -116,7 +117,7 @@ mod tests {
 
     /// What is told of a request: where it begins, how far is committed, how many entries it has.
     fn told(request: &Request) -> (u64, u64, usize) {
-        let index = |id: &Option<openraft::alias::LogIdOf<Types<Live>>>| {
+        let index = |id: &Option<openraft::alias::LogIdOf<Types<ProductionHost>>>| {
             id.as_ref().map_or(0, openraft::LogId::index)
         };
         (index(&request.prev_log_id), index(&request.leader_commit), request.entries.len())
@@ -125,14 +126,16 @@ mod tests {
     #[tokio::test]
     async fn a_commit_travels_with_the_entries_that_come_after_it() {
         let requests = [request(1, 1, 1), request(2, 2, 0), request(2, 2, 3), request(5, 5, 0)];
-        let sent: Vec<_> = joined::<Live, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> =
+            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 3), (5, 5, 0)]);
     }
 
     #[tokio::test]
     async fn of_several_commits_the_last_is_sent() {
         let requests = [request(7, 5, 0), request(7, 6, 0), request(7, 7, 0)];
-        let sent: Vec<_> = joined::<Live, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> =
+            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
         assert_eq!(sent, [(7, 7, 0)]);
     }
 
@@ -142,13 +145,14 @@ mod tests {
             [request(1, 1, 1), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0), request(3, 3, 1)];
         let bytes = bytes::Bytes::from(vec![0; 1 << 20]);
         requests[0].entries[0].payload = EntryPayload::Normal(Proposal { bytes, entry: None });
-        let sent: Vec<_> = joined::<Live, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> =
+            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 0), (2, 2, 1), (3, 3, 1)]);
     }
 
     #[tokio::test]
     async fn a_commit_that_nothing_follows_is_sent_all_the_same() {
-        let mut sent = joined::<Live, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
+        let mut sent = joined::<ProductionHost, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
         assert_eq!(sent.next().await.as_ref().map(told), Some((7, 7, 0)));
     }
 
@@ -156,7 +160,7 @@ mod tests {
     async fn a_stream_ends_where_the_log_has_nothing_for_it() {
         let requests = [request(3, 1, 2), request(5, 5, 0), request(5, 9, 0), request(5, 9, 4)];
         let sent = async |cut: u64| {
-            let requests = to_send::<Live, _>(iter(requests.clone()), move |after| after < cut);
+            let requests = to_send::<ProductionHost, _>(iter(requests.clone()), move |after| after < cut);
             requests.map(|request| told(&request)).collect::<Vec<_>>().await
         };
         assert_eq!(sent(9).await, [(3, 1, 2), (5, 5, 0)]);

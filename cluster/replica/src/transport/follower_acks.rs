@@ -77,13 +77,14 @@ mod tests {
     use openraft::Instant as _;
 
     use super::*;
-    use crate::host::Live;
+    use crate::host::ProductionHost;
 
     #[test]
     fn a_majority_of_each_set_must_have_answered_what_was_sent_since() {
-        let since = InstantOf::<Types<Live>>::now();
+        let since = InstantOf::<Types<ProductionHost>>::now();
         let (before, after) = (since - Duration::from_millis(1), since + Duration::from_millis(1));
-        let (followers, both) = (Followers::<Live>::default(), [[1, 2, 3], [1, 4, 5]].map(BTreeSet::from));
+        let (followers, both) =
+            (Followers::<ProductionHost>::default(), [[1, 2, 3], [1, 4, 5]].map(BTreeSet::from));
         let look = || (followers.look(1, &both[..1], since), followers.look(1, &both, since));
         assert_eq!(followers.look(1, &[BTreeSet::from([1])], since), Some(true), "one who is alone");
         followers.note(2, before, true);

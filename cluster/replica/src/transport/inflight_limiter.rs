@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// Places for what is under way. Something large takes several, so that all together take no more memory than the largest.
+/// Permits for what is under way. Something large takes several, so that all together take no more memory than the largest.
 #[derive(Clone)]
-pub struct Places {
+pub struct InflightLimiter {
     free: Arc<Semaphore>,
     count: u32,
     largest: usize,
 }
 
-impl Places {
+impl InflightLimiter {
     /// So many places, all of which something of `largest` bytes takes.
     pub fn new(count: u32, largest: usize) -> Self {
         Self { free: Arc::new(Semaphore::new(count as usize)), count, largest }

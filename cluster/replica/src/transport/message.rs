@@ -1,7 +1,7 @@
 //! What peers say to each other: an envelope that says who speaks to whom, and one request or answer in it.
 //!
 //! Every message is one record of the model's codec, so that it starts with its format byte. Members of two releases speak to
-//! each other while a cluster is upgraded: what is new comes last in [`Ask`] and [`Answer`], and a member that does not know a
+//! each other while a cluster is upgraded: what is new comes last in [`PeerRequest`] and [`PeerResponse`], and a member that does not know a
 //! question answers [`Refused::Invalid`].
 
 use holdfast_model::{ClusterTime, Seq, codec};
@@ -30,12 +30,12 @@ pub struct Envelope {
     /// The incarnation that is meant; 0 when it is not known yet.
     pub to_incarnation: u128,
     /// What is asked.
-    pub ask: Ask,
+    pub ask: PeerRequest,
 }
 
 /// What a peer can be asked.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
-pub enum Ask {
+pub enum PeerRequest {
     /// Who are you, and is there a cluster?
     Probe {
         /// The members that the sender was told to found a cluster with; empty when it was told none.
@@ -138,16 +138,16 @@ pub struct VoteAsk {
 
 /// What a peer answers.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
-pub enum Answer {
-    /// To [`Ask::Probe`].
+pub enum PeerResponse {
+    /// To [`PeerRequest::Probe`].
     Probe(ProbeAnswer),
-    /// To [`Ask::Join`]: you are in, as a learner for now.
+    /// To [`PeerRequest::Join`]: you are in, as a learner for now.
     Admitted,
-    /// To [`Ask::Join`] and [`Ask::ReadIndex`]: ask that one; none when nobody is known to lead.
+    /// To [`PeerRequest::Join`] and [`PeerRequest::ReadIndex`]: ask that one; none when nobody is known to lead.
     NotLeader(Option<Member>),
-    /// To [`Ask::Append`].
+    /// To [`PeerRequest::Append`].
     Append(AppendAnswer),
-    /// To [`Ask::PreVote`] and [`Ask::Vote`].
+    /// To [`PeerRequest::PreVote`] and [`PeerRequest::Vote`].
     Vote {
         /// The vote that the peer holds.
         vote: VoteRecord,
@@ -156,27 +156,27 @@ pub enum Answer {
         /// Its last entry.
         last: Option<LogIdRecord>,
     },
-    /// To [`Ask::TransferLeader`]: it stands for election.
+    /// To [`PeerRequest::TransferLeader`]: it stands for election.
     TransferTaken,
-    /// To [`Ask::TransferLeader`]: it does not, and why.
+    /// To [`PeerRequest::TransferLeader`]: it does not, and why.
     TransferRefused(String),
-    /// To [`Ask::ReadIndex`].
+    /// To [`PeerRequest::ReadIndex`].
     ReadIndex(u64),
-    /// To [`Ask::SnapshotPart`]: written up to here.
+    /// To [`PeerRequest::SnapshotPart`]: written up to here.
     PartTaken(u64),
-    /// To the last [`Ask::SnapshotPart`]: installed; the vote that the peer holds.
+    /// To the last [`PeerRequest::SnapshotPart`]: installed; the vote that the peer holds.
     Installed(VoteRecord),
-    /// To [`Ask::LedgerBlocks`]: blocks with their first sequence, in order and without a hole, maybe not all.
+    /// To [`PeerRequest::LedgerBlocks`]: blocks with their first sequence, in order and without a hole, maybe not all.
     LedgerBlocks(#[serde(deserialize_with = "codec::at_most::<MAX_BLOCKS, _, _>")] Vec<(Seq, Blob)>),
     /// No: the peer will not do this for the sender.
     Refused(Refused),
-    /// To [`Ask::Digest`]: in one number; none when it does not know.
+    /// To [`PeerRequest::Digest`]: in one number; none when it does not know.
     Digest(Option<u128>),
-    /// To [`Ask::ModelVersion`].
+    /// To [`PeerRequest::ModelVersion`].
     ModelVersion(u32),
-    /// To [`Ask::LedgerGap`]: those after the first and up to the second; none when it is whole.
+    /// To [`PeerRequest::LedgerGap`]: those after the first and up to the second; none when it is whole.
     LedgerGap(Option<(Seq, Seq)>),
-    /// To [`Ask::ClusterTime`].
+    /// To [`PeerRequest::ClusterTime`].
     ClusterTime(ClockReading),
 }
 

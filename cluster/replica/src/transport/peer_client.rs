@@ -28,10 +28,10 @@ use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
 use crate::storage::log::Log;
 use crate::storage::snapshot::{SnapshotFile, Snapshots};
-use crate::transport::append_pipeline::{Told, Way};
+use crate::transport::append_pipeline::{AppendPipeline, Told};
 use crate::transport::commit_notice;
 use crate::transport::follower_acks::Followers;
-use crate::transport::message::{Answer, Ask, Envelope, ProbeAnswer, Refused, VoteAsk};
+use crate::transport::message::{Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk};
 use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
 /// How long the last part of a snapshot may take: the peer reads and installs the whole of it.
@@ -113,30 +113,30 @@ impl<H: Host> Peers<H> {
         founders: Vec<Member>,
         patience: Duration,
     ) -> Result<ProbeAnswer, CallError> {
-        match self.call(address, 0, 0, Channel::Control, Ask::Probe { founders }, patience).await? {
-            Answer::Probe(answer) => Ok(answer),
+        match self.call(address, 0, 0, Channel::Control, PeerRequest::Probe { founders }, patience).await? {
+            PeerResponse::Probe(answer) => Ok(answer),
             _ => Err(CallError::Senseless),
         }
     }
 
     /// Asks whoever answers at `address` to admit this member.
-    pub async fn ask_to_join(&self, address: &str, patience: Duration) -> Result<Answer, CallError> {
-        self.call(address, 0, 0, Channel::Control, Ask::Join, patience).await
+    pub async fn ask_to_join(&self, address: &str, patience: Duration) -> Result<PeerResponse, CallError> {
+        self.call(address, 0, 0, Channel::Control, PeerRequest::Join, patience).await
     }
 
     /// Asks `leader` for a read index; none when it does not lead, or cannot be reached.
     pub async fn read_index(&self, leader: NodeId, patience: Duration) -> Option<u64> {
         let peer = self.peer(leader)?;
-        match self.call_peer(&peer, Channel::Control, Ask::ReadIndex, patience).await {
-            Ok(Answer::ReadIndex(index)) => Some(index),
+        match self.call_peer(&peer, Channel::Control, PeerRequest::ReadIndex, patience).await {
+            Ok(PeerResponse::ReadIndex(index)) => Some(index),
             _ => None,
         }
     }
 
     /// Asks a member for the digest of its state after entry `index`; none when it does not know, or does not answer.
     pub async fn digest_at(&self, peer: &Peer, index: u64, patience: Duration) -> Option<u128> {
-        match self.call_peer(peer, Channel::Control, Ask::Digest { index }, patience).await {
-            Ok(Answer::Digest(digest)) => digest,
+        match self.call_peer(peer, Channel::Control, PeerRequest::Digest { index }, patience).await {
+            Ok(PeerResponse::Digest(digest)) => digest,
             _ => None,
         }
     }
@@ -147,16 +147,16 @@ impl<H: Host> Peers<H> {
         peer: &Peer,
         timeout: Duration,
     ) -> Option<crate::transport::message::ClockReading> {
-        match self.call_peer(peer, Channel::Control, Ask::ClusterTime, timeout).await {
-            Ok(Answer::ClusterTime(reading)) => Some(reading),
+        match self.call_peer(peer, Channel::Control, PeerRequest::ClusterTime, timeout).await {
+            Ok(PeerResponse::ClusterTime(reading)) => Some(reading),
             _ => None,
         }
     }
 
     /// Asks a member up to which version it knows the rules. One that does not know the question knows the first alone.
     pub async fn model_version(&self, peer: &Peer, patience: Duration) -> Result<u32, CallError> {
-        match self.call_peer(peer, Channel::Control, Ask::ModelVersion, patience).await {
-            Ok(Answer::ModelVersion(version)) => Ok(version),
+        match self.call_peer(peer, Channel::Control, PeerRequest::ModelVersion, patience).await {
+            Ok(PeerResponse::ModelVersion(version)) => Ok(version),
             Ok(_) => Err(CallError::Senseless),
             Err(CallError::Refused(Refused::Invalid(_))) => Ok(1),
             Err(error) => Err(error),
@@ -165,22 +165,22 @@ impl<H: Host> Peers<H> {
 
     /// Asks a member which movements its ledger lacks: those after the first and up to the second.
     pub async fn ledger_gap(&self, peer: &Peer, patience: Duration) -> Result<Option<(Seq, Seq)>, CallError> {
-        match self.call_peer(peer, Channel::Control, Ask::LedgerGap, patience).await? {
-            Answer::LedgerGap(gap) => Ok(gap),
+        match self.call_peer(peer, Channel::Control, PeerRequest::LedgerGap, patience).await? {
+            PeerResponse::LedgerGap(gap) => Ok(gap),
             _ => Err(CallError::Senseless),
         }
     }
 
-    /// Asks a member for ledger blocks after `after` and up to `upto`: see [`Ask::LedgerBlocks`].
+    /// Asks a member for ledger blocks after `after` and up to `upto`: see [`PeerRequest::LedgerBlocks`].
     pub async fn ledger_blocks(
         &self,
         peer: &Peer,
         after: Seq,
         upto: Seq,
     ) -> Result<Vec<(Seq, Bytes)>, CallError> {
-        let ask = Ask::LedgerBlocks { after, upto };
+        let ask = PeerRequest::LedgerBlocks { after, upto };
         match self.call_peer(peer, Channel::Bulk, ask, self.0.bulk_timeout).await? {
-            Answer::LedgerBlocks(blocks) => {
+            PeerResponse::LedgerBlocks(blocks) => {
                 Ok(blocks.into_iter().map(|(seq, Blob(bytes))| (seq, bytes)).collect())
             }
             _ => Err(CallError::Senseless),
@@ -205,9 +205,9 @@ impl<H: Host> Peers<H> {
         &self,
         peer: &Peer,
         channel: Channel,
-        ask: Ask,
+        ask: PeerRequest,
         patience: Duration,
-    ) -> Result<Answer, CallError> {
+    ) -> Result<PeerResponse, CallError> {
         let id = peer.member.id;
         let start = Instant::now();
         let answer = self.call(&peer.member.peer, id, peer.incarnation, channel, ask, patience).await;
@@ -224,22 +224,22 @@ impl<H: Host> Peers<H> {
         to: NodeId,
         to_incarnation: u128,
         channel: Channel,
-        ask: Ask,
+        ask: PeerRequest,
         patience: Duration,
-    ) -> Result<Answer, CallError> {
+    ) -> Result<PeerResponse, CallError> {
         let cluster = self.0.identity.cluster();
         let envelope = Envelope { cluster, from: self.0.me.clone(), to, to_incarnation, ask };
         let request = Bytes::from(codec::encode(&envelope));
         let answer = self.0.network.call(address, channel, request, patience).await?;
         match codec::decode(&answer) {
-            Ok(Answer::Refused(refused)) => Err(refused.into()),
+            Ok(PeerResponse::Refused(refused)) => Err(refused.into()),
             Ok(answer) => Ok(answer),
             Err(_) => Err(CallError::Senseless),
         }
     }
 
     /// A member that a majority will have nothing to do with must not wait for ever in silence.
-    fn note_refusal(&self, from: NodeId, answer: &Result<Answer, CallError>) {
+    fn note_refusal(&self, from: NodeId, answer: &Result<PeerResponse, CallError>) {
         let mut refusals = self.0.refusals.lock();
         match answer {
             Err(CallError::Refused(refused @ (Refused::OtherCluster(_) | Refused::Wiped(_)))) => {
@@ -279,12 +279,12 @@ pub struct Link<H: Host> {
     peers: Peers<H>,
     to: Peer,
     channel: Channel,
-    /// See [`Way::late`].
+    /// See [`AppendPipeline::late`].
     late: Arc<AtomicU32>,
 }
 
 impl<H: Host> Link<H> {
-    async fn ask(&self, ask: Ask, option: &RPCOption) -> Result<Answer, RPCError<Types<H>>> {
+    async fn ask(&self, ask: PeerRequest, option: &RPCOption) -> Result<PeerResponse, RPCError<Types<H>>> {
         let answer = self.peers.call_peer(&self.to, self.channel, ask, option.soft_ttl()).await;
         answer.map_err(|error| unreachable(&error).into())
     }
@@ -339,7 +339,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
             Channel::Control | Channel::Bulk => option.soft_ttl(),
         };
         let (peers, to, late) = (self.peers.clone(), self.to.clone(), self.late.clone());
-        let way = Way { peers, to, channel: self.channel, patience, late };
+        let way = AppendPipeline { peers, to, channel: self.channel, patience, late };
         Box::pin(ready(Ok(way.send(commit_notice::to_send::<H, S>(input, is_cut)))))
     }
 
@@ -348,7 +348,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         request: VoteRequest<Types<H>>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types<H>>, RPCError<Types<H>>> {
-        vote_response(self.ask(Ask::Vote(vote_ask::<H>(&request)), &option).await?)
+        vote_response(self.ask(PeerRequest::Vote(vote_ask::<H>(&request)), &option).await?)
     }
 
     async fn pre_vote(
@@ -356,7 +356,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         request: VoteRequest<Types<H>>,
         option: RPCOption,
     ) -> Result<VoteResponse<Types<H>>, RPCError<Types<H>>> {
-        vote_response(self.ask(Ask::PreVote(vote_ask::<H>(&request)), &option).await?)
+        vote_response(self.ask(PeerRequest::PreVote(vote_ask::<H>(&request)), &option).await?)
     }
 
     async fn full_snapshot(
@@ -395,13 +395,13 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         if *request.to_node_id() != self.to.member.id {
             return Ok(Ok(()));
         }
-        let ask = Ask::TransferLeader {
+        let ask = PeerRequest::TransferLeader {
             from_leader: VoteRecord::of::<H>(request.from_leader()),
             last: request.last_log_id().map(LogIdRecord::of::<H>),
         };
         match self.ask(ask, &option).await? {
-            Answer::TransferTaken => Ok(Ok(())),
-            Answer::TransferRefused(why) => Err(Unreachable::from_string(why).into()),
+            PeerResponse::TransferTaken => Ok(Ok(())),
+            PeerResponse::TransferRefused(why) => Err(Unreachable::from_string(why).into()),
             _ => Err(unreachable(&CallError::Senseless).into()),
         }
     }
@@ -428,7 +428,7 @@ async fn send_snapshot<H: Host>(
         let part = inner.disk.run(move || reading.part(offset, max_bytes)).await?;
         let end = offset + part.len() as u64;
         let is_last = end >= file.size_bytes;
-        let ask = Ask::SnapshotPart {
+        let ask = PeerRequest::SnapshotPart {
             name: file.name.clone(),
             offset,
             bytes: Blob(part.into()),
@@ -436,8 +436,8 @@ async fn send_snapshot<H: Host>(
         };
         let patience = if is_last { INSTALL_TIMEOUT } else { inner.bulk_timeout };
         match link.peers.call_peer(&link.to, link.channel, ask, patience).await? {
-            Answer::Installed(vote) => return Ok(vote),
-            Answer::PartTaken(taken) if taken == end && !is_last => offset = end,
+            PeerResponse::Installed(vote) => return Ok(vote),
+            PeerResponse::PartTaken(taken) if taken == end && !is_last => offset = end,
             _ => return Err(CallError::Senseless),
         }
     }
@@ -451,9 +451,9 @@ fn vote_ask<H: Host>(request: &VoteRequest<Types<H>>) -> VoteAsk {
     }
 }
 
-fn vote_response<H: Host>(answer: Answer) -> Result<VoteResponse<Types<H>>, RPCError<Types<H>>> {
+fn vote_response<H: Host>(answer: PeerResponse) -> Result<VoteResponse<Types<H>>, RPCError<Types<H>>> {
     match answer {
-        Answer::Vote { vote, granted, last } => {
+        PeerResponse::Vote { vote, granted, last } => {
             Ok(VoteResponse::new(vote.vote::<H>(), last.map(LogIdRecord::log_id::<H>), granted))
         }
         _ => Err(unreachable(&CallError::Senseless).into()),

@@ -17,9 +17,9 @@ mod votes;
 use std::sync::Arc;
 
 use holdfast_model::{Applied, Digest, Entry, Inventory, Movement, Record, Reply, RowKey, RowView, Seq};
-use holdfast_replica::transport::message::{Answer, Envelope};
+use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
-use holdfast_replica::{NodeId, Witness};
+use holdfast_replica::{ApplyObserver, NodeId};
 use parking_lot::Mutex;
 
 use crate::process::sim_nanos;
@@ -144,7 +144,7 @@ impl Oracle {
     }
 
     /// A member has answered a message.
-    pub fn heard(&self, to: NodeId, envelope: &Envelope, answer: &Answer) {
+    pub fn heard(&self, to: NodeId, envelope: &Envelope, answer: &PeerResponse) {
         let checked = self.0.votes.lock().heard(to, envelope, answer);
         self.judge("votes", checked);
     }
@@ -231,7 +231,7 @@ pub struct Eyes {
     member: NodeId,
 }
 
-impl Witness for Eyes {
+impl ApplyObserver for Eyes {
     fn applied(&self, at: LogIdRecord, entry: &Entry, applied: &Applied, state: &Inventory) {
         let numbers = [self.member, at.index, at.term, state.last_seq().0];
         self.oracle.0.world.trace(&numbers, || {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_replica::NodeId;
-use holdfast_replica::transport::message::{Answer, AppendAnswer, Ask, Envelope};
+use holdfast_replica::transport::message::{AppendAnswer, Envelope, PeerRequest, PeerResponse};
 
 /// What members have promised.
 #[derive(Default)]
@@ -40,18 +40,21 @@ impl Votes {
     /// A member sends a message.
     pub fn asks(&self, from: NodeId, envelope: &Envelope) -> Result<(), String> {
         match &envelope.ask {
-            Ask::Vote(_) => self.may_vote(from),
+            PeerRequest::Vote(_) => self.may_vote(from),
             _ => Ok(()),
         }
     }
 
     /// A member has answered a message.
-    pub fn heard(&mut self, to: NodeId, envelope: &Envelope, answer: &Answer) -> Result<(), String> {
+    pub fn heard(&mut self, to: NodeId, envelope: &Envelope, answer: &PeerResponse) -> Result<(), String> {
         match (&envelope.ask, answer) {
-            (Ask::Vote(ask), Answer::Vote { granted: true, .. }) => {
+            (PeerRequest::Vote(ask), PeerResponse::Vote { granted: true, .. }) => {
                 self.voted(to, ask.vote.term, ask.vote.node)
             }
-            (Ask::Append(append), Answer::Append(AppendAnswer::Success | AppendAnswer::Partial(_))) => {
+            (
+                PeerRequest::Append(append),
+                PeerResponse::Append(AppendAnswer::Success | AppendAnswer::Partial(_)),
+            ) => {
                 let leader = *self.leaders.entry(append.vote.term).or_insert(append.vote.node);
                 if leader != append.vote.node {
                     let (other, term) = (append.vote.node, append.vote.term);

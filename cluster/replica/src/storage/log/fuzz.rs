@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 use super::record::{self, Head, Kind};
 use super::{Log, segment_name, vote};
-use crate::host::Live;
+use crate::host::ProductionHost;
 use crate::host::disk::Disk;
 use crate::host::file_disk::FileDisk;
 use crate::types::{LogIdRecord, Proposal, Types, VoteRecord};
@@ -23,10 +23,10 @@ const MEMORY_BYTES: u64 = 8 << 20;
 
 const VOTE: VoteRecord = VoteRecord { term: 3, node: 1, committed: true };
 
-fn entry(index: u64) -> EntryOf<Types<Live>> {
+fn entry(index: u64) -> EntryOf<Types<ProductionHost>> {
     let bytes = format!("entry {index}, and some zeros\0\0\0").into_bytes().into();
     RaftEntry::new(
-        LogIdRecord { term: 3, index }.log_id::<Live>(),
+        LogIdRecord { term: 3, index }.log_id::<ProductionHost>(),
         EntryPayload::Normal(Proposal { bytes, entry: None }),
     )
 }
@@ -36,7 +36,7 @@ fn segment() -> Vec<u8> {
     let head = Head { segment: 1, purged: None, committed: None, last: None };
     record::write_value(Kind::Head, &head, &mut bytes);
     for index in 0..ENTRIES {
-        record::write_entry::<Live>(&entry(index), &mut bytes);
+        record::write_entry::<ProductionHost>(&entry(index), &mut bytes);
         if index == ENTRIES / 2 {
             record::write_value(Kind::Committed, &Some(LogIdRecord { term: 3, index }), &mut bytes);
         }
@@ -51,7 +51,7 @@ fn kept(bytes: &[u8]) -> Option<usize> {
     let disk = FileDisk::open(dir.path()).unwrap();
     vote::save(&disk, VOTE).unwrap();
     std::fs::write(dir.path().join(segment_name(1)), bytes).unwrap();
-    let (opened, taken) = peak_bytes(|| Log::<Live>::open(disk.clone()));
+    let (opened, taken) = peak_bytes(|| Log::<ProductionHost>::open(disk.clone()));
     assert!(taken < MEMORY_BYTES, "{taken} bytes of memory");
     // Another release may have written it; then nothing is touched.
     let mut log = opened.ok()?;
@@ -60,7 +60,12 @@ fn kept(bytes: &[u8]) -> Option<usize> {
         let end = state.last_log_id.map_or(0, |last| last.index() + 1);
         let found = log.get_log_reader().await.try_get_log_entries(0..end).await.unwrap();
         assert_eq!(
-            log.get_log_reader().await.read_vote().await.unwrap().map(|vote| VoteRecord::of::<Live>(&vote)),
+            log.get_log_reader()
+                .await
+                .read_vote()
+                .await
+                .unwrap()
+                .map(|vote| VoteRecord::of::<ProductionHost>(&vote)),
             Some(VOTE)
         );
         found

@@ -126,7 +126,7 @@ impl Default for Limits {
 }
 
 /// An entry in memory, and about how many bytes it takes there.
-struct Recent<H: Host> {
+struct DigestHistory<H: Host> {
     entry: EntryOf<Types<H>>,
     bytes: usize,
 }
@@ -145,7 +145,7 @@ pub struct Memory<H: Host> {
     pub vote: Option<VoteRecord>,
     written_committed: Option<LogIdRecord>,
     /// The last entries of `slots`.
-    recent: VecDeque<Recent<H>>,
+    recent: VecDeque<DigestHistory<H>>,
     recent_bytes: usize,
     ops: Vec<Op>,
     waiters: Vec<Waiter<H>>,
@@ -231,7 +231,7 @@ impl<H: Host> Memory<H> {
         self.note(Slot { id, place });
         let bytes = weight::<H>(&entry);
         self.recent_bytes += bytes;
-        self.recent.push_back(Recent { entry, bytes });
+        self.recent.push_back(DigestHistory { entry, bytes });
         self.trim_recent();
         Ok(())
     }

@@ -56,7 +56,7 @@ async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>
         network: NoNetwork,
         wall: Arc::new(|| UtcMillis(0)),
         random: Arc::new(move || u128::from(last.fetch_add(1, Ordering::Relaxed)) + 7),
-        witness: None,
+        observer: None,
     };
     Replica::start_on(options(), parts).await
 }

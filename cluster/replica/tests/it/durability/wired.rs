@@ -177,7 +177,7 @@ async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exch
         network: Wires { me: me.peer.clone(), exchange: exchange.clone() },
         wall: Arc::new(|| UtcMillis(0)),
         random: Arc::new(move || u128::from(last.fetch_add(1, Ordering::Relaxed) * 10 + id)),
-        witness: None,
+        observer: None,
     };
     // As long as it can be where all go by one clock.
     let read_lease = if exchange.lock().unwrap().grants_no_lease { Duration::ZERO } else { TIMING.lease() };
