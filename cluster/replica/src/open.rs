@@ -58,8 +58,9 @@ impl Replica<ProductionHost> {
 }
 
 fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
-    std::fs::create_dir_all(dir)
-        .map_err(|error| StartError(format!("cannot make the data directory {}: {error}", dir.display())))?;
+    std::fs::create_dir_all(dir).map_err(|error| {
+        StartError(format!("cannot create the data directory {}: {error}", dir.display()))
+    })?;
     DirLock::acquire(dir).map_err(|error| StartError(error.to_string()))
 }
 

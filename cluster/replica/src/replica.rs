@@ -310,7 +310,7 @@ impl<H: Host> Replica<H> {
         self.0.stop.halt("it was shut down".to_owned());
         let ledger = self.0.state.ledger.clone();
         if let Err(error) = self.0.files.disk.run(move || ledger.flush()).await {
-            tracing::error!(%error, "the ledger could not be made durable; the log will replay it");
+            tracing::error!(%error, "cannot flush the ledger; the next start replays it from the log");
         }
     }
 

@@ -201,7 +201,7 @@ fn recover<H: Host>(
     let purged = log.last_purged();
     if purged > last {
         return Err(StartError(format!(
-            "the log starts after entry {}, and no whole snapshot reaches that far: this member cannot recover by itself; \
+            "the log starts after entry {}, and no intact snapshot reaches that far: this member cannot recover by itself; \
              start it with an empty directory, a new id and --join",
             purged.map_or(0, |id| id.index)
         )));
@@ -209,7 +209,7 @@ fn recover<H: Host>(
     let (seq, start) = (inventory.last_seq(), inventory.ledger_start());
     let (ledger, set_aside) = Ledger::open_at(ledger).map_err(|error| StartError(error.to_string()))?;
     if let Some(aside) = set_aside {
-        tracing::warn!(%aside, "the ledger would not open; it is set aside and rebuilt from the other members");
+        tracing::warn!(%aside, "cannot open the ledger; moving it aside and rebuilding it from the other members");
     }
     ledger.note_snapshot(seq, start).map_err(|error| StartError(error.to_string()))?;
     let now = inventory.now();
@@ -255,7 +255,7 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
     config
         .validate()
         .map(Arc::new)
-        .map_err(|error| StartError(format!("the protocol durations do not fit: {error}")))
+        .map_err(|error| StartError(format!("the heartbeat and election timeouts are invalid: {error}")))
 }
 
 /// Tells why, when the consensus library ends by itself; counts leaders until then.
@@ -278,7 +278,7 @@ async fn watch_for_end<H: Host>(node: Arc<RaftNode<H>>) {
             return;
         }
         if metrics.changed().await.is_err() {
-            node.stop.halt("the replica has ended".to_owned());
+            node.stop.halt("the Raft task exited".to_owned());
             return;
         }
     }

@@ -46,7 +46,7 @@ impl<H: Host> Replica<H> {
         // A snapshot that was installed, or a trim, came in between: now the ledger says so.
         let found = self.dense(after, applied, limit)?;
         if found.is_empty() {
-            return Err(LedgerError::Damaged(format!("what follows {after} is missing")));
+            return Err(LedgerError::Damaged(format!("the records after {after} are missing")));
         }
         Ok(found)
     }

@@ -12,24 +12,24 @@ const TICKS: f64 = 100.0;
 pub fn process(out: &mut Text) {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     if let Some(kib) = field(&status, "VmRSS:") {
-        out.gauge("process_resident_memory_bytes", "Memory that this process has in use.", kib << 10);
+        out.gauge("process_resident_memory_bytes", "Resident memory size in bytes.", kib << 10);
     }
     if let Some(kib) = field(&status, "VmSize:") {
-        out.gauge("process_virtual_memory_bytes", "Addresses that this process has in use.", kib << 10);
+        out.gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", kib << 10);
     }
     if let Some(threads) = field(&status, "Threads:") {
-        out.gauge("process_threads", "Threads of this process.", threads);
+        out.gauge("process_threads", "Number of OS threads.", threads);
     }
     if let Ok(open) = fs::read_dir("/proc/self/fd") {
         // The one with which they are listed is among them.
-        out.gauge("process_open_fds", "Files and connections that are open.", open.count().saturating_sub(1));
+        out.gauge("process_open_fds", "Number of open file descriptors.", open.count().saturating_sub(1));
     }
     let limits = fs::read_to_string("/proc/self/limits").unwrap_or_default();
     if let Some(most) = field(&limits, "Max open files") {
-        out.gauge("process_max_fds", "Files and connections that may be open.", most);
+        out.gauge("process_max_fds", "Maximum number of open file descriptors.", most);
     }
     if let Some(seconds) = fs::read_to_string("/proc/self/stat").ok().and_then(|stat| cpu_seconds(&stat)) {
-        out.counter("process_cpu_seconds_total", "Processor time of this process.", seconds);
+        out.counter("process_cpu_seconds_total", "Total user and system CPU time in seconds.", seconds);
     }
 }
 

@@ -80,7 +80,8 @@ fn run_to_its_end<C, Running: Future<Output = Outcome>>(
             builder
         }
     };
-    let runtime = builder.enable_all().build().map_err(|error| format!("no runtime: {error}"))?;
+    let runtime =
+        builder.enable_all().build().map_err(|error| format!("cannot start the async runtime: {error}"))?;
     let outcome = runtime.block_on(run(config));
     runtime.shutdown_background();
     Ok(outcome)

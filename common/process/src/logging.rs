@@ -46,7 +46,7 @@ pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> 
         .map_err(|error| format!("log_level must be a level or directives, got {level:?}: {error}"))?;
     // Made here, since the library complains on standard error about a directory that is yet to be made.
     std::fs::create_dir_all(dir)
-        .map_err(|error| format!("log_dir {} cannot be made: {error}", dir.display()))?;
+        .map_err(|error| format!("log_dir {} cannot be created: {error}", dir.display()))?;
     let files = tracing_appender::rolling::Builder::new()
         .rotation(tracing_appender::rolling::Rotation::DAILY)
         .filename_prefix(file_prefix.as_deref().unwrap_or(program))
@@ -65,6 +65,6 @@ pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> 
         .with(people)
         .with(machines)
         .try_init()
-        .map_err(|error| format!("logs cannot be set up: {error}"))?;
+        .map_err(|error| format!("cannot set up logging: {error}"))?;
     Ok(guard)
 }

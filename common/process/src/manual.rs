@@ -9,10 +9,10 @@ use clap_complete::Shell;
 /// What a program can be asked to say of itself.
 #[derive(Debug, Subcommand)]
 pub enum Manual {
-    /// Write manual pages: one for the program, one for each thing that it does
+    /// Write manual pages for the program and each of its subcommands
     #[command(hide = true)]
     Man {
-        /// Where to; made when absent
+        /// Output directory, created if missing
         dir: PathBuf,
     },
     /// Print completions for a shell

@@ -94,7 +94,7 @@ pub fn listen_address(
         return wrong(format!("{name} must be an IP address and a port, such as {example}, got {text:?}"));
     };
     if address.port() == 0 {
-        return wrong(format!("{name} needs a port that others can be told, got {text:?}"));
+        return wrong(format!("{name} needs a port other than 0, got {text:?}"));
     }
     if !address.ip().is_loopback() && !any {
         return wrong(format!(

@@ -86,7 +86,7 @@ pub fn roots(pem: &[u8], path: &Path) -> Result<RootCertStore, TlsError> {
     for certificate in certificates(pem, path)? {
         let unusable = |error: rustls::Error| TlsError::Unusable {
             path: path.to_owned(),
-            reason: format!("an authority is damaged: {error}"),
+            reason: format!("a CA certificate is invalid: {error}"),
         };
         roots.add(certificate).map_err(unusable)?;
     }

@@ -55,10 +55,12 @@ impl Trust {
             if let Some(pem) = read(path).ok().filter(|pem| *pem != seen.pem) {
                 match roots(&pem, path).and_then(|roots| trusting(roots, path)) {
                     Ok(config) => {
-                        tracing::info!(file = %path.display(), "new authorities are trusted");
+                        tracing::info!(file = %path.display(), "new CA certificates are in use");
                         seen.config = Arc::new(config);
                     }
-                    Err(error) => tracing::warn!(%error, "new authorities cannot be used; the old ones stay"),
+                    Err(error) => {
+                        tracing::warn!(%error, "new CA certificates cannot be used; the old ones stay in use")
+                    }
                 }
                 seen.pem = pem;
             }
@@ -78,7 +80,7 @@ pub fn trusting_strangers(path: Option<&Path>) -> Result<ClientConfig, TlsError>
     }
     let found = rustls_native_certs::load_native_certs();
     for error in found.errors {
-        tracing::warn!(%error, "an authority that this machine trusts cannot be read");
+        tracing::warn!(%error, "cannot read a CA certificate from the system trust store");
     }
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(found.certs);

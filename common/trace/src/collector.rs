@@ -61,7 +61,7 @@ pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
             if let Err(error) = &sent
                 && !is_failing
             {
-                tracing::warn!(%error, "the collector does not take traces; they are lost while that is so");
+                tracing::warn!(%error, "cannot export traces to the collector; spans are dropped until it recovers");
             }
             is_failing = sent.is_err();
         }

@@ -74,11 +74,11 @@ async fn ask_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> Round {
                 Ok(true) => {
                     members.insert(member.id, Peer { member: member.clone(), ..answer.me });
                 }
-                Ok(false) => waiting.push(format!("member {} has a cluster already", member.id)),
+                Ok(false) => waiting.push(format!("member {} already belongs to a cluster", member.id)),
                 Err(why) => return Round::Never(why),
             },
             Err(CallError::Io(_)) => {
-                waiting.push(format!("member {} does not answer at {}", member.id, member.peer));
+                waiting.push(format!("member {} does not respond at {}", member.id, member.peer));
             }
             Err(error) => waiting.push(format!("member {} at {}: {error}", member.id, member.peer)),
         }
@@ -97,14 +97,14 @@ fn judge(
     let found = answer.me.member.id;
     if found != expected.id {
         return Err(format!(
-            "{} is member {found}, but the list of the cluster says {}",
+            "{} is member {found}, but --cluster lists it as member {}",
             expected.peer, expected.id
         ));
     }
     let Some(cluster) = answer.cluster else {
         if !answer.founders.is_empty() && answer.founders != founders {
             return Err(format!(
-                "member {found} was started with another list of members than member {}",
+                "member {found} was started with a different --cluster list than member {}",
                 me.id
             ));
         }
@@ -116,7 +116,7 @@ fn judge(
         Some(Some(known)) if known.incarnation == incarnation => Ok(false),
         Some(Some(_)) => Err(wiped(me.id, cluster)),
         Some(None) => Err(format!(
-            "member {found} belongs to cluster {cluster}, of which member {} is no part: start it with --join",
+            "member {found} belongs to cluster {cluster}, which does not include member {}: start it with --join",
             me.id
         )),
     }
@@ -125,7 +125,7 @@ fn judge(
 fn wiped(id: NodeId, cluster: ClusterId) -> String {
     format!(
         "cluster {cluster} knows member {id} by another data directory: this one was wiped or replaced, and a member that \
-         forgot its log must not vote; start it with a new id and --join"
+         lost its log must not vote; start it with a new id and --join"
     )
 }
 
@@ -137,7 +137,7 @@ pub async fn found<H: Host>(
     raft: &Raft<Types<H>, Machine<H>>,
     members: BTreeMap<NodeId, Peer>,
 ) -> Result<(), String> {
-    raft.initialize(members).await.map_err(|error| format!("the cluster could not be founded: {error}"))
+    raft.initialize(members).await.map_err(|error| format!("cannot bootstrap the cluster: {error}"))
 }
 
 /// Asks for admission until this member is a voter.
@@ -167,7 +167,7 @@ pub async fn join<H: Host>(
                 Ok(_) => why.push(format!("{address}: no leader is known there")),
                 Err(CallError::Refused(crate::transport::message::Refused::Wiped(id))) => {
                     return Err(format!(
-                        "number {id} is or was another member's in that cluster: start this one with a new id"
+                        "id {id} is or was used by another member of that cluster: start this one with a new id"
                     ));
                 }
                 Err(error) => why.push(format!("{address}: {error}")),
@@ -211,7 +211,7 @@ async fn found_with_peers<H: Host>(
     }
     if options.cluster.is_empty() {
         tracing::info!(
-            "this member has no cluster and was told of none: it waits to be added by the leader of one"
+            "this member has no cluster, and neither --cluster nor --join is set: waiting for a leader to add it"
         );
         return Ok(());
     }
@@ -223,7 +223,7 @@ async fn found_with_peers<H: Host>(
     if node.files.identity.cluster().is_none() {
         let (identity, cluster) = (node.files.identity.clone(), ClusterId(random()));
         node.files.disk.run(move || identity.found(cluster)).await.map_err(|error| error.to_string())?;
-        tracing::info!(%cluster, "founded a cluster");
+        tracing::info!(%cluster, "bootstrapped a new cluster");
     }
     found(&node.raft, members).await
 }

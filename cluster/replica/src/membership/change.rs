@@ -24,11 +24,10 @@ const ELECTIONS: u32 = 4;
 /// Admits an empty member that waits at `member.peer`.
 pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
     check_leading(node)?;
-    let answer = node
-        .peers
-        .probe(&member.peer, Vec::new(), PROBE_TIMEOUT)
-        .await
-        .map_err(|error| AdminError::Invalid(format!("no member answers at {}: {error}", member.peer)))?;
+    let answer =
+        node.peers.probe(&member.peer, Vec::new(), PROBE_TIMEOUT).await.map_err(|error| {
+            AdminError::Invalid(format!("no member responds at {}: {error}", member.peer))
+        })?;
     if answer.me.member.id != member.id {
         let found = answer.me.member.id;
         return Err(AdminError::Invalid(format!("{} is member {found}, not {}", member.peer, member.id)));
@@ -36,7 +35,7 @@ pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Re
     let known = node.peers.peer(member.id);
     if known.is_some_and(|known| known.incarnation != answer.me.incarnation) {
         return Err(AdminError::Invalid(format!(
-            "number {} is another member's: choose a new one",
+            "id {} is used by another member: choose a new one",
             member.id
         )));
     }
@@ -113,8 +112,8 @@ async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(
         return Ok(());
     }
     Err(AdminError::LedgerNeeded(format!(
-        "member {leaving} may be the only one with movements that are still being fetched by member {}: try again when they \
-         are there, or stop it first",
+        "member {leaving} may be the only one with movements that are still being fetched by member {}: retry when they \
+         have been fetched, or stop it first",
         lacking.join(" and ")
     )))
 }
@@ -127,11 +126,12 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     let to = match to {
         Some(to) if to == me => return Ok(()),
         Some(to) if !is_voter(node, to) => {
-            return Err(AdminError::Invalid(format!("member {to} has no vote")));
+            return Err(AdminError::Invalid(format!("member {to} is not a voter")));
         }
         Some(to) => to,
-        None => most_up_to_date(node, me)
-            .ok_or_else(|| AdminError::Invalid("there is no other voter to hand over to".to_owned()))?,
+        None => most_up_to_date(node, me).ok_or_else(|| {
+            AdminError::Invalid("there is no other voter to transfer leadership to".to_owned())
+        })?,
     };
     // Whoever begins to hand over leads no more: not for an election that nobody can win.
     let lease = Duration::from_millis(node.raft.config().election_timeout_max);
@@ -182,7 +182,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
             return Ok(());
         }
         if to < current {
-            let why = format!("the rules are of version {current}, and never go back");
+            let why = format!("the model version is {current} and cannot be lowered");
             return Err(AdminError::ModelVersion(why));
         }
         check_all_know(node, to).await?;
@@ -202,7 +202,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
 /// Whether every member knows the rules of a version: one that does not would decide otherwise, or stop.
 async fn check_all_know<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
     let peers = &node.peers;
-    let knows = |known: u32| format!("knows the rules up to version {known}");
+    let knows = |known: u32| format!("supports model versions up to {known}");
     let mut without = BTreeMap::new();
     if MODEL_VERSION < version {
         without.insert(peers.me().member.id, knows(MODEL_VERSION));
@@ -211,7 +211,7 @@ async fn check_all_know<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(),
         let told = match peers.model_version(&peer, PROBE_TIMEOUT).await {
             Ok(known) if known >= version => continue,
             Ok(known) => knows(known),
-            Err(error) => format!("does not say which rules it knows: {error}"),
+            Err(error) => format!("did not report its model version: {error}"),
         };
         without.insert(peer.member.id, told);
     }

@@ -38,7 +38,7 @@ pub fn alone<H: Host>(
     let purged = log.last_purged();
     if purged > last {
         return Err(StartError(format!(
-            "the log starts after entry {}, and no whole snapshot reaches that far: recover another member, or restore a backup",
+            "the log starts after entry {}, and no intact snapshot reaches that far: recover another member, or restore a backup",
             purged.map_or(0, |id| id.index)
         )));
     }
@@ -72,7 +72,7 @@ pub fn alone<H: Host>(
         (None, None) => String::new(),
         (aside, gap) => {
             let (after, upto) = gap.unwrap_or_default();
-            let aside = aside.as_deref().unwrap_or("not whole");
+            let aside = aside.as_deref().unwrap_or("incomplete");
             format!("; the ledger was {aside}: movements after {after} and up to {upto} are lost")
         }
     };

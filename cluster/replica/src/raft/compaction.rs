@@ -39,7 +39,7 @@ pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
             Ok(true) => {}
             Ok(false) => H::Runtime::sleep(POLL_INTERVAL).await,
             Err(error) => {
-                tracing::warn!(%error, "what was trimmed from the ledger stays on disk until the next start");
+                tracing::warn!(%error, "cannot delete trimmed ledger blocks; they stay on disk until the next start");
                 return;
             }
         }

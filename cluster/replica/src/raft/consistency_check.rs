@@ -86,19 +86,19 @@ async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, St
     let reason = match verdict {
         Verdict::Fine if differing.is_empty() => None,
         Verdict::Fine => {
-            tracing::error!(index, members = ?differing, "members differ from the majority: they take themselves out");
+            tracing::error!(index, members = ?differing, "some members have diverged from the majority and will stop themselves");
             None
         }
         Verdict::Open => {
-            tracing::error!(index, members = ?differing, "the state differs from that of members; who is right is not known yet");
+            tracing::error!(index, members = ?differing, "the state differs from that of other members; too few have responded to tell which is correct");
             None
         }
         Verdict::Minority => Some(format!(
-            "the state of member {me} differs from that of a majority at entry {index}: start it again, and when it says \
-             so again, take it out and let another join with an empty directory, a new id and --join"
+            "the state of member {me} differs from that of a majority at entry {index}: restart it, and if this happens \
+             again, remove it and start a replacement with an empty directory, a new id and --join"
         )),
         Verdict::Torn => Some(format!(
-            "no majority has the same state at entry {index}: all members stop, since nobody knows which is right; \
+            "no majority has the same state at entry {index}: all members stop because the correct state is unknown; \
              restore a backup"
         )),
     };

@@ -40,14 +40,14 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
             };
             if let Some(why) = why {
                 if why != said {
-                    tracing::warn!(after = after.0, upto = upto.0, reason = %why, "movements are missing in the ledger, and cannot be had now");
+                    tracing::warn!(after = after.0, upto = upto.0, reason = %why, "movements are missing from the ledger and cannot be fetched yet");
                     said = why;
                 }
                 break;
             }
             if node.state.ledger.gap().is_none() {
                 node.state.ledger_filled();
-                tracing::info!(upto = upto.0, "the ledger has no gap any more");
+                tracing::info!(upto = upto.0, "the gap in the ledger is closed");
             }
         }
     }
@@ -89,7 +89,7 @@ async fn give_up<H: Host>(node: &RaftNode<H>, next: Option<Seq>) -> Option<Strin
                 first = first.0,
                 last = last.0,
                 start = start.0,
-                "movements first to last are lost: no member has them; the ledger of this member begins at start"
+                "movements are lost: no member has them; the ledger of this member now begins after them"
             );
             None
         }

@@ -280,10 +280,7 @@ impl<H: Host> Service<H> {
     pub async fn drop_stale_incoming(&self) {
         let is_stale = |(_, at): &Received<H>| at.elapsed() > self.0.part_patience;
         if let Some(stale) = self.take_incoming(is_stale) {
-            tracing::info!(
-                received_bytes = stale.size_bytes(),
-                "a snapshot was received in part only; it is dropped"
-            );
+            tracing::info!(received_bytes = stale.size_bytes(), "discarding a partially received snapshot");
             self.0.disk.run(move || drop(stale)).await;
         }
     }

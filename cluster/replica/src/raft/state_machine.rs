@@ -61,7 +61,7 @@ impl<H: Host> Machine<H> {
                     }
                 };
                 if let Some(version) = unknown_rules(&entry) {
-                    return Err(unknown(&format!("rules of version {version}")));
+                    return Err(unknown(&format!("model version {version}")));
                 }
                 #[cfg(feature = "planted-bugs")]
                 let entry = self.stamped_anew(entry);
@@ -91,7 +91,9 @@ impl<H: Host> Machine<H> {
 
 /// What stops a member of an older release: the others could read what it cannot, and it would not decide as they do.
 fn unknown(what: &str) -> io::Error {
-    io::Error::other(format!("the log has what this release does not know ({what}): start a later release"))
+    io::Error::other(format!(
+        "the log has an entry that this release does not know ({what}): start a later release"
+    ))
 }
 
 /// The version of the rules that an entry raises them to, when it is not known here.

@@ -86,7 +86,7 @@ pub enum CallError {
     #[error("{0}")]
     Refused(#[from] Refused),
     /// Its answer does not belong to the question.
-    #[error("its answer makes no sense")]
+    #[error("it sent an invalid response")]
     Senseless,
 }
 

@@ -17,22 +17,22 @@ pub struct Submitted {
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SubmitError {
     /// Another member leads; nothing was done.
-    #[error("this member does not lead")]
+    #[error("this member is not the leader")]
     NotLeader {
         /// Who does.
         leader: Member,
     },
     /// Nobody leads, and nobody did before the deadline; nothing was done.
-    #[error("no leader took it in time: a majority of the members is needed")]
+    #[error("no leader accepted the request in time: a majority of the members is needed")]
     NoLeader,
     /// Too many commands wait already; nothing was done.
-    #[error("overloaded: {queued} commands wait")]
+    #[error("overloaded: {queued} commands are queued")]
     Overloaded {
         /// How many wait.
         queued: usize,
     },
     /// The commands were handed to the log and their fate is not known: repeat with the same id or key.
-    #[error("the outcome is not known: repeat with the same id or idempotency key")]
+    #[error("the outcome is not known: retry with the same id or idempotency key")]
     OutcomeUnknown,
     /// This member has stopped; nothing was done.
     #[error("this member has stopped: {0}")]
@@ -54,7 +54,7 @@ pub enum ReadError {
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum AdminError {
     /// Another member leads; nothing was done.
-    #[error("this member does not lead")]
+    #[error("this member is not the leader")]
     NotLeader {
         /// Who does.
         leader: Member,
@@ -69,7 +69,7 @@ pub enum AdminError {
     #[error("{0}")]
     ModelVersion(String),
     /// Another change of members is under way.
-    #[error("another change of members is under way")]
+    #[error("another membership change is in progress")]
     InProgress,
     /// Other members are still fetching movements that the one which is to go may have alone; in words.
     #[error("{0}")]
