@@ -96,7 +96,7 @@ impl TryFrom<u8> for Roles {
     type Error = &'static str;
 
     fn try_from(bits: u8) -> Result<Self, Self::Error> {
-        if (1..16).contains(&bits) { Ok(Self(bits)) } else { Err("roles are 1 to 15") }
+        if (1..16).contains(&bits) { Ok(Self(bits)) } else { Err("a role bit set must be between 1 and 15") }
     }
 }
 

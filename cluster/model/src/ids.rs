@@ -30,7 +30,7 @@ pub enum IdError {
         got_bytes: usize,
     },
     /// The text has a character that ids do not have.
-    #[error("{what} may have {allowed}, got {found:?}")]
+    #[error("{what} must consist of {allowed}, got {found:?}")]
     Character {
         /// What was being read.
         what: &'static str,
@@ -41,7 +41,7 @@ pub enum IdError {
     },
     /// The text is not the prefix and a UUID, or the UUID is nil.
     #[error(
-        "{what} must be {prefix:?} and a UUID that is not nil, such as {prefix}0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5, got {got:?}"
+        "{what} must be {prefix:?} followed by a non-nil UUID, such as {prefix}0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5, got {got:?}"
     )]
     NotUuid {
         /// What was being read.
@@ -90,7 +90,7 @@ fn check(
         return Ok(());
     }
     if allowed == ID_CHARACTERS && DOT_SEGMENTS.contains(&text) {
-        return Err(IdError::Character { what, allowed: "more than dots alone", found: '.' });
+        return Err(IdError::Character { what, allowed: "something other than \".\" or \"..\"", found: '.' });
     }
     match text.chars().find(|&c| !accepts(c)) {
         Some(found) => Err(IdError::Character { what, allowed, found }),
@@ -231,15 +231,15 @@ text_id!(
 );
 text_id!(
     /// Why stock was changed, for people: 1 to 256 bytes without control characters.
-    Reason, "reason", MAX_TEXT_BYTES, "any character but control characters", is_text_character
+    Reason, "reason", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 text_id!(
     /// What something is, for people: 1 to 256 bytes without control characters.
-    Description, "description", MAX_TEXT_BYTES, "any character but control characters", is_text_character
+    Description, "description", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 text_id!(
     /// A document outside Holdfast that a change belongs to, such as a delivery note: 1 to 256 bytes.
-    Reference, "reference", MAX_TEXT_BYTES, "any character but control characters", is_text_character
+    Reference, "reference", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 
 macro_rules! uuid_id {
@@ -383,7 +383,7 @@ mod tests {
         let item = ItemId::new("A-1").unwrap();
         assert_eq!(codec::decode::<ItemId>(&codec::encode(&item)).unwrap(), item);
         let error = codec::decode::<ItemId>(&codec::encode("A 1")).unwrap_err();
-        assert!(error.to_string().contains("itemId may have"), "{error}");
+        assert!(error.to_string().contains("itemId must consist of"), "{error}");
         let hold = HoldId::from_uuid(Uuid::from_u128(7));
         let bytes = codec::encode(&hold);
         assert_eq!(bytes.len(), 17);

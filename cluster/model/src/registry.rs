@@ -20,12 +20,12 @@ pub(crate) const SECRET_LENGTHS: std::ops::RangeInclusive<usize> = 32..=88;
 
 /// Why a text is no URL of a webhook.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("url must be http:// or https:// and a host, 2048 bytes of printable ASCII at most")]
+#[error("url must start with http:// or https:// and a host, and be at most 2048 bytes of printable ASCII")]
 pub struct UrlError;
 
 /// Why a text is no secret. It does not say which text.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("secret must be whsec_ and the base64 of 24 to 64 bytes")]
+#[error("secret must be whsec_ followed by the base64 encoding of 24 to 64 bytes")]
 pub struct SecretError;
 
 /// Where a webhook is sent: `http://` or `https://`, a host, and what follows.
@@ -161,7 +161,7 @@ impl<'de> Deserialize<'de> for LetterBody {
             type Value = LetterBody;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("the bytes of a letter")
+                f.write_str("the body of a dead letter")
             }
 
             fn visit_bytes<E: Error>(self, bytes: &[u8]) -> Result<LetterBody, E> {

@@ -25,7 +25,7 @@ fn whole(half: u32) -> u64 {
 }
 
 /// The table that a hash belongs to, and the half that is kept there.
-#[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+#[expect(clippy::cast_possible_truncation, reason = "keeps the low 32 bits on purpose")]
 fn parts(hash: u64) -> (usize, u32) {
     ((hash >> 56) as usize % TABLES, hash as u32)
 }

@@ -82,7 +82,7 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
 fn shared<T, const N: usize>(all: &mut Vec<T>) -> Arc<[T; N]> {
     // In one piece: one by one they would take several times as long.
     let taken: Arc<[T]> = std::mem::replace(all, Vec::with_capacity(N)).into();
-    taken.try_into().unwrap_or_else(|_| unreachable!("it is full"))
+    taken.try_into().unwrap_or_else(|_| unreachable!("the vector has exactly N elements"))
 }
 
 #[cfg(test)]

@@ -62,7 +62,7 @@ impl<T: Clone + Identified> Slab<T> {
     /// # Panics
     /// When the place is empty: places come from [`Self::find`] and from indexes that are changed along with this.
     pub fn get(&self, ix: u32) -> &T {
-        self.places.get(ix).as_ref().expect("the place of a record")
+        self.places.get(ix).as_ref().expect("the slot is occupied")
     }
 
     /// The record in a place, to be written. Its id must stay.
@@ -70,7 +70,7 @@ impl<T: Clone + Identified> Slab<T> {
     /// # Panics
     /// As [`Self::get`].
     pub fn get_mut(&mut self, ix: u32) -> &mut T {
-        self.places.get_mut(ix).as_mut().expect("the place of a record")
+        self.places.get_mut(ix).as_mut().expect("the slot is occupied")
     }
 
     /// Adds a record whose id is new; returns its place.
@@ -95,7 +95,7 @@ impl<T: Clone + Identified> Slab<T> {
         let hash = spread(self.get(ix).uuid());
         self.index.remove(hash, ix);
         self.free.push(ix);
-        self.places.get_mut(ix).take().expect("the place of a record")
+        self.places.get_mut(ix).take().expect("the slot is occupied")
     }
 
     /// How many records there are.

@@ -19,7 +19,7 @@ impl U56 {
     /// # Panics
     /// When it does not fit.
     pub fn of(number: u64) -> Self {
-        number.try_into().expect("it was checked, or takes two thousand years")
+        number.try_into().expect("totals are range-checked, and counters cannot reach 2^56")
     }
 
     pub fn get(self) -> u64 {

@@ -32,7 +32,7 @@ impl Frozen {
         self.audit_orders(&mut audit);
         self.audit_registry(&mut audit);
         if self.recomputed() != self.sums {
-            audit.fault(0, || "the digest is not the sum of the records".to_owned());
+            audit.fault(0, || "the digest does not match the records".to_owned());
         }
         audit
     }
@@ -53,7 +53,7 @@ impl Frozen {
         if !replay.covers(start) || replay.last_seq() != self.last_seq() {
             let [first, last] = [replay.first_seq(), replay.last_seq()];
             let end = self.last_seq();
-            audit.fault(4, || format!("records {first} to {last} were replayed of {start} to {end}"));
+            audit.fault(4, || format!("replayed records {first} to {last}, expected {start} to {end}"));
             return audit;
         }
         self.audit_told_rows(&mut audit, replay);
@@ -82,15 +82,15 @@ impl Frozen {
                 }
             };
             if !same {
-                audit.fault(4, || format!("row {store}/{item}: the ledger tells otherwise"));
+                audit.fault(4, || format!("row {store}/{item} does not match the ledger"));
             }
         }
         let told = replay.rows().filter(|told| !told.maybe_gone).count();
         if told != met {
-            audit.fault(4, || format!("the ledger tells of {} rows that are not there", told - met));
+            audit.fault(4, || format!("{} rows of the ledger are missing from the state", told - met));
         }
         if replay.first_seq() == Seq(1) && replay.stock_digest() != self.sums.stock {
-            audit.fault(4, || "the ledger does not give the stock part of the digest".to_owned());
+            audit.fault(4, || "the ledger does not match the stock part of the digest".to_owned());
         }
     }
 
@@ -113,13 +113,15 @@ impl Frozen {
                 };
                 if !same {
                     let (id, reserved) = (hold.id, line.reserved);
-                    audit.fault(4, || format!("hold {id}: {reserved} reserved, the ledger tells otherwise"));
+                    audit.fault(4, || format!("hold {id}: {reserved} reserved, but the ledger disagrees"));
                 }
             }
         }
         let told = replay.open().values().filter(|told| matches!(told, ToldOpen::Exactly(_))).count();
         if told != met {
-            audit.fault(4, || format!("the ledger tells of {} open lines that are not there", told - met));
+            audit.fault(4, || {
+                format!("{} open hold lines of the ledger are missing from the state", told - met)
+            });
         }
     }
 
@@ -131,7 +133,7 @@ impl Frozen {
             let told = replay.shortfall(item);
             let same = if replay.first_seq() == Seq(1) { told == shortfall } else { told <= shortfall };
             if !same {
-                audit.fault(4, || format!("item {item}: {shortfall} fell short, the ledger tells {told}"));
+                audit.fault(4, || format!("item {item}: shortfall is {shortfall}, the ledger has {told}"));
             }
         }
     }
@@ -144,11 +146,11 @@ impl Frozen {
             for line in hold.lines.iter() {
                 *reserved.entry(line.row).or_default() += u128::from(line.reserved);
                 if !line.is_whole() {
-                    audit.fault(3, || format!("hold {}: a line has more ends than units", hold.id));
+                    audit.fault(3, || format!("hold {}: a line's quantities do not add up", hold.id));
                 }
             }
             if hold.is_open() != hold.ended_by.is_none() {
-                audit.fault(3, || format!("hold {}: {:?} does not fit its lines", hold.id, hold.status()));
+                audit.fault(3, || format!("hold {}: {:?} does not match its lines", hold.id, hold.status()));
             }
         }
         reserved
@@ -163,14 +165,16 @@ impl Frozen {
             };
             if i128::from(row.on_hand()) != row.accounted() {
                 let (on_hand, accounted) = (row.on_hand(), row.accounted());
-                audit.fault(1, || format!("{}: on hand {on_hand}, accounted for {accounted}", key()));
+                audit.fault(1, || format!("{}: on hand is {on_hand}, its totals give {accounted}", key()));
             }
             let held = reserved.get(&ix).copied().unwrap_or_default();
             if u128::from(row.reserved) != held {
-                audit.fault(2, || format!("{}: reserved {}, holds have {held}", key(), row.reserved));
+                audit.fault(2, || {
+                    format!("{}: reserved is {}, its holds reserve {held}", key(), row.reserved)
+                });
             }
             if row.removed && (row.available != 0 || row.reserved != 0) {
-                audit.fault(1, || format!("{}: taken away, but not empty", key()));
+                audit.fault(1, || format!("{}: removed, but not empty", key()));
             }
         }
     }
@@ -190,7 +194,7 @@ impl Frozen {
         }
         for (item, balance) in open.into_iter().filter(|&(_, balance)| balance != 0) {
             audit.fault(1, || {
-                format!("item {}: {balance} left stores and went nowhere", self.items.text(item))
+                format!("item {}: {balance} transferred units are unaccounted for", self.items.text(item))
             });
         }
     }
@@ -200,7 +204,7 @@ impl Frozen {
             let mut ids: Vec<u128> = table.iter().map(|record| record.id).collect();
             ids.sort_unstable();
             if ids.windows(2).any(|pair| pair[0] == pair[1]) {
-                audit.fault(5, || format!("a {name} is remembered twice"));
+                audit.fault(5, || format!("the {name} dedup table has a duplicate record"));
             }
         }
     }

@@ -24,14 +24,14 @@ impl Frozen {
                 Some(hold) => audit.fault(6, || {
                     format!("order {id} is {:?}, its hold is {:?}", order.status, hold.status())
                 }),
-                None => audit.fault(6, || format!("order {id} has no hold of its own")),
+                None => audit.fault(6, || format!("order {id} has no hold that belongs to it")),
             }
             if !is_whole(order) {
-                audit.fault(6, || format!("order {id}: {:?} does not fit its payments", order.status));
+                audit.fault(6, || format!("order {id}: {:?} does not match its payments", order.status));
             }
         }
         if let Some(hold) = kept.keys().next() {
-            audit.fault(6, || format!("hold {hold} is of an order that is not there"));
+            audit.fault(6, || format!("hold {hold} belongs to an order that does not exist"));
         }
     }
 
@@ -39,7 +39,8 @@ impl Frozen {
     pub(super) fn audit_registry(&self, audit: &mut Audit) {
         let last = self.clock.last_number;
         if !are_numbered(self.subscriptions(), last) || !are_numbered(self.letters(), last) {
-            audit.fault(0, || "a subscription or dead letter has a number that is not its own".to_owned());
+            audit
+                .fault(0, || "a subscription or dead letter has a duplicate or unassigned number".to_owned());
         }
         let has_secrets = |known: &Subscription| (1..=LIVE_SECRETS).contains(&known.secrets.len());
         if let Some(known) = self.subscriptions().find(|known| !has_secrets(known)) {
@@ -56,7 +57,7 @@ impl Frozen {
             let is_told = replay.placed().contains(&order.id);
             placed += usize::from(is_told && order.status == OrderStatus::Placed);
             if order.status == OrderStatus::Placed && !is_told && !is_older(order.made_seq) {
-                audit.fault(4, || format!("order {} may be paid, the ledger tells otherwise", order.id));
+                audit.fault(4, || format!("order {} awaits payment, but the ledger disagrees", order.id));
             }
             for known in order.payments.iter().filter(|known| known.payment.state == PaymentState::RefundDue)
             {
@@ -64,17 +65,19 @@ impl Frozen {
                 due += usize::from(is_told);
                 if !is_told && !is_older(known.seq) {
                     let (id, payment) = (order.id, &known.payment.id);
-                    audit.fault(4, || format!("order {id}: {payment} is owed, the ledger tells otherwise"));
+                    audit.fault(4, || {
+                        format!("order {id}: a refund of {payment} is due, but the ledger disagrees")
+                    });
                 }
             }
         }
         let more = replay.placed().len() - placed;
         if more > 0 {
-            audit.fault(4, || format!("the ledger tells of {more} orders to be paid that are not there"));
+            audit.fault(4, || format!("{more} orders await payment in the ledger but not in the state"));
         }
         let more = replay.due().len() - due;
         if more > 0 {
-            audit.fault(4, || format!("the ledger tells of {more} payments owed that are not there"));
+            audit.fault(4, || format!("{more} refunds are due in the ledger but not in the state"));
         }
     }
 }

@@ -156,7 +156,7 @@ impl Replay {
         let seq = record.seq();
         let fault = |detail: String| Violation { invariant: 4, detail: format!("record {seq}: {detail}") };
         if seq != self.last_seq.next() {
-            return Err(fault(format!("it follows {}", self.last_seq)));
+            return Err(fault(format!("out of sequence after record {}", self.last_seq)));
         }
         match record {
             Record::Movement(movement) => self.follow_movement(movement),
@@ -193,7 +193,10 @@ impl Replay {
             }
         };
         if !is_possible {
-            return Err(format!("{:?} and {:?} do not follow", event.kind, event.status));
+            return Err(format!(
+                "event {:?} with status {:?} is not a valid transition",
+                event.kind, event.status
+            ));
         }
         if is_placed {
             self.placed.insert(event.order);
@@ -218,7 +221,11 @@ impl Replay {
             ) => true,
             _ => false,
         };
-        if is_possible { Ok(()) } else { Err("nothing is owed, or it was owed already".to_owned()) }
+        if is_possible {
+            Ok(())
+        } else {
+            Err("the event is inconsistent with the payment's refund state".to_owned())
+        }
     }
 
     /// Lets the movement's row follow; returns its place.
@@ -228,15 +235,15 @@ impl Replay {
         let told = self.rows.get_mut(place);
         if creates {
             if !told.row.removed && !told.maybe_gone {
-                return Err("the row exists already".to_owned());
+                return Err("the row already exists".to_owned());
             }
             *told = ToldRow::new(told.names(), self.next_number);
             self.next_number = self.next_number.next();
         } else if told.row.removed {
             if movement.prev_seq == Seq(0) || movement.prev_seq >= self.first {
-                return Err("there is no such row".to_owned());
+                return Err("the row does not exist".to_owned());
             }
-            *told = ToldRow::before(told.names(), movement).ok_or("its quantity is impossible")?;
+            *told = ToldRow::before(told.names(), movement).ok_or("its quantity is invalid")?;
         }
         let was_retired = told.row.retired;
         told.follow(movement)?;
@@ -267,16 +274,18 @@ impl Replay {
             // A line is reserved when it is made, or taken again: when nothing of it is open.
             (MovementKind::Reserved, None | Some(ToldOpen::Less(_))) => ToldOpen::Exactly(qty),
             (MovementKind::Extended, Some(ToldOpen::Exactly(open))) if open != qty => {
-                return Err(format!("{open} of the hold is open"));
+                return Err(format!(
+                    "it extends a different quantity than the {open} that the hold reserves"
+                ));
             }
             (MovementKind::Extended, None) if is_whole => {
-                return Err("nothing of the hold is open".to_owned());
+                return Err("it extends a hold that reserves nothing".to_owned());
             }
             (MovementKind::Extended, _) => ToldOpen::Exactly(qty),
             (MovementKind::Confirmed | MovementKind::Released | MovementKind::Expired, told) => {
-                less(told, qty, is_whole).ok_or("less of the hold is open")?
+                less(told, qty, is_whole).ok_or("it ends more units than the hold reserves")?
             }
-            _ => return Err("the hold reserves more than it was made for".to_owned()),
+            _ => return Err("the hold reserves more than it was granted".to_owned()),
         };
         match (entry, now) {
             (Entry::Vacant(_), ToldOpen::Exactly(0)) => {}
@@ -323,11 +332,15 @@ impl ToldRow {
     fn follow(&mut self, movement: &Movement) -> Result<(), String> {
         let row = &mut self.row;
         if movement.prev_seq.0 != row.last_seq || movement.version != row.version.get() + 1 {
-            return Err(format!("the row is at movement {}, version {}", row.last_seq, row.version.get()));
+            return Err(format!(
+                "it does not follow the row's movement {}, version {}",
+                row.last_seq,
+                row.version.get()
+            ));
         }
-        change(row, movement).ok_or("its quantity is impossible")?;
+        change(row, movement).ok_or("its quantity is invalid")?;
         if (row.available, row.reserved) != (movement.available, movement.reserved) {
-            return Err(format!("the balances come to {} and {}", row.available, row.reserved));
+            return Err(format!("replay gives {} available and {} reserved", row.available, row.reserved));
         }
         row.version = movement.version.try_into().map_err(|error: TooLarge| error.to_string())?;
         row.last_seq = movement.seq.0;
@@ -336,7 +349,7 @@ impl ToldRow {
     }
 }
 
-/// By how much a movement changes available and reserved; none when its quantity is impossible.
+/// By how much a movement changes available and reserved; none when its quantity is invalid.
 fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let qty = movement.qty;
     let possible = match movement.kind {

@@ -68,13 +68,13 @@ fn spread(id: u128) -> u64 {
     id as u64
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+#[expect(clippy::cast_possible_truncation, reason = "keeps the low 32 bits on purpose")]
 fn low(number: u64) -> u32 {
     number as u32
 }
 
 impl DedupTable {
-    #[expect(clippy::cast_possible_truncation, reason = "a place within the pages that are in memory")]
+    #[expect(clippy::cast_possible_truncation, reason = "an offset into in-memory pages fits in usize")]
     fn at(&self, number: u64) -> &DedupRecord {
         let offset = (number - self.first) as usize;
         &self.pages[offset / PAGE][offset % PAGE]

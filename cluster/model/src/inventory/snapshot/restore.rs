@@ -35,7 +35,7 @@ impl Piece {
     /// # Errors
     /// When another release wrote it.
     pub fn read(chunk: &[u8]) -> Result<Self, RestoreError> {
-        let unknown = |error| RestoreError::Unknown(format!("a piece of a state ({error})"));
+        let unknown = |error| RestoreError::Unknown(format!("a state chunk ({error})"));
         codec::decode(chunk).map(Self).map_err(unknown)
     }
 }
@@ -60,7 +60,7 @@ impl Inventory {
             return Err(broken("it does not begin with a header"));
         };
         if header.clock.model_version > MODEL_VERSION {
-            return Err(RestoreError::Unknown(format!("rules of version {}", header.clock.model_version)));
+            return Err(RestoreError::Unknown(format!("model version {}", header.clock.model_version)));
         }
         let mut loading = Loading::new(&header);
         for piece in pieces {
@@ -127,13 +127,15 @@ impl Loading {
                 let at = &mut self.inventory;
                 check(
                     u64::from(row) < at.rows.places() && at.timeline.restore_row(row, times),
-                    "a row's times",
+                    "a row's timeline record",
                 )
             }),
             Chunk::StatedChanges(changes) => changes.into_iter().try_for_each(|change| {
-                check(self.inventory.timeline.restore_change(change), "a stated change")
+                check(self.inventory.timeline.restore_change(change), "a timeline change")
             }),
-            Chunk::Horizon(horizon) => check(self.inventory.timeline.restore_horizon(horizon), "the horizon"),
+            Chunk::Horizon(horizon) => {
+                check(self.inventory.timeline.restore_horizon(horizon), "the timeline horizon")
+            }
         }
     }
 
@@ -181,7 +183,7 @@ impl Loading {
     }
 
     fn take_sums(&mut self, item: u32, sums: ItemSums) -> Restored {
-        check((item as usize) < self.inventory.items.len(), "an item's sums")?;
+        check((item as usize) < self.inventory.items.len(), "an item's transfer total")?;
         self.inventory.transfers.set_sums(item, sums);
         self.counts.item_sums += 1;
         Ok(())
@@ -226,11 +228,11 @@ impl Loading {
 
     fn finish(mut self, header: &Header) -> Result<Inventory, RestoreError> {
         if self.counts != header.counts {
-            return Err(broken("it has fewer or more records than its header says"));
+            return Err(broken("its record counts do not match its header"));
         }
         let frozen = self.inventory.freeze();
         if frozen.recomputed() != header.sums || frozen.digest().config != header.config_digest {
-            return Err(broken("its records do not give its digest"));
+            return Err(broken("its records do not match its digest"));
         }
         // A crowd of holds that is about to be due is listed here, where nobody waits for it.
         self.inventory.holds.pass(self.inventory.clock.now);
@@ -240,13 +242,13 @@ impl Loading {
 
 fn take_record(table: &mut DedupTable, record: DedupRecord) -> Restored {
     let key = Key { id: record.id, fingerprint: record.fingerprint };
-    check(matches!(table.look_up(key), DedupLookup::New), "a key")?;
+    check(matches!(table.look_up(key), DedupLookup::New), "a dedup record")?;
     table.push(record);
     Ok(())
 }
 
 fn check(possible: bool, what: &str) -> Restored {
-    if possible { Ok(()) } else { Err(RestoreError::Broken(format!("{what} is impossible or comes twice"))) }
+    if possible { Ok(()) } else { Err(RestoreError::Broken(format!("{what} is invalid or duplicated"))) }
 }
 
 #[cfg(test)]
@@ -316,6 +318,6 @@ mod tests {
         header.clock.now = ClusterTime(8);
         whole[0] = codec::encode(&Chunk::Header(header));
         let error = Inventory::restore(whole.into_iter()).err().unwrap();
-        assert_eq!(error.to_string(), "snapshot cannot be restored: its records do not give its digest");
+        assert_eq!(error.to_string(), "snapshot cannot be restored: its records do not match its digest");
     }
 }
