@@ -8,6 +8,6 @@ use holdfast_api::{ErrorCode, Problem};
 /// # Errors
 /// When the work panicked.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
-    let failed = |error| Problem::new(ErrorCode::LedgerDamaged, format!("the work ended early: {error}"));
+    let failed = |error| Problem::new(ErrorCode::LedgerDamaged, format!("a blocking task failed: {error}"));
     tokio::task::spawn_blocking(work).await.map_err(failed)
 }

@@ -21,93 +21,97 @@ use crate::storage::Quota;
 
 settings! {
     config = "HOLDFAST_CONFIG";
-    /// Listen on addresses that are not loopback without encryption: anybody who reaches them reads and changes
-    /// everything
+    /// Allow listening on non-loopback addresses without TLS. Traffic is unencrypted, and without authentication anyone who can
+    /// connect can read and change everything
     insecure_listen_any;
-    /// Stop when standard input closes, for programs that start nodes and may die
+    /// Shut down when standard input closes, so that the node does not outlive the program that started it
     stop_when_stdin_closes;
 
-    /// Number of this node, 1 or more, never used before for another
+    /// Node ID, 1 or more. Never reuse the ID of another node, even a removed one
     id: u64 = "HOLDFAST_ID";
     /// Data directory [default: holdfast-data]
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_DIR";
-    /// Address for clients [default: 127.0.0.1:8082]
+    /// Address advertised to clients for the HTTP API [default: 127.0.0.1:8082]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_HTTP";
-    /// Address for peers [default: 127.0.0.1:8087]
+    /// Address advertised to the other members for Raft traffic [default: 127.0.0.1:8087]
     [value_name = "ADDRESS"] peer: String = "HOLDFAST_PEER";
-    /// Address to listen on for clients, where others reach it by a name or a translation [default: that of --http]
+    /// Address to listen on for clients, if --http is a host name or is behind NAT [default: that of --http]
     [value_name = "ADDRESS"] listen_http: String = "HOLDFAST_LISTEN_HTTP";
-    /// Address to listen on for peers, likewise [default: that of --peer]
+    /// Address to listen on for peers, if --peer is a host name or is behind NAT [default: that of --peer]
     [value_name = "ADDRESS"] listen_peer: String = "HOLDFAST_LISTEN_PEER";
-    /// Members of a new cluster, this one included: ID=PEER/HTTP, separated by commas
+    /// Bootstrap a new cluster with these members, including this node: comma-separated ID=PEER/HTTP
     [value_name = "MEMBERS"] cluster: String = "HOLDFAST_CLUSTER";
-    /// Peer addresses of members of a cluster to join, separated by commas
+    /// Join an existing cluster through these members: comma-separated peer addresses
     [value_name = "ADDRESSES"] join: String = "HOLDFAST_JOIN";
-    /// Members that are behind a proxy or a translation of addresses, seen from here: ADDRESS=ADDRESS, separated by
-    /// commas; the second is dialled for the first
+    /// Address overrides for members that this node reaches through a proxy or NAT: comma-separated ADDRESS=ADDRESS. The node
+    /// dials the second address instead of the first
     [value_name = "DETOURS"] via: String = "HOLDFAST_VIA";
-    /// Directory with tls.crt, tls.key and ca.crt: clients are served over TLS, and the leader is reached so
+    /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients and for requests forwarded to the
+    /// leader
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_TLS";
-    /// Directory with tls.crt, tls.key and ca.crt: members speak TLS, and each must show a certificate of that authority
+    /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on mutual TLS between members: each must present a
+    /// certificate signed by that CA
     [value_name = "DIR"] peer_tls: PathBuf = "HOLDFAST_PEER_TLS";
-    /// File with the key of an administrator: whoever asks for anything must be known from then on. The same on every node
+    /// File containing the admin API key. Setting it turns on authentication. Use the same key on every node
     [value_name = "FILE"] admin_key_file: PathBuf = "HOLDFAST_ADMIN_KEY_FILE";
-    /// File with the keys (a JWK set) of whoever issues tokens: callers may show a JWT, and whoever asks for anything must be
-    /// known from then on. The same on every node; it is read again when it changes
+    /// File containing the token issuer's keys as a JWK set. Setting it turns on authentication and lets callers present a JWT.
+    /// Use the same keys on every node. The file is reloaded when it changes
     [value_name = "FILE"] jwks_file: PathBuf = "HOLDFAST_JWKS_FILE";
-    /// Who must have issued a token: its iss
+    /// Required issuer of a JWT (the iss claim)
     [value_name = "ISSUER"] jwt_issuer: String = "HOLDFAST_JWT_ISSUER";
-    /// Whom a token must be for: its aud, or one of them
+    /// Required audience of a JWT (the aud claim must be or contain it)
     [value_name = "AUDIENCE"] jwt_audience: String = "HOLDFAST_JWT_AUDIENCE";
-    /// Seconds that the issuer's clock and this one may be apart [default: 30]
+    /// Clock skew tolerated between the JWT issuer and this node, in seconds [default: 30]
     [value_name = "SECONDS"] jwt_leeway_seconds: u64 = "HOLDFAST_JWT_LEEWAY_SECONDS";
-    /// Requests a second that each known caller may send to this node; any number when absent
+    /// Rate limit for each authenticated caller on this node, in requests per second; unlimited if not set
     [value_name = "REQUESTS"] rate_limit: u32 = "HOLDFAST_RATE_LIMIT";
-    /// Milliseconds between the leader's heartbeats [default: 50]
+    /// Interval between the leader's heartbeats, in milliseconds [default: 50]
     [value_name = "MS"] heartbeat_ms: u64 = "HOLDFAST_HEARTBEAT_MS";
-    /// Least milliseconds of random wait before an election [default: 100]
+    /// Lower bound of the randomized election timeout, in milliseconds [default: 100]
     [value_name = "MS"] election_min_ms: u64 = "HOLDFAST_ELECTION_MIN_MS";
-    /// Most milliseconds of random wait before an election, and the leader's lease [default: 200]
+    /// Upper bound of the randomized election timeout, and the length of the leader's lease, in milliseconds [default: 200]
     [value_name = "MS"] election_max_ms: u64 = "HOLDFAST_ELECTION_MAX_MS";
-    /// Milliseconds for which a leader goes by the last answers of a majority when it answers up-to-date reads, at most half of
-    /// --election-max-ms; 0 asks them anew [default: 0]
+    /// How long the leader may serve linearizable reads after a quorum last acknowledged it, in milliseconds. At most half of
+    /// --election-max-ms; 0 confirms every read with a quorum [default: 0]
     [value_name = "MS"] read_lease_ms: u64 = "HOLDFAST_READ_LEASE_MS";
-    /// Commands that may wait to be proposed before new ones are refused as overloaded [default: 100000]
+    /// Maximum number of commands waiting to be proposed; further ones are rejected as overloaded [default: 100000]
     [value_name = "COMMANDS"] max_queue: usize = "HOLDFAST_MAX_QUEUE";
-    /// Most commands in one log entry; one batch may exceed it [default: 2000]
+    /// Maximum number of commands in one log entry; a single batch may exceed it [default: 2000]
     [value_name = "COMMANDS"] max_entry_commands: usize = "HOLDFAST_MAX_ENTRY_COMMANDS";
-    /// Log entries that may be proposed and not committed yet [default: 16]
+    /// Maximum number of log entries that are proposed but not yet committed [default: 16]
     [value_name = "ENTRIES"] max_entries_in_flight: u32 = "HOLDFAST_MAX_ENTRIES_IN_FLIGHT";
-    /// Least mebibytes of log before a snapshot lets it be cut [default: 64]
+    /// Minimum size of the log before a snapshot is taken to compact it, in MiB [default: 64]
     [value_name = "MIB"] snapshot_min_log_mib: u64 = "HOLDFAST_SNAPSHOT_MIN_LOG_MIB";
-    /// Mebibytes that must stay free on the disk, beside room for the next snapshot: with less, nothing new is taken, but
-    /// what is held can be confirmed and released; 0 turns it off [default: 512]
+    /// Disk space to keep free in addition to the space for the next snapshot, in MiB. With less, the node rejects writes that
+    /// create something, but holds can still be confirmed and released; 0 disables the check [default: 512]
     [value_name = "MIB"] min_free_mib: u64 = "HOLDFAST_MIN_FREE_MIB";
-    /// Mebibytes that log, snapshots and ledger may take before nothing new is taken [default: no limit]
+    /// Disk space that the log, snapshots and ledger may use before the node rejects writes that create something, in MiB
+    /// [default: no limit]
     [value_name = "MIB"] max_data_mib: u64 = "HOLDFAST_MAX_DATA_MIB";
-    /// Milliseconds between comparisons of the state with the other members'; 0 turns it off [default: 10000]
+    /// Interval between comparisons of this node's state digest with the other members', in milliseconds; 0 disables the check
+    /// [default: 10000]
     [value_name = "MS"] compare_every_ms: u64 = "HOLDFAST_COMPARE_EVERY_MS";
-    /// Milliseconds after which a request is given up [default: 5000]
+    /// Request timeout, in milliseconds [default: 5000]
     [value_name = "MS"] request_timeout_ms: u64 = "HOLDFAST_REQUEST_TIMEOUT_MS";
-    /// Milliseconds that a stopping node waits for requests that are under way [default: 5000]
+    /// How long the node waits for in-flight requests at shutdown, in milliseconds [default: 5000]
     [value_name = "MS"] drain_timeout_ms: u64 = "HOLDFAST_DRAIN_TIMEOUT_MS";
-    /// Connections of clients at the same time; further ones are answered 503 and closed [default: 8192]
+    /// Maximum number of concurrent client connections; further ones get a 503 response and are closed [default: 8192]
     [value_name = "CONNECTIONS"] max_connections: usize = "HOLDFAST_MAX_CONNECTIONS";
-    /// Readers of the feed at the same time [default: 5000]
+    /// Maximum number of concurrent subscribers to the change feed [default: 5000]
     [value_name = "READERS"] max_feeds: usize = "HOLDFAST_MAX_FEEDS";
-    /// Milliseconds that a reader of the feed may take nothing before it is cut off; any connection is closed after three
-    /// times as long [default: 10000]
+    /// How long a feed subscriber may stop reading before its stream is ended, in milliseconds. Any connection whose client
+    /// stops reading is closed after three times as long [default: 10000]
     [value_name = "MS"] stall_timeout_ms: u64 = "HOLDFAST_STALL_TIMEOUT_MS";
-    /// Where the sync service is, for the dashboard, which shows how far the stores are: HOST:PORT
+    /// Address of the sync service, which the dashboard queries to show each store's lag
     [value_name = "HOST:PORT"] sync_address: String = "HOLDFAST_SYNC_ADDRESS";
-    /// Collector that is sent traces by OTLP, of requests that say in `traceparent` that they are traced, such as
-    /// http://127.0.0.1:4318; none are made when absent
+    /// OTLP collector to export traces to, such as http://127.0.0.1:4318. Only requests whose `traceparent` header is marked as
+    /// sampled are traced; tracing is off if not set
     [value_name = "URL"] otlp_endpoint: String = "HOLDFAST_OTLP_ENDPOINT";
-    /// Threads that serve requests; 1 is fastest on few cores [default: 1]
+    /// Number of threads that serve requests; 1 is fastest on machines with few cores [default: 1]
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_WORKER_THREADS";
-    /// Directory for JSON logs, one file a day [default: log in the data directory]
+    /// Directory for JSON logs, rotated daily [default: log in the data directory]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_LOG_DIR";
-    /// What is logged: error, warn, info, debug, or directives such as info,holdfast_replica=debug [default: info]
+    /// Log level: error, warn, info, debug, or directives such as info,holdfast_replica=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_LOG_LEVEL";
 }
 
@@ -152,7 +156,7 @@ impl Config {
             Some(id) => id,
             None => {
                 return wrong(
-                    "id is missing: give this node's number with --id, HOLDFAST_ID or in the file".to_owned(),
+                    "id is missing: set it with --id, HOLDFAST_ID or in the configuration file".to_owned(),
                 );
             }
         };
@@ -169,7 +173,7 @@ impl Config {
         let cluster = parse_members(settings.cluster.as_deref().unwrap_or_default())?;
         let join: Vec<String> = list(settings.join.as_deref().unwrap_or_default());
         if !cluster.is_empty() && !join.is_empty() {
-            return wrong("cluster and join exclude each other: found a new cluster or join one".to_owned());
+            return wrong("set cluster to bootstrap a cluster or join to join one, not both".to_owned());
         }
         check_me(&me, &cluster)?;
         let timing = timing(settings.heartbeat_ms, settings.election_min_ms, settings.election_max_ms)?;
@@ -333,8 +337,8 @@ fn addresses(
         let address = socket_address(name, told, any)?;
         if address.ip().is_unspecified() {
             return wrong(format!(
-                "{name} is told to others, who cannot reach {address}: give this machine's address, and --listen-{name} \
-                 {address}"
+                "{name} is advertised to others, who cannot connect to {address}: set it to this machine's address, and add \
+                 --listen-{name} {address}"
             ));
         }
         return Ok((address.to_string(), address));

@@ -30,7 +30,7 @@ pub async fn run(config: Config) -> Outcome {
     };
     let mut shutdown = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
         Ok(shutdown) => shutdown,
-        Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
+        Err(error) => return Outcome::CannotStart(format!("cannot install signal handlers: {error}")),
     };
     let auth = match Auth::open(config.auth.clone()) {
         Ok(auth) => auth,
@@ -93,17 +93,17 @@ pub async fn run(config: Config) -> Outcome {
             return Outcome::Stopped(reason);
         }
     }
-    tracing::info!("stopping: handing over, then finishing what is under way");
-    service.drain("this node is stopping: go on at another");
+    tracing::info!("stopping: transferring leadership, then draining in-flight requests");
+    service.drain("this node is shutting down: reconnect to another node");
     let drain = Duration::from_millis(config.drain_timeout_ms);
     if replica.leads()
         && let Err(error) = replica.transfer_leadership(None, drain).await
     {
-        tracing::warn!(%error, "leadership was not handed over");
+        tracing::warn!(%error, "leadership transfer failed");
     }
     drop(stop);
     if tokio::time::timeout(drain, serving).await.is_err() {
-        tracing::warn!("some requests were still under way when the time to finish them was over");
+        tracing::warn!("the drain timeout expired with requests still in flight");
     }
     tracer.flush(LAST_WORDS).await;
     replica.shutdown(drain).await;
@@ -120,7 +120,7 @@ async fn watch_for_keys(app: App) {
     while !app.auth().is_on() {
         if app.replica().read(holdfast_model::Inventory::has_api_keys) {
             tracing::error!(
-                "the cluster has API keys: credentials are asked for, though --admin-key-file is not set here"
+                "the cluster has API keys: authentication is required, although --admin-key-file is not set here"
             );
             app.auth().turn_on();
         }

@@ -66,14 +66,14 @@ impl Storage {
             match look(&replica, &quota) {
                 Ok(space) => self.judge(&quota, space),
                 // It cannot be known now; the disk itself tells when it is full.
-                Err(error) => tracing::warn!(%error, "it cannot be seen how much room the disk has"),
+                Err(error) => tracing::warn!(%error, "cannot determine the free disk space"),
             }
             let is_time = handed_over.is_none_or(|at| at.elapsed() >= HAND_OVER_EVERY);
             if self.is_low() && replica.leads() && is_time {
                 handed_over = Some(Instant::now());
                 // One of the others may have room.
                 if let Err(error) = replica.transfer_leadership(None, HAND_OVER).await {
-                    tracing::warn!(%error, "leadership was not handed over");
+                    tracing::warn!(%error, "leadership transfer failed");
                 }
             }
             tokio::select! {
@@ -91,9 +91,9 @@ impl Storage {
             (false, true) => tracing::error!(
                 free_bytes,
                 used_bytes,
-                "too little room is left: nothing new is taken until there is more"
+                "disk space is low: writes that create something are rejected until space is freed"
             ),
-            (true, false) => tracing::info!(free_bytes, used_bytes, "there is room again"),
+            (true, false) => tracing::info!(free_bytes, used_bytes, "disk space has recovered"),
             _ => {}
         }
     }

@@ -130,10 +130,10 @@ impl Tokens {
         let id = decode_header(token).map_err(refused)?.kid;
         let keys = self.0.current.read().keys.clone();
         let key = keys.iter().find(|key| key.id == id);
-        let key = key.ok_or_else(|| unauthenticated("the key of the token (kid) is not known"))?;
+        let key = key.ok_or_else(|| unauthenticated("the token's signing key (kid) is unknown"))?;
         let claims = decode::<Value>(token, &key.key, &key.validation).map_err(refused)?.claims;
         let senseless =
-            |error: String| unauthenticated(&format!("the token says what cannot be read: {error}"));
+            |error: String| unauthenticated(&format!("the token's claims cannot be read: {error}"));
         let claims = Claims::deserialize(claims).map_err(|error| senseless(error.to_string()))?;
         let name = Actor::new(format!("{ACTOR_PREFIX}{}", claims.sub));
         let name = name.map_err(|error| senseless(format!("sub: {error}")))?;
@@ -153,15 +153,15 @@ impl Tokens {
 fn why(error: &ErrorKind) -> &'static str {
     match error {
         ErrorKind::ExpiredSignature => "the token has expired",
-        ErrorKind::ImmatureSignature => "the token is not good yet",
-        ErrorKind::InvalidSignature => "the token's signature is not that of its key",
-        ErrorKind::InvalidAlgorithm => "the token's algorithm is not that of its key",
-        ErrorKind::InvalidIssuer => "the token is by another issuer",
+        ErrorKind::ImmatureSignature => "the token is not valid yet",
+        ErrorKind::InvalidSignature => "the token's signature is invalid",
+        ErrorKind::InvalidAlgorithm => "the token's algorithm does not match its signing key",
+        ErrorKind::InvalidIssuer => "the token is from another issuer",
         ErrorKind::InvalidAudience => "the token is for another audience",
         ErrorKind::MissingRequiredClaim(_) | ErrorKind::InvalidClaimFormat(_) => {
-            "the token must say iss, aud, sub and, in seconds, exp"
+            "the token must have the claims iss, aud, sub and exp (in seconds)"
         }
-        _ => "the token cannot be read, or its algorithm is none of HS256, RS256 and EdDSA",
+        _ => "the token cannot be read, or its algorithm is not HS256, RS256 or EdDSA",
     }
 }
 
@@ -177,14 +177,15 @@ impl Current {
 /// The keys of a JWK set that are for signatures of tokens. Others are for others, but there must be one.
 fn keys(file: &[u8], settings: &TokenSettings) -> Result<Vec<Key>, String> {
     // What the library says of an error can have a part of a key.
-    let set: JwkSet = serde_json::from_slice(file)
-        .map_err(|error| format!("no JWK set: see line {}, column {}", error.line(), error.column()))?;
+    let set: JwkSet = serde_json::from_slice(file).map_err(|error| {
+        format!("not a valid JWK set: see line {}, column {}", error.line(), error.column())
+    })?;
     let mut keys: Vec<Key> = Vec::new();
     for jwk in &set.keys {
         let Some(algorithm) = algorithm(jwk) else { continue };
         let id = jwk.common.key_id.clone();
         let name = id.as_deref().unwrap_or("without kid");
-        let key = DecodingKey::from_jwk(jwk).map_err(|_| format!("the key {name} is damaged"))?;
+        let key = DecodingKey::from_jwk(jwk).map_err(|_| format!("the key {name} is malformed"))?;
         if !is_long(&key) {
             return Err(format!(
                 "the key {name} is too short: a secret needs {MIN_SECRET_BYTES} bytes, an RSA key {} bits",

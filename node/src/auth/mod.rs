@@ -171,11 +171,11 @@ impl Auth {
         }
         // This node may be behind the one that told of the key. Whoever guesses is not to keep the cluster busy with that.
         if self.unknown.count("").is_over {
-            let detail = "too many keys that are not known are shown here: try again";
+            let detail = "this node is receiving too many unknown API keys: retry later";
             return Err(Problem::new(ErrorCode::RateLimited, detail));
         }
         replica.read_barrier(CATCH_UP).await.map_err(|error| of_read_error(&error))?;
-        look().ok_or_else(|| unauthenticated("the credentials are not known, or not good any more"))
+        look().ok_or_else(|| unauthenticated("the credentials are unknown or no longer valid"))
     }
 }
 
@@ -200,14 +200,14 @@ pub fn admin_key(text: &str) -> Result<SecretHash, String> {
 fn bearer(headers: &HeaderMap) -> Result<&str, Problem> {
     let mut values = headers.get_all(AUTHORIZATION).iter();
     let (Some(value), None) = (values.next(), values.next()) else {
-        return Err(unauthenticated("send credentials, once, as Authorization: Bearer KEY"));
+        return Err(unauthenticated("send credentials in exactly one header, as Authorization: Bearer KEY"));
     };
     let text = value
         .to_str()
         .ok()
         .filter(|text| text.get(..BEARER.len()).is_some_and(|scheme| scheme.eq_ignore_ascii_case(BEARER)));
     text.map(|text| text[BEARER.len()..].trim())
-        .ok_or_else(|| unauthenticated("Authorization must be Bearer and a key"))
+        .ok_or_else(|| unauthenticated("the Authorization header must have the form Bearer KEY"))
 }
 
 fn unauthenticated(detail: &str) -> Problem {

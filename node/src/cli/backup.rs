@@ -15,10 +15,10 @@ use crate::config::parse_members;
 /// Which backups to check.
 #[derive(Debug, Args)]
 pub struct VerifyBackup {
-    /// A full backup and those that go on from it, in any order
+    /// A full backup and its incremental backups, in any order
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Check each file by itself: whether it is whole, not what its log leads to
+    /// Only check the integrity of each file, without replaying the log
     #[arg(long)]
     each: bool,
     /// Print JSON
@@ -29,19 +29,19 @@ pub struct VerifyBackup {
 /// What to restore, and where to.
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// A full backup and those that go on from it, in any order
+    /// A full backup and its incremental backups, in any order
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Members of the new cluster: ID=PEER/HTTP, separated by commas
+    /// Members of the new cluster: comma-separated ID=PEER/HTTP
     #[arg(long, env = "HOLDFAST_CLUSTER", value_name = "MEMBERS")]
     cluster: String,
-    /// Directory in which node-1, node-2 and so on are made: data directories of the members
+    /// Directory in which to create the members' data directories: node-1, node-2 and so on
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
-    /// Restore what was so right after this sequence, not the end of the backups
+    /// Restore the state right after this sequence number instead of at the end of the backups
     #[arg(long, value_name = "SEQ", conflicts_with = "time")]
     seq: Option<u64>,
-    /// Restore what was so at this time in UTC, such as 2026-11-24T13:05:00Z
+    /// Restore the state as of this time in UTC, such as 2026-11-24T13:05:00Z
     #[arg(long, value_name = "TIME")]
     time: Option<String>,
     /// Print JSON
@@ -58,7 +58,7 @@ impl VerifyBackup {
         if self.each {
             let heads = self.files.iter().map(|file| check_file(file));
             let heads: Vec<_> = heads.collect::<Result<_, _>>().map_err(|error| error.to_string())?;
-            let lines = heads.iter().map(|head| format!("whole, up to record {}", head.end.seq));
+            let lines = heads.iter().map(|head| format!("intact, up to record {}", head.end.seq));
             return Ok((lines.collect::<Vec<_>>().join("\n"), true));
         }
         let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
@@ -128,7 +128,7 @@ fn checked_text(checked: &Checked) -> String {
     match &checked.violations[..] {
         [] => {
             text.push_str(
-                "whole: the log leads to this state, the ledger says the same, the invariants hold",
+                "intact: replaying the log yields this state, the ledger agrees, the invariants hold",
             );
         }
         some => some.iter().for_each(|one| text.push_str(&format!("VIOLATION {one}\n"))),
@@ -157,6 +157,6 @@ fn restored_text(restored: &Restored, members: &[Member]) -> String {
     for (dir, member) in restored.dirs.iter().zip(members) {
         text.push_str(&format!("  member {}: {}\n", member.id, dir.display()));
     }
-    text.push_str("move each directory to its machine and start its node there with --id, --dir, and --peer and --http as --cluster has them");
+    text.push_str("move each directory to its machine and start its node there with --id, --dir, and the --peer and --http addresses given in --cluster");
     text
 }

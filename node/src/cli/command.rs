@@ -11,14 +11,14 @@ use super::backup::{Restore, VerifyBackup};
 /// What else the program does.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Make the only survivor of a lost majority a cluster of its own. What the others had acknowledged and this node
-    /// never heard of is lost.
+    /// Force a new single-node cluster from a surviving node after quorum is permanently lost. Acknowledged writes that were not
+    /// replicated to this node are lost.
     Recover(Recover),
-    /// Check a backup, and those that go on from it: that nothing is missing or damaged, that the log leads to the state at
-    /// its end, that the ledger says the same, and that the invariants hold.
+    /// Verify a full backup and its incremental backups: nothing is missing or corrupt, replaying the log yields the final
+    /// state, the ledger agrees with it, and the invariants hold.
     VerifyBackup(VerifyBackup),
-    /// Make data directories of a new cluster of backups: as it was at their end, or before. The cluster has a new id and
-    /// a new epoch.
+    /// Create the data directories of a new cluster from backups, as of their end or an earlier point. The new cluster has a new
+    /// ID and a new epoch.
     Restore(Restore),
     /// What the program says of itself.
     #[command(flatten)]
@@ -28,19 +28,19 @@ pub enum Command {
 /// How to recover.
 #[derive(Debug, Args)]
 pub struct Recover {
-    /// Number of this node
+    /// ID of this node
     #[arg(long, env = "HOLDFAST_ID")]
     pub id: u64,
-    /// Data directory of this node, which must not run
+    /// Data directory of this node, which must be stopped
     #[arg(long, env = "HOLDFAST_DIR")]
     pub dir: PathBuf,
-    /// Address for peers from now on, host:port
+    /// Peer address of this node in the new cluster, host:port
     #[arg(long, env = "HOLDFAST_PEER", default_value = "127.0.0.1:8087")]
     pub peer: String,
-    /// Address for clients from now on, host:port
+    /// Client address of this node in the new cluster, host:port
     #[arg(long, env = "HOLDFAST_HTTP", default_value = "127.0.0.1:8082")]
     pub http: String,
-    /// Do it
+    /// Perform the recovery; without this flag the command only explains the consequences
     #[arg(long)]
     pub accept_data_loss: bool,
 }
@@ -50,9 +50,9 @@ impl Recover {
     #[must_use]
     pub fn explanation(&self) -> String {
         format!(
-            "This makes node {} the only member of a new cluster, with what its log holds. Do it only when a majority of the \
-             old cluster is lost for good: what the others acknowledged and this node never heard of is gone, and nodes of \
-             the old cluster must not be started again. Run it again with --accept-data-loss to do it.",
+            "This makes node {} the only member of a new cluster, with the data in its log. Do this only if the old cluster \
+             has permanently lost its quorum: acknowledged writes that were not replicated to this node are lost, and nodes of \
+             the old cluster must never be started again. To proceed, run the command again with --accept-data-loss.",
             self.id
         )
     }

@@ -12,11 +12,10 @@ use crate::config::{Config, Settings};
 
 /// One node of a Holdfast cluster: the inventory service.
 ///
-/// Each setting may be given as a flag, in the environment as HOLDFAST_ and its name in capitals (HOLDFAST_MAX_QUEUE),
-/// or in a TOML file by its name with underscores (max_queue = 8192); a flag stands over the environment, and the
-/// environment over the file.
+/// Each setting can be given as a flag, as an environment variable (HOLDFAST_ and the name in capitals: HOLDFAST_MAX_QUEUE), or
+/// in a TOML file (the name with underscores: max_queue = 8192). A flag overrides the environment, which overrides the file.
 ///
-/// Exit codes: 0 it was asked to stop and did; 1 it stopped by itself, and the log says why; 2 it could not start.
+/// Exit codes: 0 clean shutdown on request; 1 stopped on a fatal error, which is in the log; 2 failed to start.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-node", version = holdfast_api::VERSION, args_conflicts_with_subcommands = true)]
 struct Cli {

@@ -122,7 +122,7 @@ impl<H: Host> Feed<H> {
             return Err(end.clone());
         }
         of.clone().try_acquire_owned().map_err(|_| {
-            let detail = format!("{limit} {what} are being read here, which is the limit");
+            let detail = format!("this node is at its limit of {limit} concurrent {what}");
             Problem::new(ErrorCode::Overloaded, detail).with("limit", limit)
         })
     }

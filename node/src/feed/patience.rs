@@ -30,8 +30,8 @@ impl<H: Host> Patience<H> {
             return Ok(());
         }
         let limit_ms = u64::try_from(self.limit.as_millis()).unwrap_or(u64::MAX);
-        tracing::info!(limit_ms, "the reader of a stream took nothing for too long: it is cut off");
-        let detail = format!("nothing was taken for {limit_ms} ms: go on from the last cursor");
+        tracing::info!(limit_ms, "ending the stream of a slow consumer");
+        let detail = format!("the client read nothing for {limit_ms} ms: resume from the last cursor");
         Err(Problem::new(ErrorCode::SlowReader, detail).with("limitMs", limit_ms))
     }
 

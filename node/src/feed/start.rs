@@ -26,7 +26,7 @@ impl<H: Host> Feed<H> {
         let told = cursor.as_ref().and_then(|cursor| cursor.epoch.as_ref());
         if let Some(other) = told.filter(|other| *other != epoch) {
             let detail = format!(
-                "the cursor is of epoch {other}, and this cluster is at {epoch}: start from a snapshot"
+                "the cursor is from epoch {other}, but this cluster is in epoch {epoch}: start from a snapshot"
             );
             return Err(Problem::new(ErrorCode::CursorOtherEpoch, detail).with("epoch", epoch.as_str()));
         }

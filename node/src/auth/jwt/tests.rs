@@ -156,7 +156,7 @@ fn what_a_token_says_must_be_there_and_right() {
         (json!({"exp": now - 60}), "expired"),
         (json!({"exp": null}), "exp"),
         (json!({"exp": "tomorrow"}), "exp"),
-        (json!({"nbf": now + 60}), "not good yet"),
+        (json!({"nbf": now + 60}), "not valid yet"),
         (json!({"iss": null}), "iss"),
         (json!({"iss": "https://other.example"}), "issuer"),
         (json!({"aud": null}), "aud"),
@@ -212,7 +212,7 @@ fn keys_that_cannot_be_used_are_told_without_what_they_are() {
         (json!({"keys": "a-secret-in-the-wrong-place"}), "line 1"),
         (json!({"keys": [{"kty": "oct", "k": encode("a-secret")}]}), "too short"),
         (json!({"keys": [{"kty": "RSA", "n": encode([1; 128]), "e": "AQAB"}]}), "too short"),
-        (json!({"keys": [{"kty": "oct", "kid": "one", "k": "a-secret!"}]}), "one is damaged"),
+        (json!({"keys": [{"kty": "oct", "kid": "one", "k": "a-secret!"}]}), "one is malformed"),
         (
             json!({"keys": [{"kty": "oct", "k": encode([1; 32])}, {"kty": "oct", "k": encode([2; 32])}]}),
             "two keys",
