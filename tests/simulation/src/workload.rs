@@ -2,12 +2,15 @@
 
 use std::collections::VecDeque;
 
-use holdfast_model::{Actor, Command, Inventory, Movement, OrderAction, Request, Setting};
+use holdfast_model::{
+    Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey, Setting,
+};
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use uuid::Uuid;
 
-use crate::sequence::{Scale, Step, Writer, steps};
+use crate::sequence::{Scale, Step, Writer, rows, steps};
 
 /// A table of at most so many bytes is small,
 const SMALL_TABLE_BYTES: u64 = 4096;
@@ -22,6 +25,13 @@ const HURRY: u64 = 8;
 /// Steps of one draw.
 const STEPS: usize = 100;
 
+/// One seed in this many has flash sales. Random commands alone rarely leave overdue holds on a row that is short of stock.
+const FLASH_SALE_SEEDS: u64 = 16;
+/// In such a seed, every this many calls a flash sale begins.
+const FLASH_SALE_CALLS: u128 = 10;
+/// The holds of one flash sale. They fall due together, so expiring them takes several entries.
+const FLASH_SALE_HOLDS: u128 = 6;
+
 /// What is asked, one step after the other.
 pub struct Workload(Mutex<Inner>);
 
@@ -29,6 +39,39 @@ struct Inner {
     runner: TestRunner,
     writer: Writer,
     steps: VecDeque<Step>,
+    flash_sales: Option<FlashSales>,
+}
+
+/// Abandoned holds on one row, followed by a reservation that needs their stock before they have all expired.
+#[derive(Default)]
+struct FlashSales {
+    calls: u128,
+    row: Option<RowKey>,
+}
+
+impl FlashSales {
+    fn next(&mut self, inventory: &Inventory) -> Option<Vec<Request>> {
+        self.calls += 1;
+        // Far above the IDs that the writer assigns.
+        let first_id = self.calls << 64;
+        let reserve = |number: u128, row: &RowKey, qty: u64| {
+            let qty = Quantity::new(qty).expect("a valid quantity");
+            let lines = vec![Line { store: row.store.clone(), item: row.item.clone(), qty }];
+            let hold = HoldId::from_uuid(Uuid::from_u128(first_id + number));
+            let command =
+                Command::Reserve { hold, lines, ttl_ms: Some(1), allow_partial: false, owner: None };
+            Request { command, key: None, actor: None }
+        };
+        if let Some(row) = self.row.take() {
+            return Some(vec![reserve(0, &row, 1000)]);
+        }
+        if !self.calls.is_multiple_of(FLASH_SALE_CALLS) {
+            return None;
+        }
+        let sellable = |row: &RowKey| inventory.row(&row.store, &row.item).map(|view| view.sellable());
+        let row = self.row.insert(rows().into_iter().max_by_key(sellable)?);
+        Some((0..FLASH_SALE_HOLDS).map(|number| reserve(number, row, 1)).collect())
+    }
 }
 
 impl Workload {
@@ -38,13 +81,17 @@ impl Workload {
         bytes[..8].copy_from_slice(&seed.to_le_bytes());
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &bytes);
         let runner = TestRunner::new_with_rng(Config::default(), rng);
-        let inner = Inner { runner, writer: Writer::default(), steps: VecDeque::new() };
+        let flash_sales = (seed % FLASH_SALE_SEEDS == 9).then(FlashSales::default);
+        let inner = Inner { runner, writer: Writer::default(), steps: VecDeque::new(), flash_sales };
         Self(Mutex::new(inner))
     }
 
     /// The next requests of a caller who has seen `inventory` and `ledger`.
     pub fn next(&self, inventory: &Inventory, ledger: &[Movement]) -> Vec<Request> {
         let mut inner = self.0.lock();
+        if let Some(requests) = inner.flash_sales.as_mut().and_then(|sales| sales.next(inventory)) {
+            return requests;
+        }
         loop {
             if let Some(step) = inner.steps.pop_front() {
                 let mut requests = inner.writer.entry(&step, inventory, ledger).requests;
