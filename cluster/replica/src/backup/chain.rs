@@ -53,18 +53,21 @@ impl Chain {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, "no backup is given"));
         };
         if first.head.base.is_some() {
-            return Err(broken(&first.name(), "it goes on from another one, which is not given"));
+            return Err(broken(
+                &first.name(),
+                "it is incremental, and the backup that it is based on was not given",
+            ));
         }
         for pair in files.windows(2) {
             let (one, next) = (&pair[0], &pair[1]);
             if next.head.base.is_none() {
                 return Err(broken(
                     &next.name(),
-                    format!("it is a full one, as {} is: give one of them", one.name()),
+                    format!("it is a full backup, and so is {}: give only one of them", one.name()),
                 ));
             }
             if next.head.cluster != one.head.cluster || next.head.base != Some(one.head.end) {
-                return Err(broken(&next.name(), format!("it does not go on from {}", one.name())));
+                return Err(broken(&next.name(), format!("it is not based on {}", one.name())));
             }
         }
         Ok(Self { files })
@@ -166,7 +169,7 @@ impl Seen {
         match item {
             Item::Entry { index, .. } => {
                 if self.first_entry.is_some() && index != self.next_entry {
-                    return Err(format!("entry {index} does not follow"));
+                    return Err(format!("log entry {index} is out of order"));
                 }
                 self.first_entry.get_or_insert(index);
                 self.next_entry = index + 1;
@@ -174,7 +177,7 @@ impl Seen {
             }
             Item::State(head) => {
                 if self.state.replace(*head).is_some() {
-                    return Err("it has two states".to_owned());
+                    return Err("it contains two snapshots".to_owned());
                 }
             }
             Item::Chunk(_) => self.counts.chunks += 1,
@@ -200,7 +203,7 @@ impl Seen {
     /// Whether it goes from where it says to where it says.
     fn check(&self, head: &Head) -> Result<(), String> {
         if self.state.is_some() != head.has_state || (head.base.is_none() && self.state.is_none()) {
-            return Err("its state is missing".to_owned());
+            return Err("its snapshot is missing".to_owned());
         }
         let before = match (&self.state, head.base) {
             (Some(state), _) => state.index.map_or(0, |index| index + 1),
@@ -208,7 +211,7 @@ impl Seen {
         };
         let reaches = self.next_entry.max(before) == head.end.index + 1 || head.end == Point::default();
         if self.first_entry.is_some_and(|first| first != before) || !reaches {
-            return Err("entries of the log are missing".to_owned());
+            return Err("log entries are missing".to_owned());
         }
         if self.reached != head.end.seq && head.end.seq >= head.ledger_start {
             return Err("the end of its ledger is missing".to_owned());

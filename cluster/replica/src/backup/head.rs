@@ -80,19 +80,19 @@ impl Head {
         let line = line.trim_end_matches('\n');
         let wrong = |what: &str| HeadError(what.to_owned());
         let rest = line.strip_prefix(MAGIC).and_then(|rest| rest.strip_prefix(' '));
-        let rest = rest.ok_or_else(|| wrong("this is not the head of a backup"))?;
+        let rest = rest.ok_or_else(|| wrong("this is not a backup header"))?;
         let (version, _) = rest.split_once(' ').unwrap_or((rest, ""));
         if version != VERSION {
             let text =
                 format!("format {version:?} is not known to this release, which reads format {VERSION}");
             return Err(HeadError(text));
         }
-        let (text, crc) = line.rsplit_once(" crc=").ok_or_else(|| wrong("the head is cut short"))?;
+        let (text, crc) = line.rsplit_once(" crc=").ok_or_else(|| wrong("the header is truncated"))?;
         if u32::from_str_radix(crc, 16) != Ok(crc32fast::hash(text.as_bytes())) {
-            return Err(wrong("the head's checksum is wrong"));
+            return Err(wrong("the header's checksum is wrong"));
         }
         let fields: BTreeMap<&str, &str> = text.split(' ').filter_map(|part| part.split_once('=')).collect();
-        Self::of(&fields).ok_or_else(|| wrong("the head lacks a part"))
+        Self::of(&fields).ok_or_else(|| wrong("a header field is missing or invalid"))
     }
 
     fn of(fields: &BTreeMap<&str, &str>) -> Option<Self> {

@@ -155,10 +155,11 @@ impl<R: BufRead> Reader<R> {
             return if more.is_empty() {
                 Ok(None)
             } else {
-                Err(broken(&self.name, "something follows its end"))
+                Err(broken(&self.name, "there is data after its end record"))
             };
         }
-        let item = Item::read(&self.body()?).ok_or_else(|| broken(&self.name, "a record makes no sense"))?;
+        let item =
+            Item::read(&self.body()?).ok_or_else(|| broken(&self.name, "a record cannot be decoded"))?;
         self.is_over = matches!(item, Item::End(_));
         Ok(Some(item))
     }
@@ -174,7 +175,7 @@ impl<R: BufRead> Reader<R> {
         let length = u32::from_le_bytes([header[0], header[1], header[2], header[3]]) as usize;
         let crc = u32::from_le_bytes([header[4], header[5], header[6], header[7]]);
         if length > MAX_RECORD_BYTES {
-            return Err(broken(name, "a record is said to be longer than any is"));
+            return Err(broken(name, "a record's length exceeds the maximum"));
         }
         // What is only said takes no memory.
         let mut body = Vec::with_capacity(length.min(READ_BYTES));

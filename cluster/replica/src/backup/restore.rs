@@ -49,7 +49,7 @@ pub fn restore(
 ) -> io::Result<Restored> {
     let place = |member: &Member| into.join(format!("node-{}", member.id));
     if let Some(taken) = members.iter().map(place).find(|dir| dir.exists()) {
-        let text = format!("{} is there already: restore into another directory", taken.display());
+        let text = format!("{} already exists: restore into another directory", taken.display());
         return Err(io::Error::new(io::ErrorKind::AlreadyExists, text));
     }
     let state = chain.rebuild(target)?;

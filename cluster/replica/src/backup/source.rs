@@ -87,12 +87,16 @@ impl<H: Host> Backup<H> {
         let base =
             since.map(Head::parse).transpose().map_err(|error| BackupError::Base(error.to_string()))?;
         if let Some(base) = base.as_ref().filter(|base| base.cluster != cluster) {
-            let text = format!("that is a backup of cluster {}, and this is {cluster}", base.cluster);
+            let text =
+                format!("the base backup is of cluster {}, but this is cluster {cluster}", base.cluster);
             return Err(BackupError::Base(text));
         }
         let base = base.map(|base| base.end);
         if let Some(base) = base.filter(|base| base.index > end.index) {
-            let text = format!("that backup ends at entry {}, and this cluster at {}", base.index, end.index);
+            let text = format!(
+                "the base backup ends at entry {}, but this cluster is only at entry {}",
+                base.index, end.index
+            );
             return Err(BackupError::Base(text));
         }
         let ledger_start = node.ledger_start();
@@ -139,7 +143,7 @@ impl<H: Host> Backup<H> {
                 Err(error) => return Err(error),
             }
         }
-        Err(io::Error::other("no snapshot reaches back to where the log begins: try again"))
+        Err(io::Error::other("no snapshot is recent enough to cover the compacted log: try again"))
     }
 
     /// What it says of itself.
@@ -188,7 +192,7 @@ impl<H: Host> Backup<H> {
             next += 1;
         }
         if next == index {
-            return Err(io::Error::other("the log was cut meanwhile: try again").into());
+            return Err(io::Error::other("the log was compacted during the backup: try again").into());
         }
         Ok(Next::Entry(next))
     }

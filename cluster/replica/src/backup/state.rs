@@ -91,7 +91,7 @@ impl Chain {
             }
             // The first entry tells how cluster time and UTC belong together: none was applied.
             (Target::Time(_), Some(_)) if state.inventory.utc_offset_ms().is_none() => {
-                Err(cannot("the cluster of these backups was founded after that time".to_owned()))
+                Err(cannot("the cluster in these backups was created after that time".to_owned()))
             }
             (_, Some(_)) => Ok(state),
             (_, None) => self.check_reached(start, target, &state).map(|()| state),
@@ -117,7 +117,7 @@ impl Chain {
             }
         }
         let from = self.reach().first().map_or(Seq(0), |reach| reach.from);
-        Err(cannot(format!("the backups have nothing before record {from}: an older full one is needed")))
+        Err(cannot(format!("the backups have nothing before record {from}: an older full backup is needed")))
     }
 
     /// Whether what was played reaches the moment.
@@ -137,7 +137,7 @@ impl Chain {
         let next = self.reach().into_iter().map(|reach| reach.from).find(|from| *from > seq);
         let next = next.unwrap_or(self.end().seq);
         Err(cannot(format!(
-            "the backups have nothing between records {seq} and {next}: the log was cut before the next one was made"
+            "the backups have nothing between records {seq} and {next}: the log was compacted before the next backup was taken"
         )))
     }
 
@@ -149,13 +149,16 @@ impl Chain {
     /// The state that is saved in a file.
     fn load(&self, file: usize) -> io::Result<Rebuilt> {
         let file = &self.files[file];
-        let head = file.state.as_ref().ok_or_else(|| broken(&file.name(), "it has no state"))?;
+        let head = file.state.as_ref().ok_or_else(|| broken(&file.name(), "it contains no snapshot"))?;
         let inventory = match head.index {
             None => Inventory::new(),
             Some(_) => restore(file)?,
         };
         if inventory.digest() != head.digest || inventory.last_seq() != head.seq {
-            return Err(broken(&file.name(), "its state is not the one that it tells of"));
+            return Err(broken(
+                &file.name(),
+                "its snapshot does not match the recorded digest and sequence number",
+            ));
         }
         let index = head.index.unwrap_or_default();
         let told_after = head.seq.max(Seq(self.ledger_start().0.saturating_sub(1)));
@@ -243,8 +246,7 @@ impl Chain {
             Ok(())
         })?;
         let is_same = kept.finalize() == state.told.clone().finalize();
-        Ok((!is_same)
-            .then(|| format!("between records {from} and {upto} the ledger is not what the log makes")))
+        Ok((!is_same).then(|| format!("between records {from} and {upto} the ledger does not match the log")))
     }
 
     /// Checks the invariants of the last state, and the state against the ledger.
@@ -353,6 +355,6 @@ impl Rebuilt {
         if is_same {
             return Ok(());
         }
-        Err(broken(&file.name(), "its log does not lead to the state that it ends with"))
+        Err(broken(&file.name(), "replaying its log does not produce the end state in its header"))
     }
 }

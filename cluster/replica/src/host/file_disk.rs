@@ -208,6 +208,6 @@ impl DiskFile for OpenFile {
     }
 
     fn size(&self) -> io::Result<u64> {
-        self.file.metadata().map(|metadata| metadata.len()).map_err(named("look at", &self.path))
+        self.file.metadata().map(|metadata| metadata.len()).map_err(named("stat", &self.path))
     }
 }

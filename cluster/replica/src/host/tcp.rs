@@ -238,7 +238,7 @@ pub async fn serve<F, PeerResponse>(
                 Ok((stream, from)) => {
                     let is_full = connections.len() >= MAX_CONNECTIONS;
                     if is_full && timeout(ROOM_TIMEOUT, connections.join_next()).await.is_err() {
-                        tracing::warn!(%from, limit = MAX_CONNECTIONS, "a connection to the peers' port is one too many");
+                        tracing::warn!(%from, limit = MAX_CONNECTIONS, "rejected a connection to the peer port: too many connections");
                         continue;
                     }
                     let (answer, room, tls) = (answer.clone(), room.clone(), tls.clone());
@@ -258,7 +258,7 @@ pub async fn serve<F, PeerResponse>(
                     });
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "a peer's connection could not be accepted");
+                    tracing::warn!(%error, "cannot accept a connection on the peer port");
                     // Out of descriptors, most likely: give those in use the time to end.
                     tokio::time::sleep(Duration::from_millis(100)).await;
                 }
@@ -336,7 +336,7 @@ async fn read_prefix(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
     if length > MAX_FRAME_BYTES {
         return Err(io::Error::new(
             io::ErrorKind::InvalidData,
-            format!("a frame of {length} bytes was announced"),
+            format!("a frame of {length} bytes exceeds the maximum size"),
         ));
     }
     Ok(Some(length))

@@ -172,7 +172,7 @@ impl State {
     }
 
     /// Puts another state in place of this one, which is returned.
-    #[must_use = "to drop it takes long"]
+    #[must_use = "dropping the old state is slow"]
     pub fn replace(&self, with: At) -> At {
         let index = with.last.map_or(0, |last| last.index);
         if let Some(observer) = &self.observer {

@@ -47,7 +47,7 @@ impl<D: Disk> Identity<D> {
     pub fn open(disk: D, node: NodeId) -> io::Result<Self> {
         let names = disk.list()?;
         if !names.iter().any(|name| name == FILE) {
-            return Err(wrong("this directory is no member's: it has no identity file".to_owned()));
+            return Err(wrong("this is not a member's data directory: it has no identity file".to_owned()));
         }
         let content = read(&disk)?;
         if content.node != node {
@@ -77,7 +77,7 @@ impl<D: Disk> Identity<D> {
             |name: &&String| ["log-", "vote-", "snapshot-"].iter().any(|prefix| name.starts_with(prefix));
         if let Some(name) = names.iter().find(is_data) {
             return Err(wrong(format!(
-                "the directory has data ({name}) but no identity file, so it is not known whose it is; start with an empty \
+                "the directory has data ({name}) but no identity file, so its owner is unknown; start with an empty \
                  directory, a new id and --join"
             )));
         }
@@ -166,7 +166,7 @@ fn read<D: Disk>(disk: &D) -> io::Result<Content> {
     let whole = bytes.split_first_chunk().filter(|(crc, body)| **crc == crc32fast::hash(body).to_le_bytes());
     let (_, body) = whole.ok_or_else(|| {
         wrong(
-            "the identity file is damaged: it is not known whose directory this is; start with an empty directory, a \
+            "the identity file is damaged: the owner of this directory is unknown; start with an empty directory, a \
              new id and --join"
                 .to_owned(),
         )
@@ -183,7 +183,7 @@ fn remove_next<D: Disk>(disk: &D, names: &[String]) -> io::Result<()> {
 }
 
 fn busy() -> io::Error {
-    io::Error::new(io::ErrorKind::AlreadyExists, "the identity file is being written by somebody else")
+    io::Error::new(io::ErrorKind::AlreadyExists, "the identity file is being written by another process")
 }
 
 fn encode(content: Content) -> Vec<u8> {

@@ -31,7 +31,7 @@ impl Missing {
     /// What the notes of a database say.
     pub(super) fn read(store: &dyn Store) -> io::Result<Self> {
         let broken = |error: codec::CodecError| {
-            io::Error::new(io::ErrorKind::InvalidData, format!("its notes: {error}"))
+            io::Error::new(io::ErrorKind::InvalidData, format!("invalid ledger metadata: {error}"))
         };
         let gap = store.note(GAP)?.map(|bytes| codec::decode(&bytes).map_err(broken)).transpose()?.flatten();
         let start = store.note(START)?.map(|bytes| codec::decode(&bytes).map_err(broken)).transpose()?;
@@ -115,7 +115,7 @@ impl Ledger {
             }
         }
         if reached == after {
-            return Err(damaged(format!("what was sent does not follow {after}")));
+            return Err(damaged(format!("the received blocks do not continue from record {after}")));
         }
         self.note(Missing { gap: (reached < upto).then_some((reached, upto)), ..was })?;
         self.flush()

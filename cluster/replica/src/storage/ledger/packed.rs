@@ -36,7 +36,7 @@ pub fn unpack(key: Seq, packed: &[u8]) -> io::Result<Group> {
     let Some((&format, rest)) = packed.split_first() else { return Err(damaged("it is empty")) };
     let length = rest.first_chunk().map(|length| u32::from_le_bytes(*length));
     if length.is_none_or(|length| length > MAX_BYTES) {
-        return Err(damaged("its length cannot be"));
+        return Err(damaged("its length is invalid"));
     }
     let bytes = decompress_size_prepended(rest).map_err(damaged)?;
     match format {

@@ -134,7 +134,7 @@ impl SledStore {
         if done.as_ref().is_err_and(is_broken)
             && let Err(error) = self.note_damage()
         {
-            tracing::error!(%error, "cannot note that the ledger is damaged");
+            tracing::error!(%error, "cannot mark the ledger as damaged");
         }
         done
     }

@@ -186,7 +186,7 @@ impl<H: Host> Log<H> {
             memory.wait(Waiter::Caller(sender));
             Ok(())
         })?;
-        receiver.await.unwrap_or_else(|_| Err(io::Error::other("the log has ended")))
+        receiver.await.unwrap_or_else(|_| Err(io::Error::other("the log writer has stopped")))
     }
 }
 

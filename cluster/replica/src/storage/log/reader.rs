@@ -110,7 +110,7 @@ fn load_one<H: Host, F: DiskFile>(window: &mut Window<F>, place: Place) -> io::R
     let length = usize::try_from(place.length).map_err(io::Error::other)?;
     match record::read(window.fetch(place.offset, length)?) {
         Ok((Kind::Entry, payload)) => record::entry::<H>(payload).map_err(|flaw| invalid(flaw.to_string())),
-        Ok(_) => Err(invalid("no entry stands there".to_owned())),
+        Ok(_) => Err(invalid("the record there is not an entry".to_owned())),
         Err(flaw) => Err(invalid(flaw.to_string())),
     }
 }

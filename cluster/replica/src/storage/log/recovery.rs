@@ -111,7 +111,7 @@ fn renew_last<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
 fn cut_torn_tail<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
     let Some(&number) = numbers.last() else { return Ok(()) };
     let file = segment_name(number);
-    tracing::info!(%file, offset = size, "a record was being written when this member stopped; it is cut");
+    tracing::info!(%file, offset = size, "truncating a torn write at the end of the log");
     if size > 0 {
         return copy(disk, &file, &file, size);
     }
@@ -124,7 +124,7 @@ fn set_aside<D: Disk>(disk: &D, damage: &Damage, numbers: &[u64], what: &str) ->
     let Damage { file, offset, lost_from_index } = damage;
     tracing::error!(
         %file, offset, what, lost_from_index,
-        "the log is damaged: entries from lost_from_index on are lost here; the file and those after it are kept as {ASIDE}…"
+        "the log is damaged: this member has lost the entries from lost_from_index on; this segment and all later ones are kept as {ASIDE}…"
     );
     // First of all, so that a crash half-way does not make this member forget that it has forgotten.
     mark_suspect(disk, *lost_from_index)?;

@@ -108,7 +108,7 @@ impl<H: Host> Replay<H> {
             // With damage, the record that said so may be what was lost.
             if !is_damaged {
                 let first_index = self.before.map_or(0, |before| before.index + 1);
-                tracing::warn!(first_index, "the files of the log before first_index are missing");
+                tracing::warn!(first_index, "the log segments before first_index are missing");
             }
             self.memory.purged = self.before;
         }
@@ -123,7 +123,7 @@ impl<H: Host> Replay<H> {
 
     fn take(&mut self, kind: Kind, payload: &[u8], place: Place) -> Result<(), Trouble> {
         if (place.offset == 0) != (kind == Kind::Head) {
-            return damaged("the head of the segment is not where it should be");
+            return damaged("the segment header is missing or misplaced");
         }
         match kind {
             Kind::Head => self.take_head(record::value(payload)?, place.segment),
@@ -139,7 +139,7 @@ impl<H: Host> Replay<H> {
                 }
                 Ok(())
             }
-            Kind::Vote => damaged("a vote stands in the log"),
+            Kind::Vote => damaged("the segment contains a vote record"),
         }
     }
 
@@ -168,7 +168,7 @@ impl<H: Host> Replay<H> {
     fn take_entry(&mut self, id: LogIdRecord, place: Place) -> Result<(), Trouble> {
         match self.last() {
             Some(last) if last.index + 1 != id.index || last.term > id.term => damaged(format!(
-                "entry {} of term {} stands after entry {} of term {}",
+                "entry {} of term {} is out of order after entry {} of term {}",
                 id.index, id.term, last.index, last.term
             )),
             _ => {
@@ -188,7 +188,7 @@ impl<H: Host> Replay<H> {
         if index(self.last()) == index(last) {
             return Ok(());
         }
-        damaged("the log is cut after an entry that it does not have")
+        damaged("a truncation record refers to an entry that is not in the log")
     }
 
     fn purge(&mut self, upto: LogIdRecord) {

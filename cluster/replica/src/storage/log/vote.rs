@@ -40,7 +40,7 @@ pub fn load<D: Disk>(disk: &D) -> io::Result<Option<VoteRecord>> {
     };
     for name in FILES.into_iter().filter(|name| !votes.contains(&(name, newest))) {
         if damaged.contains(&name) {
-            tracing::warn!(file = name, "a copy of the vote is damaged; it is made good from the other");
+            tracing::warn!(file = name, "a copy of the vote is damaged; restoring it from the other copy");
         }
         replace(disk, name, &encode(newest))?;
     }

@@ -56,7 +56,7 @@ impl<D: Disk> Incoming<D> {
         let (head, inventory) = self.snapshots.load(self.partial.name())?;
         let file = SnapshotFile { name: self.name, head, size_bytes };
         if file.name != name_of(&file.head) {
-            return Err(broken(&file.name, "it is another one by its head"));
+            return Err(broken(&file.name, "its header does not match its name"));
         }
         let file = self.snapshots.keep(file, self.partial)?;
         *self.snapshots.loaded.lock() = Some((file.clone(), inventory));

@@ -162,7 +162,10 @@ impl<D: Disk> Snapshots<D> {
             RestoreError::Unknown(_) => unknown(name, error),
         })?;
         if inventory.digest() != head.digest || inventory.last_seq() != head.seq {
-            return Err(broken(name, "the state is not the one that its head tells of"));
+            return Err(broken(
+                name,
+                "its state does not match the digest and sequence number in its header",
+            ));
         }
         Ok((head, inventory))
     }

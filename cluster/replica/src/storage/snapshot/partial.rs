@@ -65,7 +65,7 @@ impl<D: Disk> Drop for Partial<D> {
         if !self.is_placed
             && let Err(error) = self.disk.remove(&self.name)
         {
-            tracing::warn!(file = %self.name, %error, "a file that was not finished stays until the next start");
+            tracing::warn!(file = %self.name, %error, "cannot remove a partial snapshot file; it will be removed at the next start");
         }
     }
 }

@@ -44,7 +44,7 @@ impl<F: DiskFile> Chunks<F> {
             Self { name: name.to_owned(), window, offset: 0, count: 0, is_whole: false, failure: None };
         let (magic, head): (String, SnapshotHead) =
             codec::decode(chunks.record()?).map_err(|error| unknown(name, error))?;
-        if magic == MAGIC { Ok((head, chunks)) } else { Err(broken(name, "it is no snapshot")) }
+        if magic == MAGIC { Ok((head, chunks)) } else { Err(broken(name, "it is not a snapshot file")) }
     }
 
     /// Reads what was not asked for.
