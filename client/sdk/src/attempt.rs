@@ -171,7 +171,7 @@ pub async fn send(request: RequestBuilder) -> Result<Reply, Lost> {
         error => Lost::Unknown(cause(&error)),
     })?;
     let (status, headers) = (response.status(), std::mem::take(response.headers_mut()));
-    let broke_off = |error| Lost::Unknown(format!("the answer broke off: {}", cause(&error)));
+    let broke_off = |error| Lost::Unknown(format!("the response was interrupted: {}", cause(&error)));
     Ok(Reply { status, headers, body: response.bytes().await.map_err(broke_off)? })
 }
 
@@ -197,9 +197,9 @@ fn read(node: &str, reply: Reply, is_on_behalf: bool) -> Attempt {
         Ok(problem) => of_problem(node, problem, answer, wait.map(Duration::from_secs)),
         // Something between here and the node, or a node that broke: it may have passed the request on.
         Err(_) if status.is_server_error() => {
-            Attempt::Unknown(format!("{node}: status {status} without a problem"))
+            Attempt::Unknown(format!("{node}: status {status} without problem details"))
         }
-        Err(_) => Attempt::Senseless(format!("{node}: status {status} without a problem")),
+        Err(_) => Attempt::Senseless(format!("{node}: status {status} without problem details")),
     }
 }
 
@@ -215,7 +215,7 @@ fn redirect(node: &str, headers: &HeaderMap) -> Attempt {
         .and_then(|leader| crate::nodes::address(leader).ok());
     match target {
         Some(leader) => Attempt::Elsewhere(leader),
-        None => Attempt::Senseless(format!("{node}: a redirect without a target")),
+        None => Attempt::Senseless(format!("{node}: the redirect has no valid Location header")),
     }
 }
 
@@ -248,7 +248,7 @@ pub(crate) fn cause(error: &reqwest::Error) -> String {
     let innermost =
         std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();
     if error.is_timeout() {
-        "no answer in time".to_owned()
+        "the request timed out".to_owned()
     } else {
         innermost.map_or_else(String::new, ToString::to_string)
     }

@@ -1,4 +1,5 @@
-//! A backup as it comes from a node. It repeats nothing once it has begun: one that breaks off is no backup.
+//! Downloads a backup from a node, for the CLI. A download is never retried once it has started, because a truncated backup is
+//! unusable.
 
 use std::time::Duration;
 
@@ -12,25 +13,26 @@ use crate::feed::is_for_good;
 use crate::pages::parameter;
 use crate::{Client, Error};
 
-/// A node that gives nothing for so long is gone.
+/// A node that sends no data for this long is considered dead.
 const SILENCE: Duration = Duration::from_secs(30);
 
-/// A backup that is being read.
+/// A backup download in progress.
 pub struct Download {
     node: String,
     response: Response,
 }
 
 impl Client {
-    /// A backup of the first of `nodes` that gives one: a full one, or one that goes on from that whose first line is
-    /// `since`.
+    /// Starts downloading a backup from the first of `nodes` that can serve one. The backup is full, or incremental if `since` is
+    /// the first line of an earlier backup.
     ///
     /// # Errors
     /// See [`Error`].
     pub async fn backup(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
         let since = since.map(|since| parameter("since", since)).unwrap_or_default();
         let path = format!("/cluster/backup{since}").replacen('&', "?", 1);
-        let mut last = Error::Unavailable { detail: "no node was asked".to_owned(), problem: None };
+        let mut last =
+            Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {
             let asked = self.wire().request(Method::GET, node, &path).send();
             let unavailable =
@@ -42,7 +44,7 @@ impl Client {
                     continue;
                 }
                 Err(_) => {
-                    last = unavailable("no answer in time".to_owned());
+                    last = unavailable("the request timed out".to_owned());
                     continue;
                 }
             };
@@ -59,7 +61,7 @@ impl Client {
                     let detail = format!("{node}: {}", problem.detail);
                     Error::Unavailable { detail, problem: Some(Box::new(problem)) }
                 }
-                None => unavailable(format!("status {status} without a problem")),
+                None => unavailable(format!("status {status} without problem details")),
             };
         }
         Err(last)
@@ -67,23 +69,23 @@ impl Client {
 }
 
 impl Download {
-    /// The node that it comes from.
+    /// The node that serves this backup.
     #[must_use]
     pub fn node(&self) -> &str {
         &self.node
     }
 
-    /// The next bytes; none at its end.
+    /// Returns the next chunk, or `None` at the end of the backup.
     ///
     /// # Errors
-    /// When it breaks off or falls silent.
+    /// Fails if the connection breaks or the node stops sending data.
     pub async fn next(&mut self) -> Result<Option<Bytes>, Error> {
         let failed =
             |what: String| Error::Unavailable { detail: format!("{}: {what}", self.node), problem: None };
         match timeout(SILENCE, self.response.chunk()).await {
             Ok(Ok(part)) => Ok(part),
-            Ok(Err(error)) => Err(failed(format!("the backup broke off: {}", cause(&error)))),
-            Err(_) => Err(failed("the backup has fallen silent".to_owned())),
+            Ok(Err(error)) => Err(failed(format!("the backup download was interrupted: {}", cause(&error)))),
+            Err(_) => Err(failed("the backup download timed out waiting for data".to_owned())),
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Many commands in one request, in the compact encoding. Each gets what makes a repeat of it safe before anything is
-//! sent.
+//! Sends many commands in one `/batch` request, in the binary encoding. IDs and idempotency keys are assigned before the first
+//! attempt, so that retries are safe.
 
 use holdfast_api::{BatchCommand, WireReplies};
 use holdfast_model::{Reply, codec};
@@ -11,20 +11,23 @@ use crate::calls::new_key;
 use crate::{Client, Error};
 
 impl Client {
-    /// Carries out many commands in one go, each decided by itself; one reply for each, in order. Commands that make
-    /// something get an id where theirs is nil, and those that name nothing of their own get a key, so that a repeat
-    /// within this call has one effect. One request takes up to [`holdfast_api::MAX_BATCH_COMMANDS`].
+    /// Executes many commands in one request and returns one reply per command, in order. Each command succeeds or fails
+    /// independently.
+    ///
+    /// A command that creates something gets a new ID if its ID is nil, and a command that is not idempotent gets an idempotency
+    /// key, so retries within this call take effect once. A request may contain up to [`holdfast_api::MAX_BATCH_COMMANDS`]
+    /// commands.
     ///
     /// # Errors
-    /// See [`Error`]. A refusal here is one of the whole request; that of a command is in its reply.
+    /// See [`Error`]. An error applies to the whole request; the refusal of a single command is in its reply.
     pub async fn batch(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
         commands.iter_mut().for_each(name);
         self.send_batch(&commands, true).await
     }
 
-    /// The same with commands as they are: nothing is remembered of those that have no id or key of their own, and a request
-    /// that may have been carried out is not repeated. For what the caller can repeat by itself, such as rows that are to be
-    /// there.
+    /// Executes a batch without assigning IDs or idempotency keys. The cluster does not deduplicate commands that have neither,
+    /// so the request is not retried once it may have been applied. Use this when the caller can safely retry by itself, for
+    /// example to make sure that rows exist.
     ///
     /// # Errors
     /// As [`Client::batch`].

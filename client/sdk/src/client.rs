@@ -1,4 +1,5 @@
-//! One call, however many attempts it takes.
+//! The client, its options, and the retry loop behind the typed methods: it follows redirects and backs off until a call
+//! succeeds, is refused or times out.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -19,35 +20,36 @@ use crate::fast_path::{FastPath, Tried, hold_of};
 use crate::nodes::Nodes;
 use crate::wire::Wire;
 
-/// The first wait between two attempts is random up to this, the next up to twice as much, and so on.
+/// The upper bound of the random delay before the first retry. It doubles with each retry.
 const FIRST_BACKOFF: Duration = Duration::from_millis(10);
-/// No wait between two attempts that no node asked for is longer: an election takes less than a second.
+/// The cap on the backoff, not counting a node's `Retry-After`. It is short because an election takes less than a second.
 const MAX_BACKOFF: Duration = Duration::from_millis(400);
-/// How many redirects are followed at once. Nodes that disagree about who leads could send a client around for ever.
+/// The number of consecutive redirects followed without a delay. Nodes that disagree about the leader could otherwise keep a
+/// client in a tight loop.
 const MAX_REDIRECTS: u32 = 3;
 
-/// How a client behaves.
+/// Timeouts, TLS and authentication settings of a client.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// How long a call may take with all its attempts.
+    /// The time limit for a call, including all its retries.
     pub call_timeout: Duration,
-    /// How long one attempt may take. Longer than a node gives a request by itself, so that a node which still works
-    /// answers before it is given up.
+    /// The time limit for one attempt. It should exceed the node's own request timeout, so that a healthy node responds before
+    /// the client gives up.
     pub attempt_timeout: Duration,
-    /// How long a connection may take.
+    /// The time limit for establishing a connection.
     pub connect_timeout: Duration,
-    /// A file with the authorities whose word is taken for who a node is, in PEM form: all goes over TLS then.
+    /// A PEM file with the CA certificates that verify the nodes. Setting it turns on TLS.
     pub ca: Option<PathBuf>,
-    /// Who asks, where the cluster wants to know.
+    /// The API key, for a cluster that requires authentication.
     pub api_key: Option<ApiKey>,
 }
 
-/// The secret of a caller. It is not shown by `Debug`.
+/// A secret API key. `Debug` does not print it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ApiKey(String);
 
 impl ApiKey {
-    /// The key of a text; spaces and line ends around it do not count.
+    /// Creates a key from text, ignoring surrounding whitespace.
     #[must_use]
     pub fn new(text: &str) -> Self {
         Self(text.trim().to_owned())
@@ -80,10 +82,10 @@ impl Default for Options {
     }
 }
 
-/// The longest idempotency key, in bytes of printable ASCII.
+/// The maximum length of an idempotency key, which must be printable ASCII.
 const MAX_KEY_BYTES: usize = 255;
 
-/// A client of one cluster. Cheap to clone: a handle.
+/// A client for one cluster. It is cheap to clone, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
 pub struct Client {
     inner: Arc<Inner>,
@@ -99,10 +101,10 @@ struct Inner {
 }
 
 impl Client {
-    /// A client of the cluster whose nodes are at `endpoints`, each `host:port`. Nothing is sent yet.
+    /// Creates a client for the nodes at `endpoints`, each `host:port`. It does not connect until the first request.
     ///
     /// # Errors
-    /// When there is no endpoint, one is not an address, or the authority or key of the options cannot be used.
+    /// Fails if `endpoints` is empty, an endpoint is not a valid address, or the CA file or API key cannot be used.
     pub fn new(
         endpoints: impl IntoIterator<Item = impl AsRef<str>>,
         options: Options,
@@ -112,12 +114,12 @@ impl Client {
         Ok(Self { inner: Arc::new(Inner { nodes, options }), wire, key: None, fast_path: None })
     }
 
-    /// The same client, with a key of the caller's on each change that it makes. It is for one change: a second one on
-    /// the same route is answered as a repeat of the first, or refused when it says something else. Batches carry keys
-    /// inside, and not this one.
+    /// Returns a client that sends `key` as the idempotency key of every write. Use it for one write only: a second write to the
+    /// same route is treated as a retry of the first, or refused if its content differs. Batches ignore this key, because each of
+    /// their commands carries its own.
     ///
     /// # Errors
-    /// When it is not 1 to 255 printable ASCII characters.
+    /// Fails unless the key has 1 to 255 printable ASCII characters.
     pub fn with_key(&self, key: &str) -> Result<Self, Error> {
         let is_key =
             (1..=MAX_KEY_BYTES).contains(&key.len()) && key.bytes().all(|byte| (0x20..0x7f).contains(&byte));
@@ -128,36 +130,43 @@ impl Client {
         }
     }
 
-    /// The key that the caller chose.
+    /// The idempotency key that the caller supplied.
     pub(crate) fn key(&self) -> Option<&str> {
         self.key.as_deref()
     }
 
-    /// The same client, on behalf of somebody else: it says nothing of itself, but what their own request had as
-    /// `Authorization`.
+    /// Returns a client that acts on behalf of another caller. It forwards that caller's `Authorization` header, or none, and
+    /// never sends its own API key.
     #[must_use]
     pub fn on_behalf(&self, authorization: Option<&HeaderValue>) -> Self {
         Self { wire: self.wire.on_behalf(authorization), ..self.clone() }
     }
 
-    /// The same client, whose requests say that they are sent within a span: `traceparent` as W3C Trace Context has it.
+    /// Returns a client that sends `traceparent` (W3C Trace Context) with its requests.
     #[must_use]
     pub fn within(&self, traceparent: Option<HeaderValue>) -> Self {
         Self { wire: self.wire.within(traceparent), ..self.clone() }
     }
 
-    /// The same client, for a process that passes on what many ask: small changes that are asked for at the same time travel
-    /// together, which costs client and leader a fraction, and least of all to make, sell and give back whole holds. Each is
-    /// answered as if it had gone alone, but not before the others that it went with.
+    /// Returns a client that coalesces small concurrent writes into one request, for a process that serves many callers. This
+    /// greatly reduces the cost per write for both client and leader, most of all for creating, confirming and releasing whole
+    /// holds. Each write gets the same response as if it had been sent alone, but only when all writes in its request have
+    /// finished.
     #[must_use]
-    pub fn gathered(&self) -> Self {
-        Self { wire: self.wire.gathered(), fast_path: Some(Arc::default()), ..self.clone() }
+    pub fn with_coalescing(&self) -> Self {
+        Self { wire: self.wire.with_coalescing(), fast_path: Some(Arc::default()), ..self.clone() }
     }
 
-    /// A client of other nodes, or of a service, that reaches them as this one does.
+    /// An alias of `with_coalescing`, kept for compatibility.
+    #[must_use]
+    pub fn gathered(&self) -> Self {
+        self.with_coalescing()
+    }
+
+    /// Returns a client for other nodes, or for a service, with this client's options, connection pool and credentials.
     ///
     /// # Errors
-    /// When there is no endpoint, or one is not an address.
+    /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn of(&self, endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
         let (nodes, options) = (Nodes::new(endpoints)?, self.inner.options.clone());
         Ok(Self {
@@ -168,46 +177,43 @@ impl Client {
         })
     }
 
-    /// The nodes that this client was told of.
+    /// The endpoints that this client was created with.
     #[must_use]
     pub fn endpoints(&self) -> &[String] {
         self.inner.nodes.all()
     }
 
-    /// Whether it asks without TLS and without saying who asks.
+    /// Whether the client is configured with neither TLS nor an API key.
     #[must_use]
     pub fn is_open(&self) -> bool {
         self.inner.options.ca.is_none() && self.inner.options.api_key.is_none()
     }
 
-    /// What is known of the nodes.
     pub(crate) fn nodes(&self) -> &Nodes {
         &self.inner.nodes
     }
 
-    /// A node said who leads.
+    /// Remembers the leader that a response named. An invalid address is ignored.
     pub(crate) fn learn(&self, leader: Option<&str>) {
         if let Some(leader) = leader.and_then(|leader| crate::nodes::address(leader).ok()) {
             self.inner.nodes.heard_of(&leader);
         }
     }
 
-    /// What requests are sent with.
     pub(crate) fn wire(&self) -> &Wire {
         &self.wire
     }
 
-    /// How it behaves.
     pub(crate) fn options(&self) -> &Options {
         &self.inner.options
     }
 
-    /// Looks something up, on the leader while one is known and otherwise on whichever node answers.
+    /// Sends a `GET` with retries, to the leader if one is known and otherwise to each node in turn.
     pub(crate) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Error> {
         parse(&self.call(&Call::get(path)).await?)
     }
 
-    /// Asks one node, once; it may take as long as a call.
+    /// Makes a single attempt against one node. The attempt may use the whole call timeout.
     pub(crate) async fn ask<T: DeserializeOwned>(&self, node: &str, call: &Call<'_>) -> Result<T, Error> {
         match attempt(&self.wire, node, call, self.inner.options.call_timeout).await {
             Attempt::Done { answer, .. } => parse(&answer.body),
@@ -217,13 +223,15 @@ impl Client {
                 Err(Error::Unavailable { detail, problem: None })
             }
             Attempt::Unknown(detail) => Err(Error::OutcomeUnknown(detail)),
-            Attempt::Elsewhere(leader) => Err(Error::Protocol(format!("{node} sends on to {leader}"))),
+            Attempt::Elsewhere(leader) => {
+                Err(Error::Protocol(format!("{node} unexpectedly redirected to {leader}")))
+            }
             Attempt::Senseless(detail) => Err(Error::Protocol(detail)),
         }
     }
 
-    /// Makes attempts until one succeeds, the cluster says no, or the time is over. What cannot be repeated safely is
-    /// not repeated once it may have been carried out.
+    /// Retries until the call succeeds, is refused or times out. A request that is not idempotent is not retried once it may have
+    /// been applied.
     pub(crate) async fn call(&self, call: &Call<'_>) -> Result<Bytes, Error> {
         match self.call_within(call, self.inner.options.call_timeout).await? {
             Answered::Done(answer) => Ok(answer.body),
@@ -231,8 +239,8 @@ impl Client {
         }
     }
 
-    /// Changes a hold as a whole, which its id makes safe to repeat: on the fast path where there is one, and as any other
-    /// change when nothing comes of that.
+    /// Creates, confirms or releases a whole hold, which its ID makes idempotent. Tries the fast path first if it is enabled, and
+    /// falls back to the ordinary route if that gives no final result.
     pub(crate) async fn change_hold<B: Serialize>(
         &self,
         path: &str,
@@ -270,12 +278,12 @@ impl Client {
         }
     }
 
-    /// The same within a time of its own.
+    /// Runs the retry loop with the given time limit in place of the call timeout.
     pub(crate) async fn call_within(&self, call: &Call<'_>, time: Duration) -> Result<Answered, Error> {
         self.call_until(call, Instant::now() + time, Seen::default()).await
     }
 
-    /// The same until a moment, after attempts that met with what was `seen`.
+    /// Runs the retry loop until `deadline`. `seen` holds the results of earlier attempts at the same call.
     async fn call_until(
         &self,
         call: &Call<'_>,
@@ -287,7 +295,7 @@ impl Client {
         if let Some(wait) = seen.asked_wait.take()
             && !pace.wait(Some(wait)).await
         {
-            "the node is full".clone_into(&mut seen.detail);
+            "the node is overloaded".clone_into(&mut seen.detail);
             return Err(seen.into_error(false));
         }
         loop {
@@ -308,7 +316,7 @@ impl Client {
                 }
                 Attempt::Senseless(detail) => return Err(Error::Protocol(detail)),
                 Attempt::Elsewhere(leader) => {
-                    seen.detail = format!("{node}: {leader} leads");
+                    seen.detail = format!("{node}: redirected to the leader {leader}");
                     if leader == node {
                         nodes.failed(&node);
                     } else {
@@ -340,23 +348,23 @@ impl Client {
     }
 }
 
-/// What the cluster said in the end.
+/// The response that ends a call.
 pub(crate) enum Answered {
-    /// It did it.
+    /// The request succeeded.
     Done(Answer),
-    /// It said no, for good.
+    /// The request was refused, and a retry would not help.
     Refused(Box<Problem>, Answer),
 }
 
-/// What the attempts of a call have met with.
+/// What the failed attempts of a call have returned so far.
 #[derive(Default)]
 struct Seen {
-    /// The last of it.
+    /// A description of the latest failure.
     detail: String,
     problem: Option<Box<Problem>>,
-    /// Once an attempt may have been carried out, that stays so, whatever later ones say.
+    /// Set once an attempt may have been applied. Later failures never clear it.
     unknown: Option<String>,
-    /// How long the node wants to be left alone now.
+    /// The delay that the node requested with `Retry-After`.
     asked_wait: Option<Duration>,
 }
 
@@ -369,8 +377,7 @@ impl Seen {
     }
 }
 
-/// How fast attempts follow each other: with full jitter, so that clients which failed together do not come back
-/// together.
+/// Exponential backoff with full jitter, so that clients that failed together do not retry together.
 pub(crate) struct Pace {
     deadline: Instant,
     backoff: Duration,
@@ -378,7 +385,7 @@ pub(crate) struct Pace {
 }
 
 impl Pace {
-    /// For what may take so long from now.
+    /// Creates a backoff whose deadline is `time` from now.
     pub(crate) fn within(time: Duration) -> Self {
         Self::new(Instant::now() + time)
     }
@@ -387,13 +394,14 @@ impl Pace {
         Self { deadline, backoff: FIRST_BACKOFF, redirects: 0 }
     }
 
-    /// Whether a redirect may be followed without a wait.
+    /// Counts a redirect and returns whether it may be followed without a delay.
     fn follow(&mut self) -> bool {
         self.redirects += 1;
         self.redirects <= MAX_REDIRECTS && Instant::now() < self.deadline
     }
 
-    /// Waits before the next attempt, at least as long as a node asked. False when that would be past the deadline.
+    /// Sleeps before the next attempt, for `at_least` plus jitter. Returns false without sleeping if that would reach the
+    /// deadline.
     pub(crate) async fn wait(&mut self, at_least: Option<Duration>) -> bool {
         let jitter = self.backoff.mul_f64(fastrand::f64());
         let wait = at_least.unwrap_or_default() + jitter;
@@ -407,14 +415,14 @@ impl Pace {
     }
 }
 
-/// A body as JSON.
+/// Serializes a request body as JSON.
 pub(crate) fn payload<B: Serialize>(body: &B) -> Result<Payload, Error> {
     let bytes = serde_json::to_vec(body)
-        .map_err(|error| Error::Invalid(format!("the body cannot be written: {error}")))?;
+        .map_err(|error| Error::Invalid(format!("cannot serialize the request body: {error}")))?;
     Ok(Payload::Json(bytes.into()))
 }
 
-/// The answer in a body.
+/// Parses a JSON response body.
 pub(crate) fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Error> {
     serde_json::from_slice(body).map_err(|error| Error::Protocol(error.to_string()))
 }

@@ -1,35 +1,34 @@
-//! What can come of a call that did not succeed.
+//! The error type of every SDK call. Its variants tell the caller whether a failed write may have been applied.
 
 use holdfast_api::Problem;
 
-/// Why a call did not succeed.
+/// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The client was set up wrongly; nothing was sent.
+    /// The client's configuration or an argument is invalid. Nothing was sent.
     #[error("{0}")]
     Invalid(String),
-    /// The cluster said no. Nothing was changed, and asking again changes nothing either.
+    /// The cluster refused the request. Nothing was changed, and retrying will not help.
     #[error("{}: {}", .0.code.as_str(), .0.detail)]
     Refused(Box<Problem>),
-    /// No node took the request in the time that it had. Nothing was changed.
+    /// No node accepted the request before the timeout. Nothing was changed.
     #[error("the cluster is not available: {detail}")]
     Unavailable {
-        /// What the last attempt met with.
+        /// Why the last attempt failed.
         detail: String,
-        /// What the last node to answer said, when one did.
+        /// The last problem that a node returned, if any.
         problem: Option<Box<Problem>>,
     },
-    /// The request was sent, and it is not known whether it was carried out. Repeating it under the same id or key is
-    /// safe.
-    #[error("it is not known whether the request was carried out: {0}")]
+    /// The request was sent and may or may not have been applied. It is safe to retry with the same ID or idempotency key.
+    #[error("the request may or may not have been applied: {0}")]
     OutcomeUnknown(String),
-    /// A node answered what the contract does not provide for. Whether anything was changed is not known.
-    #[error("the answer makes no sense: {0}")]
+    /// A node sent a response that violates the API contract. The request may or may not have been applied.
+    #[error("invalid response: {0}")]
     Protocol(String),
 }
 
 impl Error {
-    /// What the cluster said, when it said something.
+    /// The problem that the cluster returned, if any.
     #[must_use]
     pub fn problem(&self) -> Option<&Problem> {
         match self {
@@ -39,7 +38,7 @@ impl Error {
         }
     }
 
-    /// The same, with what the caller can do about an outcome that is not known.
+    /// Appends `advice` to the message if the outcome is unknown. Other errors are returned unchanged.
     #[must_use]
     pub fn about(self, advice: &str) -> Self {
         match self {
@@ -49,7 +48,7 @@ impl Error {
         }
     }
 
-    /// Whether the same call may succeed later: no node took it, or its outcome is not known.
+    /// Whether a retry may succeed: no node accepted the request, or its outcome is unknown.
     #[must_use]
     pub const fn may_pass(&self) -> bool {
         match self {

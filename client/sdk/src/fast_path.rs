@@ -45,7 +45,7 @@ impl FastPath {
         }
         match tokio::time::timeout(timeout, answered).await {
             Ok(tried) => tried.unwrap_or(Tried::NotDone),
-            Err(_) => Tried::Unknown("no answer in time".to_owned()),
+            Err(_) => Tried::Unknown("the request timed out".to_owned()),
         }
     }
 
@@ -93,7 +93,7 @@ impl FastPath {
 pub fn hold_of(reply: Reply) -> Option<Result<Hold, Error>> {
     match reply.result {
         Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),
-        Ok(other) => Some(Err(Error::Protocol(format!("a hold was changed, and the answer is {other:?}")))),
+        Ok(other) => Some(Err(Error::Protocol(format!("expected a hold in the reply, got {other:?}")))),
         // The hold's `state` is not part of these refusals. They changed nothing, so repeating the command is safe.
         Err(Refusal::HoldReleased { .. } | Refusal::HoldExpired { .. }) => None,
         Err(refusal) => {

@@ -1,5 +1,5 @@
-//! The feed as a stream that outlives nodes: it comes again at the next one, goes on where it was, and gives each record
-//! once.
+//! The change feed as a stream that survives node failures. It reconnects to the next node, resumes from its cursor and drops
+//! duplicates, so the caller sees each record once.
 
 use futures_util::stream::{self, Stream};
 use holdfast_api::{Cursor, ErrorCode, FeedLine, Problem, Record};
@@ -11,36 +11,36 @@ use crate::lines::{Lines, Opened};
 use crate::pages::parameter;
 use crate::{Client, Error};
 
-/// Which records are wanted; an empty list stands for all.
+/// Selects feed records. An empty list matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct FeedFilter {
-    /// Of these stores.
+    /// Only records of these stores.
     pub stores: Vec<StoreId>,
-    /// Of these items.
+    /// Only records of these items.
     pub items: Vec<ItemId>,
-    /// Of these kinds, such as `SOLD`.
+    /// Only records of these kinds, such as `SOLD`.
     pub kinds: Vec<String>,
 }
 
-/// What a feed gives.
+/// An item of the feed stream.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FeedEvent {
-    /// Something has happened.
+    /// A ledger record that matches the filter.
     Record {
-        /// Right after it.
+        /// The position right after this record.
         cursor: Cursor,
-        /// What.
+        /// The record.
         record: Box<Record>,
     },
-    /// Nothing that is wanted has happened up to here.
+    /// A progress marker: there are no further matching records up to its cursor.
     Bookmark {
-        /// Here.
+        /// The position that the feed has reached.
         cursor: Cursor,
     },
 }
 
 impl FeedEvent {
-    /// Where the feed is after it: a subscription that starts here goes on with what follows.
+    /// The position after this event. Subscribe with it to resume at the next record.
     #[must_use]
     pub const fn cursor(&self) -> &Cursor {
         match self {
@@ -49,42 +49,43 @@ impl FeedEvent {
     }
 }
 
-/// Why a feed does not go on.
+/// Why the feed failed.
 #[derive(Debug, thiserror::Error)]
 pub enum FeedError {
-    /// The ledger no longer reaches back to the cursor: start from a snapshot. It is over.
+    /// The records after the cursor have been trimmed from the ledger. The stream ends; start again from a snapshot.
     #[error("the ledger no longer reaches back that far: it starts at {oldest}")]
     Compacted {
-        /// The oldest sequence that is kept.
+        /// The oldest retained sequence number.
         oldest: u64,
     },
-    /// The cursor is ahead of all that has happened: the cluster has lost what it was made of, or it is of another one.
-    /// Start from a snapshot. It is over.
-    #[error("the cursor is ahead of all that has happened: the last sequence is {last}")]
+    /// The cursor is past the end of the ledger: the cluster has lost records, or the cursor is from another cluster. The stream
+    /// ends; start again from a snapshot.
+    #[error("the cursor is ahead of the ledger: the last sequence is {last}")]
     Ahead {
-        /// The last sequence.
+        /// The ledger's last sequence number.
         last: u64,
     },
-    /// The cursor is of another history than the cluster's: start from a snapshot. It is over.
-    #[error("the cursor is of another epoch than {epoch}")]
+    /// The cursor is from another epoch, that is, from another history than the cluster's. The stream ends; start again from a
+    /// snapshot.
+    #[error("the cursor is from another epoch: the cluster's epoch is {epoch}")]
     OtherEpoch {
         /// The cluster's epoch.
         epoch: String,
     },
-    /// No node has served the feed for as long as a call may take, or, when it is [`Error::Refused`], one cannot. The
-    /// former is told again and again: the stream goes on trying when it is asked for more.
+    /// No node has served the feed within the call timeout, or a node refused the subscription ([`Error::Refused`]). A refusal
+    /// ends the stream. After a timeout the stream keeps reconnecting when it is polled, and may report this error again.
     #[error(transparent)]
     Client(#[from] Error),
 }
 
 impl FeedError {
-    /// Whether the stream is over. Otherwise it goes on trying when it is asked for more.
+    /// Whether this error ends the stream. If not, the stream keeps reconnecting when it is polled.
     #[must_use]
     pub const fn is_final(&self) -> bool {
         !matches!(self, Self::Client(Error::Unavailable { .. }))
     }
 
-    /// What a problem means for a feed; none when another node, or the same one later, may serve it.
+    /// Converts a problem into a final error. Returns `None` if another node, or the same node later, may serve the feed.
     fn of(problem: &Problem) -> Option<Self> {
         let number = |name: &str| problem.more.get(name).and_then(Value::as_u64).unwrap_or_default();
         match problem.code {
@@ -100,16 +101,16 @@ impl FeedError {
     }
 }
 
-/// Whether no other node would say anything else.
+/// Whether every node would return the same error, so that failing over is pointless.
 pub(crate) const fn is_for_good(code: ErrorCode) -> bool {
     !code.retryable() && code.status() < 500
 }
 
 impl Client {
-    /// Follows the feed from `after` on, or from now on when there is none. Each record comes once, in order, whichever
-    /// nodes come and go; bookmarks tell how far it is while nothing that is wanted happens.
+    /// Streams the feed after the cursor `after`, or from now if it is `None`. Each record is delivered once and in order, even
+    /// when nodes fail. Bookmarks report progress while no record matches the filter.
     ///
-    /// Whoever keeps the cursor of the last event that it has dealt with goes on from there in another life.
+    /// To resume after a restart, store the cursor of the last event that was processed and pass it as `after`.
     pub fn subscribe(
         &self,
         after: Option<Cursor>,
@@ -142,29 +143,31 @@ fn query(filter: &FeedFilter) -> String {
 struct Subscription {
     client: Client,
     is_filtered: bool,
-    /// The filter's parameters.
+    /// The filter, encoded as query parameters.
     query: String,
-    /// All up to here was given; none until a node has said where now is.
+    /// Everything up to this cursor has been delivered. Without a starting cursor, it is `None` until a node reports its
+    /// position.
     after: Option<Cursor>,
     turn: usize,
     open: Option<Open>,
-    /// Since when no node has served.
+    /// The backoff for the current outage, or `None` while the feed is being served.
     pace: Option<Pace>,
     is_over: bool,
 }
 
 struct Open {
     lines: Lines,
-    /// A node that greets and says no more is no better than none.
+    /// Whether the opening bookmark has arrived. That line does not reset the backoff, because a node that fails right after it
+    /// is not serving the feed.
     is_greeted: bool,
 }
 
-/// What a line means.
+/// What to do with a line of the feed.
 enum Said {
     Event(FeedEvent),
-    /// It was given before.
+    /// The line has already been delivered.
     Known,
-    /// The node cannot go on, in words.
+    /// The stream from this node is unusable, for the given reason. The subscription fails over.
     Broken(String),
     Over(FeedError),
 }
@@ -225,7 +228,7 @@ impl Subscription {
         }
     }
 
-    /// The next node has its turn, after a wait.
+    /// Backs off and moves on to the next node. Fails if the outage has lasted for the call timeout.
     async fn failed(&mut self, detail: String, problem: Option<Box<Problem>>) -> Result<(), FeedError> {
         self.open = None;
         self.turn += 1;
@@ -243,24 +246,24 @@ impl Subscription {
             FeedLine { error: Some(problem), .. } => {
                 return FeedError::of(&problem).map_or_else(|| Said::Broken(problem.detail), Said::Over);
             }
-            FeedLine { cursor: None, .. } => return Said::Broken("a line without a cursor".to_owned()),
+            FeedLine { cursor: None, .. } => return Said::Broken("a feed line has no cursor".to_owned()),
             FeedLine { cursor: Some(cursor), record, .. } => (cursor, record),
         };
         if record.as_ref().is_some_and(|record| record.seq() != cursor.seq) {
-            return Said::Broken(format!("the record at {cursor} is another one"));
+            return Said::Broken(format!("the record at {cursor} has a different sequence number"));
         }
         if let Some(after) = &self.after {
             if after.epoch.is_some() && after.epoch != cursor.epoch {
-                return Said::Broken(format!("{cursor} is of another epoch than {after}"));
+                return Said::Broken(format!("{cursor} is from another epoch than {after}"));
             }
             let next = after.seq + u64::from(record.is_some());
             if cursor.seq < next {
-                // A cursor that says of which history it is is worth more than one that does not.
+                // Keep the position but adopt the epoch, so that a later change of epoch is detected.
                 self.after = Some(Cursor { epoch: cursor.epoch, seq: after.seq });
                 return Said::Known;
             }
             if cursor.seq > next && !self.is_filtered {
-                return Said::Broken(format!("what comes between {after} and {cursor} is missing"));
+                return Said::Broken(format!("the records between {after} and {cursor} are missing"));
             }
         }
         self.after = Some(cursor.clone());

@@ -59,8 +59,8 @@ impl<T, A> Lanes<T, A> {
 /// The answers that were read, and what to tell those for whom there is none.
 pub fn answers<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
     match read {
-        Ok(answers) => (answers, "the answer is missing".to_owned()),
-        Err(error) => (Vec::new(), format!("an answer to several requests makes no sense: {error}")),
+        Ok(answers) => (answers, "the coalesced response has no entry for this request".to_owned()),
+        Err(error) => (Vec::new(), format!("cannot decode the coalesced response: {error}")),
     }
 }
 

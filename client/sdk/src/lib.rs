@@ -1,12 +1,12 @@
-//! Client of a Holdfast cluster.
+//! A client for a Holdfast cluster.
 //!
-//! It learns who leads from the first answer and then talks to the leader; it finds the next one when that dies, and
-//! tries again only what is safe to repeat. Every change carries an id of its own or an idempotency key, made once and
-//! kept over all attempts, so a change that was sent twice has one effect.
+//! `Client` discovers the leader from the first response and sends later requests straight to it. If the leader fails, the
+//! client finds the new one. It retries only requests that are safe to retry: a write carries its own ID or an idempotency key,
+//! generated once and reused for every attempt, so it takes effect once even if it is sent twice.
 //!
-//! Where a change names a hold, a transfer, an order or a store's event, that name makes a repeat safe and no key is sent: the
-//! cluster remembers keys in bounded room, which is for changes that have nothing else. A *part* of a hold or transfer
-//! is such a change.
+//! A write that identifies a hold, a transfer, an order or a store event is idempotent through that ID and is sent without a key.
+//! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
+//! of a hold or receiving *part* of a transfer.
 
 mod attempt;
 mod backup;

@@ -44,7 +44,7 @@ impl Lines {
         let response = match timeout(patience, request).await {
             Ok(Ok(response)) => response,
             Ok(Err(error)) => return Opened::Failed(format!("{node}: {}", cause(&error))),
-            Err(_) => return Opened::Failed(format!("{node}: no answer in time")),
+            Err(_) => return Opened::Failed(format!("{node}: the request timed out")),
         };
         let status = response.status();
         if status.is_success() {
@@ -54,9 +54,9 @@ impl Lines {
         match timeout(patience, response.bytes()).await {
             Ok(Ok(body)) => match serde_json::from_slice(&body) {
                 Ok(problem) => Opened::Refused(Box::new(problem)),
-                Err(_) => Opened::Failed(format!("{node}: status {status} without a problem")),
+                Err(_) => Opened::Failed(format!("{node}: status {status} without problem details")),
             },
-            Ok(Err(_)) | Err(_) => Opened::Failed(format!("{node}: the answer broke off")),
+            Ok(Err(_)) | Err(_) => Opened::Failed(format!("{node}: the response was interrupted")),
         }
     }
 
@@ -71,18 +71,18 @@ impl Lines {
                 self.searched = 0;
                 return serde_json::from_slice(&line)
                     .map(Some)
-                    .map_err(|error| self.failed(&format!("a line cannot be read: {error}")));
+                    .map_err(|error| self.failed(&format!("cannot parse a line of the stream: {error}")));
             }
             self.searched = self.buffer.len();
             if self.searched > MAX_LINE_BYTES {
-                return Err(self.failed("a line has no end"));
+                return Err(self.failed("a line of the stream is too long"));
             }
             match timeout(SILENCE, self.response.chunk()).await {
                 Ok(Ok(Some(bytes))) => self.buffer.extend_from_slice(&bytes),
                 Ok(Ok(None)) if self.buffer.is_empty() => return Ok(None),
                 Ok(Ok(None)) => return Err(self.failed("the stream ended within a line")),
                 Ok(Err(error)) => return Err(self.failed(&cause(&error))),
-                Err(_) => return Err(self.failed("the stream has fallen silent")),
+                Err(_) => return Err(self.failed("the stream timed out waiting for data")),
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Pages as streams: the next one is fetched when its first record is asked for.
+//! Presents paginated routes as streams. A page is fetched only when the stream is polled for its first record.
 
 use std::collections::VecDeque;
 
@@ -12,20 +12,19 @@ use serde::de::DeserializeOwned;
 
 use crate::{Client, Error};
 
-/// Records in a page.
 const PAGE: usize = 1000;
 
-/// Records in a page where one may be large.
+/// The page size for dead letters, which may be large.
 const FEW: usize = 20;
 
-/// Where a stream is.
+/// The unread records of the current page, and the position of the next page.
 struct Cursor<T> {
     ready: VecDeque<T>,
-    /// Where the next page starts; none when this was the last.
+    /// Where the next page starts: `Some(None)` for the beginning, and `None` after the last page.
     next: Option<Option<u64>>,
 }
 
-/// A page, as its records and where the next one starts.
+/// A response that consists of records and the position of the next page.
 trait Paged: DeserializeOwned {
     type Record;
     fn split(self) -> (Vec<Self::Record>, Option<u64>);
@@ -66,7 +65,8 @@ impl Paged for DeadLetterPage {
     }
 }
 
-/// A parameter of a query. What an id may have stands for itself there, but for the plus sign; nothing else does.
+/// Formats `&name=value` with the value percent-encoded. Characters that are valid in an ID stay as they are, except for the plus
+/// sign.
 pub(crate) fn parameter(name: &str, value: &str) -> String {
     let mut text = format!("&{name}=");
     for byte in value.bytes() {
@@ -80,23 +80,23 @@ pub(crate) fn parameter(name: &str, value: &str) -> String {
 }
 
 impl Client {
-    /// A store's rows, in the order in which they came to be.
+    /// Streams a store's rows, in creation order.
     pub fn rows_of_store(&self, store: &StoreId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
         self.pages::<RowPage>(format!("/inventory/{store}/items?limit={PAGE}"), "after", None)
     }
 
-    /// An item's rows in all stores.
+    /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
         self.pages::<RowPage>(format!("/items/{item}?limit={PAGE}"), "after", None)
     }
 
-    /// Orders, in the order in which they were placed; only those of a status, or of `REFUND_DUE`, when one is given.
+    /// Streams orders in the order they were placed. `status` optionally filters by an order status or by `REFUND_DUE`.
     pub fn orders(&self, status: Option<&str>) -> impl Stream<Item = Result<Order, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
         self.pages::<OrderPage>(format!("/orders?limit={PAGE}{status}"), "after", None)
     }
 
-    /// Webhook subscriptions, of a store when one is given; with their secrets for whoever is to sign with them.
+    /// Streams webhook subscriptions, optionally of one store. `with_secrets` includes their signing secrets.
     pub fn subscriptions(
         &self,
         store: Option<&StoreId>,
@@ -108,8 +108,7 @@ impl Client {
         self.pages::<SubscriptionPage>(path, "after", None)
     }
 
-    /// Some dead letters, of a store when one is given, in the order in which they came; `after` is the `next` of the page
-    /// before.
+    /// Returns a page of dead letters, oldest first, optionally of one store. `after` is the `next` of the previous page.
     ///
     /// # Errors
     /// See [`Error`].
@@ -124,7 +123,7 @@ impl Client {
         self.get(&format!("/dead-letters?limit={limit}{store}{after}")).await
     }
 
-    /// Dead letters, with a status when one is given, in the order in which they came.
+    /// Streams dead letters, oldest first, optionally filtered by status.
     pub fn dead_letters(
         &self,
         status: Option<&str>,
@@ -133,8 +132,8 @@ impl Client {
         self.pages::<DeadLetterPage>(format!("/dead-letters?limit={FEW}{status}"), "after", None)
     }
 
-    /// Records of the ledger after a sequence, oldest first, up to the last one that has happened; only a store's, or an item's,
-    /// when one is given.
+    /// Streams the ledger records after the sequence number `after`, oldest first, and stops at the end of the ledger. `store`
+    /// and `item` are optional filters.
     pub fn movements(
         &self,
         after: u64,
@@ -146,7 +145,7 @@ impl Client {
         self.pages::<MovementPage>(format!("/movements?limit={PAGE}{store}{item}"), "after", Some(after))
     }
 
-    /// A row's movements, newest first.
+    /// Streams a row's movements, newest first.
     pub fn history(
         &self,
         store: &StoreId,

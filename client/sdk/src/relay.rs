@@ -1,5 +1,5 @@
-//! Requests of somebody else, passed on to the leader and answered as it answers, for services that stand between a
-//! caller and the cluster.
+//! Forwards a caller's request to the leader and returns the response unchanged. It is for services that act as a proxy in front
+//! of the cluster.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use crate::attempt::{Answer, Call, Payload};
 use crate::client::{Answered, payload};
 use crate::{Client, Error};
 
-/// A request that is passed on.
+/// A request to forward to the cluster.
 #[derive(Debug)]
 pub struct Relay {
     method: Method,
@@ -20,17 +20,17 @@ pub struct Relay {
 }
 
 impl Relay {
-    /// A look at `path`, which may have a query, within `time`.
+    /// A `GET` of `path`, which may include a query, with the time limit `time`.
     #[must_use]
     pub fn get(path: impl Into<String>, time: Duration) -> Self {
         Self { method: Method::GET, path: path.into(), payload: Payload::None, time }
     }
 
-    /// A change, within `time`. It must be safe to repeat: it names what it makes or ends, or the client carries a key
-    /// ([`Client::with_key`]).
+    /// A write with the time limit `time`. It may be retried, so it must be idempotent: either it carries the ID of what it
+    /// creates or ends, or the client has an idempotency key ([`Client::with_key`]).
     ///
     /// # Errors
-    /// When the body cannot be written.
+    /// Fails if the body cannot be serialized.
     pub fn change<B: Serialize>(
         method: Method,
         path: impl Into<String>,
@@ -42,10 +42,10 @@ impl Relay {
 }
 
 impl Client {
-    /// Passes a request on until a node answers it for good; a refusal is an answer.
+    /// Forwards a request, retrying until a node gives a final response. A refusal is returned as a response.
     ///
     /// # Errors
-    /// When no node took it, or its outcome is not known; never [`Error::Refused`].
+    /// Fails if no node accepted the request or its outcome is unknown. Never returns [`Error::Refused`].
     pub async fn relay(&self, relay: &Relay) -> Result<Answer, Error> {
         let Relay { method, path, payload, time } = relay;
         let call = Call {

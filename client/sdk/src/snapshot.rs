@@ -1,4 +1,5 @@
-//! A snapshot of the stock, which a consumer of the feed starts from, or of the open holds.
+//! Streams a consistent snapshot of the stock rows or of the open holds. A feed consumer loads a snapshot and then subscribes
+//! from its cursor.
 
 use futures_util::stream::{self, Stream};
 use holdfast_api::{Hold, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
@@ -10,15 +11,15 @@ use crate::lines::{Lines, Opened};
 use crate::pages::parameter;
 use crate::{Client, Error};
 
-/// A snapshot that is being read.
+/// A snapshot whose rows have not been read yet.
 pub struct Snapshot {
-    /// What it says of itself: the feed goes on from its cursor.
+    /// The snapshot's header. Subscribe to the feed from its cursor.
     pub head: SnapshotHead,
     lines: Lines,
 }
 
 impl Client {
-    /// The rows of a store, or of all, as they are at one sequence.
+    /// Opens a snapshot of one store's rows, or of all rows, as of a single sequence number.
     ///
     /// # Errors
     /// See [`Error`].
@@ -26,7 +27,8 @@ impl Client {
         self.snapshot_at(&format!("/snapshot{}", of_store(store)).replacen('&', "?", 1)).await
     }
 
-    /// The open holds, as they are at one sequence, with the lines that still reserve something of a store, or of any.
+    /// Streams the open holds as of a single sequence number. Each hold lists the lines that still reserve stock, in `store` if
+    /// one is given.
     ///
     /// # Errors
     /// See [`Error`].
@@ -50,7 +52,7 @@ impl Client {
             let (detail, problem) = match opened {
                 Opened::Open(mut lines) => match lines.next().await {
                     Ok(Some(SnapshotLine::Snapshot(head))) => return Ok(Snapshot { head, lines }),
-                    Ok(_) => (lines.failed("a snapshot without a head"), None),
+                    Ok(_) => (lines.failed("the snapshot has no header line"), None),
                     Err(detail) => (detail, None),
                 },
                 Opened::Refused(problem) if is_for_good(problem.code) => return Err(Error::Refused(problem)),
@@ -70,7 +72,7 @@ fn of_store(store: Option<&StoreId>) -> String {
 }
 
 impl Snapshot {
-    /// The rows. A snapshot that was cut off ends with an error, never like a whole one; begin another then.
+    /// Streams the rows. A truncated snapshot always ends with an error; open a new snapshot in that case.
     pub fn into_rows(self) -> impl Stream<Item = Result<Row, Error>> + Unpin {
         self.into_lines(
             |line| if let SnapshotLine::Row(row) = line { Ok(*row) } else { Err(line) },
@@ -78,7 +80,7 @@ impl Snapshot {
         )
     }
 
-    /// What `of_line` finds in its lines, which must be as many as its end says.
+    /// Streams the records that `of_line` extracts, and checks their number against the count in the end line.
     fn into_lines<T: Send + 'static>(
         self,
         of_line: fn(SnapshotLine) -> Result<T, SnapshotLine>,
@@ -94,11 +96,13 @@ impl Snapshot {
                 Some(Err(SnapshotLine::Error(problem))) => {
                     Err(Error::Unavailable { detail: lines.failed(&problem.detail), problem: Some(problem) })
                 }
-                Some(Err(SnapshotLine::End(_))) => Err(Error::Protocol(
-                    lines.failed(&format!("a snapshot ends after {count} lines, and had more")),
-                )),
-                Some(Err(_)) => Err(Error::Protocol(lines.failed("a line does not belong into a snapshot"))),
-                None => Err(cut_off(lines.failed("the snapshot was cut off"))),
+                Some(Err(SnapshotLine::End(_))) => Err(Error::Protocol(lines.failed(&format!(
+                    "the snapshot has {count} records, but its end line reports a different number"
+                )))),
+                Some(Err(_)) => {
+                    Err(Error::Protocol(lines.failed("the snapshot contains an unexpected line")))
+                }
+                None => Err(cut_off(lines.failed("the snapshot is truncated"))),
             }
         }))
     }

@@ -42,7 +42,7 @@ impl Together {
         match tokio::time::timeout(timeout, answered).await {
             Ok(Ok(answer)) => Some(answer),
             Ok(Err(_)) => None,
-            Err(_) => Some(Err(Lost::Unknown("no answer in time".to_owned()))),
+            Err(_) => Some(Err(Lost::Unknown("the request timed out".to_owned()))),
         }
     }
 

@@ -1,4 +1,4 @@
-//! What the sync service has of the stock.
+//! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
 use holdfast_model::{ItemId, StoreId};
 use serde::Deserialize;
@@ -6,57 +6,57 @@ use serde::Deserialize;
 use crate::pages::parameter;
 use crate::{Client, Error};
 
-/// A stock row as the sync service has it.
+/// A stock row in the sync service's view.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ViewRow {
-    /// The item.
+    /// The item ID.
     pub item_id: String,
     /// On hand − reserved.
     pub available: i64,
-    /// Held for somebody.
+    /// Units reserved by holds.
     pub reserved: u64,
     /// The row's change counter.
     pub version: u64,
-    /// The row's last movement.
+    /// The sequence number of the row's last movement.
     pub last_seq: u64,
-    /// Units that are never sold to holds.
+    /// Units that holds may not reserve.
     pub safety_stock: u64,
-    /// Units that may be sold before they are there.
+    /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
-    /// The row takes no new holds.
+    /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
 }
 
-/// Some of a store's rows, as they stood together.
+/// A consistent page of one store's rows.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ViewPage {
-    /// The last record of the feed in the view.
+    /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
     /// How far the view is behind the cluster, in milliseconds.
     pub lag_ms: u64,
-    /// The rows, in the order of the items' names.
+    /// The rows, ordered by item ID.
     pub rows: Vec<ViewRow>,
-    /// Give this as `after` for the next page; none when this was the last.
+    /// Pass this as `after` to get the next page. It is `None` on the last page.
     pub next: Option<ItemId>,
 }
 
-/// A client of the sync service.
+/// A client for the sync service.
 #[derive(Debug, Clone)]
 pub struct SyncService(Client);
 
 impl SyncService {
-    /// A client of the service at `address`, `host:port`, which it reaches as `client` does the cluster. Nothing is sent
-    /// yet.
+    /// Creates a client for the service at `address` (`host:port`), with the options and credentials of `client`. It does not
+    /// connect until the first request.
     ///
     /// # Errors
-    /// When it is not an address.
+    /// Fails if `address` is not a valid address.
     pub fn new(address: &str, client: &Client) -> Result<Self, Error> {
         client.of([address]).map(Self)
     }
 
-    /// Some of a store's rows, those after `after`; an unknown store has none.
+    /// Returns the page of a store's rows that follows the item `after`. An unknown store has no rows.
     ///
     /// # Errors
     /// See [`Error`].

@@ -58,7 +58,7 @@ fn client(config: &ClientConfig, connect_timeout: Duration) -> Result<reqwest::C
         .connect_timeout(connect_timeout)
         .pool_idle_timeout(CLIENT_IDLE_LIMIT)
         .build()
-        .map_err(|error| Error::Invalid(format!("no HTTP client: {error}")))
+        .map_err(|error| Error::Invalid(format!("cannot create the HTTP client: {error}")))
 }
 
 impl Wire {
@@ -94,7 +94,7 @@ impl Wire {
     }
 
     /// The same, whose small changes travel together.
-    pub fn gathered(&self) -> Self {
+    pub fn with_coalescing(&self) -> Self {
         Self { together: Some(Arc::default()), ..self.clone() }
     }
 

@@ -1,4 +1,4 @@
-//! Bodies of this service's answers and messages.
+//! The JSON bodies of this service's responses and webhook messages. Their doc comments appear in the OpenAPI document.
 
 use holdfast_api::{Cursor, Epoch, Problem};
 use holdfast_sdk::model::StoreId;
@@ -9,43 +9,43 @@ use serde_json::value::RawValue;
 use crate::push::Standing;
 use crate::view::{Page, ResetReason, Row};
 
-/// The cursor of a sequence as it is written.
+/// Formats the cursor for a sequence number in an epoch.
 pub fn cursor(epoch: &Epoch, seq: u64) -> String {
     Cursor::new(epoch.clone(), seq).to_string()
 }
 
-/// A stock row of the view.
+/// A stock row in the view.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct RowBody {
-    /// The store.
+    /// The store ID.
     pub store_id: String,
-    /// The item.
+    /// The item ID.
     pub item_id: String,
     /// On hand − reserved.
     pub available: i64,
-    /// Held for somebody.
+    /// Units reserved by holds.
     pub reserved: u64,
-    /// Physically present, as far as is known; negative when goods are owed.
+    /// Units physically present, as far as is known. Negative when goods are owed.
     pub on_hand: i64,
-    /// What a hold could claim; 0 for a retired row.
+    /// Units that a new hold could reserve. Always 0 for a retired row.
     pub sellable: i64,
     /// The row's change counter.
     pub version: u64,
-    /// The row's last movement: of two balances the one with the higher sequence counts.
+    /// The sequence number of the row's last movement. Of two balances, the one with the higher number is newer.
     pub last_seq: u64,
-    /// Units that are never sold to holds.
+    /// Units that holds may not reserve.
     pub safety_stock: u64,
-    /// Units that may be sold before they are there.
+    /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
-    /// More is promised or gone than stock and backorder limit bear.
+    /// Whether more is reserved or sold than the stock and the backorder limit cover.
     pub oversold: bool,
-    /// The row takes no new holds.
+    /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
 }
 
 impl RowBody {
-    /// The body of a row.
+    /// Builds the body of a row, including its derived quantities.
     pub fn new(store: &StoreId, item: &str, row: &Row) -> Self {
         let backed = row.available.saturating_add_unsigned(row.backorder_limit);
         Self {
@@ -65,97 +65,97 @@ impl RowBody {
     }
 }
 
-/// A row, and how far the view that it is from stands.
+/// A row, with the position and lag of the view that it was read from.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StateBody {
     /// The row.
     #[serde(flatten)]
     pub row: RowBody,
-    /// The last record of the feed in the view.
+    /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
-    /// The same with its epoch.
+    /// The feed cursor for `seq`, which includes the epoch.
     pub cursor: String,
     /// How far the view is behind the cluster, in milliseconds.
     pub lag_ms: u64,
 }
 
-/// Some of a store's rows, as they stood together.
+/// A consistent page of one store's rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StatePage {
-    /// The store.
+    /// The store ID.
     pub store_id: String,
-    /// The last record of the feed in the view.
+    /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
-    /// The same with its epoch.
+    /// The feed cursor for `seq`, which includes the epoch.
     pub cursor: String,
     /// How far the view is behind the cluster, in milliseconds.
     pub lag_ms: u64,
-    /// The rows, in the order of the items' names.
+    /// The rows, ordered by item ID.
     pub rows: Vec<RowBody>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// Pass this as `after` to get the next page. Null on the last page.
     pub next: Option<String>,
 }
 
-/// How far the receivers of stores are.
+/// A page of stores with their webhook delivery progress.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StoresBody {
-    /// The last record of the feed in the view.
+    /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
-    /// The same with its epoch.
+    /// The feed cursor for `seq`, which includes the epoch.
     pub cursor: String,
     /// How far the view is behind the cluster, in milliseconds.
     pub lag_ms: u64,
-    /// The stores that have movements or subscriptions, in the order of their names.
+    /// The stores that have movements or subscriptions, ordered by ID.
     pub stores: Vec<StoreBody>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// Pass this as `after` to get the next page. Null on the last page.
     pub next: Option<String>,
 }
 
-/// How far the receivers of a store are.
+/// The webhook delivery progress of one store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StoreBody {
-    /// The store.
+    /// The store ID.
     pub store_id: String,
-    /// Its last movement; 0 when it has had none since the view was built.
+    /// The sequence number of the store's last movement, or 0 if it has had none since the view was built.
     pub last_seq: u64,
-    /// Its movements that are kept here, delivered or not.
+    /// The number of movements retained in the store's outbox, delivered or not.
     pub kept: u64,
-    /// Its webhooks.
+    /// The number of webhook subscriptions.
     pub subscriptions: u64,
-    /// Those of them whose receiver does not take messages.
+    /// The number of subscriptions whose last delivery attempt failed.
     pub failing: u64,
-    /// What the receiver has that is furthest behind; null without one, or while it is to get a reset.
+    /// The last sequence number delivered to the slowest receiver. Null if there is no receiver, or while one awaits a reset.
     pub delivered_seq: Option<u64>,
-    /// Records of the feed from there to the store's last movement; null as `deliveredSeq` is.
+    /// The number of feed records from `deliveredSeq` to the store's last movement. Null when `deliveredSeq` is null.
     pub behind: Option<u64>,
-    /// What the last attempt that failed met with.
+    /// The error of the last failed delivery attempt.
     pub last_error: Option<String>,
 }
 
-/// A part of a reset: what a store that missed something gets, in place of all that it has.
+/// One part of a reset. A reset sends all current balances to a store that has missed movements, and replaces the store's copy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ResetBody {
-    /// The store.
+    /// The store ID.
     pub store_id: String,
-    /// Movements go on from here; those that are not newer than their row's `lastSeq` are to be passed over.
+    /// Movements resume after this cursor. Skip any movement that is not newer than its row's `lastSeq`.
     pub cursor: String,
     /// `START`, `DEAD_LETTER`, `BEHIND` or `OTHER_EPOCH`.
     pub reason: &'static str,
-    /// 1, 2 and so on. With the first one the store forgets what it has.
+    /// The part number, starting at 1. On part 1 the store discards its copy.
     pub part: u32,
-    /// No part follows.
+    /// Whether this is the last part.
     pub is_last: bool,
-    /// The rows, in the order of the items' names.
+    /// The rows, ordered by item ID.
     pub rows: Vec<RowBody>,
 }
 
 impl ResetBody {
-    /// The part of a reset from `seq` that a page makes.
+    /// Builds one part of a reset at `seq` from a page of rows.
     pub fn new(
         store: &StoreId,
         epoch: &Epoch,
@@ -175,116 +175,116 @@ impl ResetBody {
     }
 }
 
-/// A subscription as it is shown; its secrets are not.
+/// A webhook subscription and its delivery status. Stored secrets are never listed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SubscriptionBody {
-    /// The subscription.
+    /// The subscription ID.
     pub subscription_id: String,
-    /// The store.
+    /// The store ID.
     pub store_id: String,
-    /// Where its messages go.
+    /// The URL that messages are posted to.
     pub url: String,
-    /// What it is for.
+    /// A free-text description.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
-    /// The secret, in the answer to the request that made or changed it and in no other.
+    /// The signing secret. Present only in the response to the request that created or changed it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
-    /// `CLOSED` while the receiver takes messages, `OPEN` while it does not.
+    /// The state of the circuit breaker: `CLOSED` while deliveries succeed, `OPEN` while they fail.
     pub circuit: &'static str,
-    /// How it stands.
+    /// The delivery status.
     #[serde(flatten)]
     pub standing: Standing,
 }
 
-/// What came of one event.
+/// The result of one store event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EventResult {
-    /// The event, as far as its id could be read.
+    /// The event ID, if it could be parsed.
     pub event_id: Option<String>,
-    /// What was done with it.
+    /// What happened to the event.
     pub status: EventStatus,
-    /// The movement that it made; none when it made none.
+    /// The sequence number of the resulting movement. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
-    /// The dead letter that keeps it.
+    /// The ID of the dead letter that holds the event.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dead_letter_id: Option<String>,
-    /// Why it was not applied.
+    /// Why the event was not applied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problem: Option<Problem>,
 }
 
-/// What was done with an event.
+/// What happened to a store event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum EventStatus {
-    /// It was applied now.
+    /// This request applied the event.
     Applied,
-    /// It had been applied before.
+    /// The event is a duplicate of one already applied.
     Repeated,
-    /// It cannot be applied, and lies among the dead letters.
+    /// The event cannot be applied and was stored as a dead letter.
     DeadLettered,
-    /// Nothing was done: it is to be sent again.
+    /// The event was not applied. Send it again.
     Retry,
 }
 
-/// What came of a request with events.
+/// The results of a request with store events.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct EventResults {
     /// One result for each event, in order.
     pub results: Vec<EventResult>,
 }
 
-/// A dead letter as it is shown.
+/// A dead letter: a message that could not be delivered or an event that could not be applied.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Letter {
-    /// The letter.
+    /// The dead letter's ID.
     pub letter_id: String,
-    /// The store.
+    /// The store ID.
     pub store_id: String,
     /// `TO_STORE` or `FROM_STORE`.
     pub direction: String,
     /// `DEAD` or `REQUEUED`.
     pub status: String,
-    /// When it first came, RFC 3339.
+    /// When the letter was first stored, in RFC 3339 format.
     pub at: String,
-    /// Why it is dead.
+    /// Why the message or event failed.
     pub reason: String,
-    /// What it says: JSON where it is JSON, otherwise text.
+    /// The payload: JSON if it parses as JSON, otherwise a string.
     #[schemars(with = "serde_json::Value")]
     pub body: Box<RawValue>,
 }
 
-/// Some dead letters.
+/// A page of dead letters.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 pub struct LetterPage {
-    /// The letters, in the order in which they came.
+    /// The letters, oldest first.
     pub letters: Vec<Letter>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// Pass this as `after` to get the next page. Null on the last page.
     pub next: Option<u64>,
 }
 
-/// A letter that was tried again with success, and is gone.
+/// A dead letter that was replayed successfully and removed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Replayed {
-    /// The letter.
+    /// The dead letter's ID.
     pub letter_id: String,
-    /// What came of it.
+    /// The result of the replay.
     pub result: ReplayResult,
 }
 
-/// What came of trying a letter again.
+/// The result of replaying a dead letter.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(untagged)]
 pub enum ReplayResult {
-    /// The event of a store was applied.
+    /// The store event was applied.
     Event(EventResult),
-    /// The message was taken.
+    /// The webhook message was delivered.
     Message {
         /// `DELIVERED`.
         status: &'static str,
@@ -294,6 +294,6 @@ pub enum ReplayResult {
 /// A store's subscriptions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Subscriptions {
-    /// All of them.
+    /// All subscriptions of the store.
     pub subscriptions: Vec<SubscriptionBody>,
 }

@@ -1,4 +1,5 @@
-//! Settings: flags, then the environment, then a file, then defaults.
+//! Parses and validates the service's settings. A flag overrides an environment variable, which overrides the TOML file, which
+//! overrides the default.
 
 use std::ffi::OsString;
 use std::net::SocketAddr;
@@ -15,14 +16,14 @@ use serde::Deserialize;
 
 use crate::sinks::Target;
 
-/// The sync service of a Holdfast cluster: follows its feed, keeps a view of the stock, pushes movements to the stores and
-/// takes their events.
+/// The Holdfast sync service. It follows the cluster's feed, maintains a view of the stock, pushes movements to stores and
+/// forwards their events to the cluster.
 ///
-/// Each setting may be given as a flag, in the environment as HOLDFAST_SYNC_ and its name in capitals
-/// (HOLDFAST_SYNC_BATCH), or in a TOML file by its name with underscores (batch = 500); a flag stands over the environment,
-/// and the environment over the file.
+/// Each setting can be given as a flag, as an environment variable (HOLDFAST_SYNC_ plus the name in capitals, such as
+/// HOLDFAST_SYNC_BATCH), or in a TOML file under its name with underscores (batch = 500). A flag overrides the environment, and
+/// the environment overrides the file.
 ///
-/// Exit codes: 0 it was asked to stop and did; 1 it stopped by itself, and the log says why; 2 it could not start.
+/// Exit codes: 0 shut down on request; 1 stopped after an error (see the log); 2 could not start.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-sync", version = holdfast_sdk::api::VERSION)]
 struct Cli {
@@ -32,153 +33,149 @@ struct Cli {
 
 settings! {
     config = "HOLDFAST_SYNC_CONFIG";
-    /// Listen on an address that is not loopback without encryption: anybody who reaches it reads and changes
-    /// everything
+    /// Allow a non-loopback listen address without TLS. Anyone who can reach it can read and change everything
     insecure_listen_any;
-    /// Stop when standard input closes, for programs that start this one and may die
+    /// Stop when standard input closes, so that the service does not outlive its parent process
     stop_when_stdin_closes;
 
-    /// Directory for the view; it can be deleted at any time, and is then built again [default: holdfast-sync-data]
+    /// Directory for the view. It can be deleted at any time, and the view is then rebuilt [default: holdfast-sync-data]
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_SYNC_DIR";
-    /// Address for clients [default: 127.0.0.1:8083]
+    /// Address to listen on for clients [default: 127.0.0.1:8083]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_SYNC_HTTP";
-    /// Nodes of the cluster, host:port, separated by commas
-    /// [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
+    /// Cluster nodes, as a comma-separated list of host:port [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
     [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
-    /// File with the authorities of the cluster's certificates: the cluster is reached over TLS
+    /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster
     [value_name = "FILE"] ca: PathBuf = "HOLDFAST_CA";
-    /// File with the API key that the cluster is asked with
+    /// File containing the API key that this service uses for the cluster
     [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_SYNC_API_KEY_FILE";
-    /// Directory with tls.crt, tls.key and ca.crt: clients are served over TLS
+    /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_SYNC_TLS";
-    /// Requests a second that each known caller may send; any number when absent
+    /// Rate limit per authenticated caller, in requests per second. Unlimited if not set
     [value_name = "REQUESTS"] rate_limit: u32 = "HOLDFAST_SYNC_RATE_LIMIT";
-    /// Most records of the feed in one transaction [default: 500]
+    /// Maximum number of feed records applied to the view in one transaction [default: 500]
     [value_name = "RECORDS"] batch: usize = "HOLDFAST_SYNC_BATCH";
-    /// Records that each store can resume from after they were delivered [default: 10000]
+    /// Delivered records retained per store, so that a store can resume from an earlier cursor [default: 10000]
     [value_name = "RECORDS"] outbox_keep: u64 = "HOLDFAST_SYNC_OUTBOX_KEEP";
-    /// Most records of one store that wait to be delivered; a subscription that is further behind gets a reset
-    /// [default: 200000]
+    /// Maximum number of undelivered records per store. A subscription that falls further behind gets a reset [default: 200000]
     [value_name = "RECORDS"] outbox_max: u64 = "HOLDFAST_SYNC_OUTBOX_MAX";
-    /// Milliseconds of lag above which the service is not ready [default: 5000]
+    /// Lag in milliseconds above which the service reports that it is not ready [default: 5000]
     [value_name = "MS"] ready_lag_ms: u64 = "HOLDFAST_SYNC_READY_LAG_MS";
-    /// File with the authorities of receivers' certificates [default: those that this machine trusts]
+    /// File containing the CA certificates of webhook receivers [default: those that this machine trusts]
     [value_name = "FILE"] webhook_ca: PathBuf = "HOLDFAST_SYNC_WEBHOOK_CA";
-    /// Milliseconds that a receiver may take to answer [default: 10000]
+    /// Timeout for a webhook request, in milliseconds [default: 10000]
     [value_name = "MS"] webhook_timeout_ms: u64 = "HOLDFAST_SYNC_WEBHOOK_TIMEOUT_MS";
-    /// Attempts to deliver a message before it becomes a dead letter [default: 12]
+    /// Delivery attempts before a message becomes a dead letter [default: 12]
     [value_name = "ATTEMPTS"] webhook_attempts: u32 = "HOLDFAST_SYNC_WEBHOOK_ATTEMPTS";
-    /// Milliseconds before the second attempt; each further one waits up to twice as long [default: 200]
+    /// Delay before the first webhook retry, in milliseconds. It doubles with each retry, with jitter [default: 200]
     [value_name = "MS"] webhook_backoff_ms: u64 = "HOLDFAST_SYNC_WEBHOOK_BACKOFF_MS";
-    /// Most milliseconds between two attempts [default: 60000]
+    /// Maximum delay between webhook retries, in milliseconds [default: 60000]
     [value_name = "MS"] webhook_backoff_max_ms: u64 = "HOLDFAST_SYNC_WEBHOOK_BACKOFF_MAX_MS";
-    /// Most movements in one message [default: 200]
+    /// Maximum number of movements in one webhook message [default: 200]
     [value_name = "MOVEMENTS"] webhook_batch: usize = "HOLDFAST_SYNC_WEBHOOK_BATCH";
-    /// Milliseconds between two looks at the cluster's list of subscriptions [default: 2000]
+    /// Interval for polling the cluster's list of subscriptions, in milliseconds [default: 2000]
     [value_name = "MS"] subscriptions_every_ms: u64 = "HOLDFAST_SYNC_SUBSCRIPTIONS_EVERY_MS";
-    /// Brokers that are given the feed, separated by spaces: nats://, amqp:// or kafka://HOST:PORT/NAME, with +tls after the
-    /// scheme over TLS; see the documentation. With a password in it, an address is better kept off the command line
+    /// Brokers to publish the feed to, separated by spaces: nats://, amqp:// or kafka://HOST:PORT/NAME. Add +tls to the scheme
+    /// for TLS; see the documentation. Keep a URL that contains a password off the command line
     [value_name = "URL", value_delimiter = ' '] sink: Vec<String> = "HOLDFAST_SYNC_SINK";
-    /// File with the authorities of brokers' certificates [default: those that this machine trusts]
+    /// File containing the CA certificates of the brokers [default: those that this machine trusts]
     [value_name = "FILE"] sink_ca: PathBuf = "HOLDFAST_SYNC_SINK_CA";
-    /// Most streams to stores at once [default: 5000]
+    /// Maximum number of concurrent event streams to stores [default: 5000]
     [value_name = "STREAMS"] max_streams: usize = "HOLDFAST_SYNC_MAX_STREAMS";
-    /// Connections of clients at the same time; further ones are answered 503 and closed [default: 8192]
+    /// Maximum number of concurrent client connections. Further connections get a 503 and are closed [default: 8192]
     [value_name = "CONNECTIONS"] max_connections: usize = "HOLDFAST_SYNC_MAX_CONNECTIONS";
-    /// Milliseconds after which a reader of a stream that takes nothing is cut off; its connection is closed after three
-    /// times as long [default: 10000]
+    /// Milliseconds after which a stream is ended if its client reads nothing. The connection is closed after three times as long
+    /// [default: 10000]
     [value_name = "MS"] stall_timeout_ms: u64 = "HOLDFAST_SYNC_STALL_TIMEOUT_MS";
-    /// Milliseconds after which a request is given up [default: 20000]
+    /// Timeout for a request, in milliseconds [default: 20000]
     [value_name = "MS"] request_timeout_ms: u64 = "HOLDFAST_SYNC_REQUEST_TIMEOUT_MS";
-    /// Milliseconds that the stopping service waits for what is under way [default: 5000]
+    /// Milliseconds to wait for in-flight work during shutdown [default: 5000]
     [value_name = "MS"] drain_timeout_ms: u64 = "HOLDFAST_SYNC_DRAIN_TIMEOUT_MS";
-    /// Collector that is sent traces of orders by OTLP, such as http://127.0.0.1:4318; none are made when absent
+    /// OTLP collector for order traces, such as http://127.0.0.1:4318. Tracing is off if not set
     [value_name = "URL"] otlp_endpoint: String = "HOLDFAST_SYNC_OTLP_ENDPOINT";
-    /// Threads that serve requests; 1 is fastest on few cores [default: 1]
+    /// Number of threads that serve requests. 1 is fastest on a machine with few cores [default: 1]
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_SYNC_WORKER_THREADS";
-    /// Directory for JSON logs, one file a day [default: log in the directory for the view]
+    /// Directory for JSON logs, one file per day [default: log in the directory for the view]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_SYNC_LOG_DIR";
-    /// What is logged: error, warn, info, debug, or directives such as info,holdfast_sync=debug [default: info]
+    /// Log level: error, warn, info, debug, or directives such as info,holdfast_sync=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_SYNC_LOG_LEVEL";
 }
 
-/// Everything that the running service needs to know.
+/// The validated settings of the sync service.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// Where the view is kept.
+    /// The directory that holds the view.
     pub dir: PathBuf,
-    /// Where clients are served.
+    /// The address to listen on.
     pub http: SocketAddr,
-    /// Nodes of the cluster, `host:port`.
+    /// The cluster's nodes, each `host:port`.
     pub endpoints: Vec<String>,
-    /// The authorities of the cluster's certificates; none without TLS.
+    /// The file with the cluster's CA certificates, or `None` to connect without TLS.
     pub ca: Option<PathBuf>,
-    /// What the cluster is asked with.
+    /// The API key that this service uses for the cluster.
     pub api_key: Option<ApiKey>,
-    /// Where the certificates for clients are; none without TLS.
+    /// The directory with the server certificate, or `None` to serve without TLS.
     pub tls: Option<PathBuf>,
-    /// How often each known caller may ask, in requests a second.
+    /// The rate limit per authenticated caller, in requests per second.
     pub rate_limit: Option<u32>,
-    /// Most records of the feed in one transaction.
+    /// The maximum number of feed records in one transaction.
     pub batch: usize,
-    /// How much of each store's movements is kept.
+    /// How many movements are retained per store.
     pub outbox: Outbox,
     /// The lag above which the service is not ready, in milliseconds.
     pub ready_lag_ms: u64,
-    /// How messages are delivered.
+    /// Webhook delivery settings.
     pub webhooks: Webhooks,
-    /// Time between two looks at the list of subscriptions.
+    /// The interval for polling the list of subscriptions.
     pub subscriptions_every: Duration,
-    /// Brokers that are given the feed.
+    /// The brokers to publish the feed to.
     pub sinks: Vec<Target>,
-    /// Most streams to stores at once.
+    /// The maximum number of concurrent event streams to stores.
     pub max_streams: usize,
-    /// Connections of clients at the same time.
+    /// The maximum number of concurrent client connections.
     pub max_connections: usize,
-    /// A reader that takes nothing for longer is cut off.
+    /// A stream is ended if its client reads nothing for this long.
     pub stall: Duration,
-    /// How long a request may take.
+    /// The time limit for a request.
     pub request_timeout: Duration,
-    /// How long the stopping service waits for what is under way.
+    /// How long shutdown waits for in-flight work.
     pub drain_timeout: Duration,
-    /// The collector of traces.
+    /// The URL of the OTLP trace collector.
     pub otlp_endpoint: Option<String>,
-    /// What the process needs.
+    /// Runtime, logging and shutdown settings.
     pub process: Process,
 }
 
-/// How many movements of a store are kept, in records.
+/// Retention limits for each store's outbox, in records.
 #[derive(Debug, Clone, Copy)]
 pub struct Outbox {
-    /// These stay after they were delivered, to resume from.
+    /// The number of movements retained even after delivery, so that a store can resume from an earlier cursor.
     pub keep: u64,
-    /// No more than these wait to be delivered.
+    /// The maximum number of undelivered movements.
     pub max: u64,
 }
 
-/// How messages are delivered to receivers.
+/// Webhook delivery settings.
 #[derive(Debug, Clone)]
 pub struct Webhooks {
-    /// How long a receiver may take.
+    /// The time limit for one delivery attempt.
     pub timeout: Duration,
-    /// Attempts before a message becomes a dead letter.
+    /// The number of attempts before a message becomes a dead letter.
     pub attempts: u32,
-    /// The wait before the second attempt.
+    /// The backoff before the first retry.
     pub first_backoff: Duration,
-    /// No wait is longer.
+    /// The cap on the backoff.
     pub max_backoff: Duration,
-    /// Most movements in one message.
+    /// The maximum number of movements in one message.
     pub batch: usize,
-    /// The authorities of receivers' certificates; those that this machine trusts when absent.
+    /// The file with the receivers' CA certificates, or `None` to use the system trust store.
     pub ca: Option<PathBuf>,
 }
 
 impl Config {
-    /// Reads the command line and the environment of this process. Ends the process for `--help`, `--version`, and for a
-    /// command line that cannot be read.
+    /// Reads the settings from the command line and the environment. Exits the process for `--help` and `--version`.
     ///
     /// # Errors
-    /// When a setting is wrong.
+    /// Fails if the command line or a setting is invalid.
     pub fn from_env() -> Result<Self, ConfigError> {
         Self::from_args(std::env::args_os())
     }
@@ -253,7 +250,7 @@ fn webhooks(settings: &Settings) -> Result<Webhooks, ConfigError> {
 fn sinks(settings: &Settings) -> Result<Vec<Target>, ConfigError> {
     let sinks = settings.sink.iter().flatten().map(|text| match text.parse::<Target>() {
         Ok(target) => Ok(Target { ca: settings.sink_ca.clone(), ..target }),
-        // The text may have a password.
+        // The error omits the URL, which may contain a password.
         Err(why) => wrong(format!("sink must be like nats://127.0.0.1:4222/holdfast, but {why}")),
     });
     sinks.collect()

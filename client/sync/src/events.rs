@@ -123,7 +123,9 @@ pub async fn apply(
         .into_iter()
         .map(|command| {
             command.map_err(malformed)?;
-            let left_out = || Problem::new(ErrorCode::OutcomeUnknown, "the cluster left an event out");
+            let left_out = || {
+                Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event")
+            };
             applied(&replies.next().ok_or_else(left_out)?)
         })
         .collect();
@@ -160,7 +162,7 @@ pub async fn apply_again(
     let command = command(store, event).map_err(malformed)?;
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
     let replies = replies.map_err(of_cluster)?;
-    let missing = || Problem::new(ErrorCode::OutcomeUnknown, "the cluster did not answer");
+    let missing = || Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result");
     let (status, seq) = applied(replies.first().ok_or_else(missing)?)?;
     count(app, status);
     Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id: None, problem: None })
@@ -177,7 +179,7 @@ pub async fn bury_whole(
     reason: &str,
 ) -> Result<DeadLetterId, Problem> {
     let kept = bury(app, &[Letter::refused(store, body, reason)]).await?.pop();
-    kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster did not answer")))
+    kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result")))
 }
 
 /// Keeps letters; for each, in order, its id, or why it is not kept.

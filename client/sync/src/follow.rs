@@ -88,7 +88,7 @@ impl Follower {
 
     /// Keeps the view; returns why it can't any more.
     async fn keep(&self) -> String {
-        let mut rebuild = self.views.current().is_none().then(|| "there is none".to_owned());
+        let mut rebuild = self.views.current().is_none().then(|| "there is no view".to_owned());
         let mut wait = FIRST_WAIT;
         loop {
             let (seq, stopped) = match (rebuild.take(), self.views.current()) {
@@ -98,7 +98,7 @@ impl Follower {
                     (Some(seq), stopped)
                 }
                 (reason, _) => {
-                    let reason = reason.unwrap_or_else(|| "there is none".to_owned());
+                    let reason = reason.unwrap_or_else(|| "there is no view".to_owned());
                     match self.rebuild(&reason).await {
                         Ok(()) => continue,
                         Err(Stop::Rebuild(error) | Stop::Later(error)) => {
@@ -112,7 +112,7 @@ impl Follower {
             self.progress.lost();
             match stopped {
                 Stop::Rebuild(reason) => rebuild = Some(reason),
-                Stop::Later(error) => tracing::warn!(error, "the cluster does not answer; it is asked again"),
+                Stop::Later(error) => tracing::warn!(error, "cannot read from the cluster; retrying"),
                 Stop::Blocked(error) => return error,
             }
             let has_moved = seq.is_some_and(|seq| self.views.current().is_some_and(|view| view.seq() > seq));
@@ -132,7 +132,7 @@ impl Follower {
             let chunk = tokio::select! {
                 chunk = feed.next() => chunk,
                 _ = damaged.wait_for(|number| *number == view.number) => {
-                    return Stop::Rebuild("it is damaged".to_owned());
+                    return Stop::Rebuild("the view is corrupt".to_owned());
                 }
             };
             let Some(chunk) = chunk else { return Stop::Later("the feed ended".to_owned()) };
@@ -232,5 +232,5 @@ async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ViewError> + Send + 'static,
 ) -> Result<T, ViewError> {
     let done = tokio::task::spawn_blocking(work).await;
-    done.unwrap_or_else(|error| Err(ViewError::Damaged(format!("writing ended early: {error}"))))
+    done.unwrap_or_else(|error| Err(ViewError::Damaged(format!("the write task failed: {error}"))))
 }

@@ -1,101 +1,105 @@
-//! Numbers about the service in the text format of Prometheus.
+//! The service's metrics, rendered in the Prometheus text format for `/metrics`.
 
 use std::time::Duration;
 
 use holdfast_metrics::{Family, Text, counters, process};
 
 counters! {
-    /// Records of the feed that were taken into the view.
+    /// Feed records applied to the view.
     records = "holdfast_sync_records_total";
-    /// Transactions of the view.
+    /// Transactions written to the view.
     batches = "holdfast_sync_batches_total";
-    /// Views that were built from a snapshot.
+    /// Rebuilds of the view from a snapshot.
     rebuilds = "holdfast_sync_rebuilds_total";
-    /// Messages that a receiver took.
+    /// Webhook messages delivered.
     delivered = "holdfast_sync_messages_delivered_total";
-    /// Movements in messages that a receiver took.
+    /// Movements in delivered webhook messages.
     movements_delivered = "holdfast_sync_movements_delivered_total";
-    /// Attempts to deliver a message that failed.
+    /// Failed webhook delivery attempts.
     failed_attempts = "holdfast_sync_failed_attempts_total";
-    /// Resets that a receiver took.
+    /// Resets delivered to webhook receivers.
     resets = "holdfast_sync_resets_total";
     /// Messages and events that became dead letters.
     dead_letters = "holdfast_sync_dead_letters_total";
-    /// Events of stores that were applied.
+    /// Store events applied.
     events_applied = "holdfast_sync_events_applied_total";
-    /// Events of stores that had been applied before.
+    /// Store events that were duplicates of events already applied.
     events_repeated = "holdfast_sync_events_repeated_total";
-    /// Events of stores that became dead letters.
+    /// Store events that became dead letters.
     events_refused = "holdfast_sync_events_refused_total";
 }
 
-/// How a broker stands that is given the feed.
+/// The current metrics of one sink.
 #[derive(Debug)]
 pub struct SinkNumbers {
-    /// Where it is.
+    /// The sink's URL, without credentials.
     pub name: String,
-    /// Records that it took.
+    /// Records that the broker has acknowledged.
     pub records: u64,
-    /// Failures.
+    /// Failures to connect or publish.
     pub failures: u64,
-    /// Records of the view that it lacks.
+    /// How many records the sink is behind the view.
     pub lag: u64,
 }
 
-/// What stands at the moment.
+/// Gauge values, sampled when the metrics are scraped.
 #[derive(Debug, Default)]
 pub struct Gauges {
-    /// The last record in the view.
+    /// The sequence number of the last record applied to the view.
     pub seq: u64,
-    /// How far the view is behind, in milliseconds; none while there is no view.
+    /// The view's lag in milliseconds, or `None` while there is no view.
     pub lag_ms: Option<u64>,
     /// Whether the service is ready.
     pub ready: bool,
     /// Rows in the view.
     pub rows: u64,
-    /// Bytes of the view on disk.
+    /// The size of the view on disk.
     pub view_size_bytes: u64,
-    /// Streams to stores that are open.
+    /// Open event streams to stores.
     pub streams: u64,
-    /// Subscriptions that are served.
+    /// Active webhook subscriptions.
     pub subscriptions: u64,
-    /// Subscriptions whose receiver does not take messages.
+    /// Subscriptions whose last delivery attempt failed.
     pub circuits_open: u64,
-    /// Movements that are kept for stores, delivered or not.
+    /// Movements retained in the outboxes, delivered or not.
     pub outbox: u64,
-    /// How many records of the feed the receiver lacks that is furthest behind.
+    /// The lag of the slowest webhook receiver, in feed records.
     pub delivery_lag: u64,
-    /// The brokers that are given the feed.
+    /// The metrics of each sink.
     pub sinks: Vec<SinkNumbers>,
 }
 
-/// The text of all numbers.
+/// Renders all metrics.
 pub fn text(counters: &Counters, gauges: &Gauges) -> String {
     let mut out = Text::default();
     counters.write(&mut out);
-    out.gauge("holdfast_sync_seq", "The last record of the feed in the view.", gauges.seq);
+    out.gauge(
+        "holdfast_sync_seq",
+        "Sequence number of the last feed record applied to the view.",
+        gauges.seq,
+    );
     if let Some(lag_ms) = gauges.lag_ms {
         let lag = Duration::from_millis(lag_ms).as_secs_f64();
         out.gauge("holdfast_sync_lag_seconds", "How far the view is behind the cluster.", lag);
     }
     out.gauge("holdfast_sync_ready", "Whether the service is ready.", u64::from(gauges.ready));
     out.gauge("holdfast_sync_rows", "Rows in the view.", gauges.rows);
-    out.gauge("holdfast_sync_view_size_bytes", "Bytes of the view on disk.", gauges.view_size_bytes);
-    out.gauge("holdfast_sync_streams", "Streams to stores that are open.", gauges.streams);
-    out.gauge("holdfast_sync_subscriptions", "Subscriptions that are served.", gauges.subscriptions);
+    out.gauge("holdfast_sync_view_size_bytes", "Size of the view on disk.", gauges.view_size_bytes);
+    out.gauge("holdfast_sync_streams", "Open event streams to stores.", gauges.streams);
+    out.gauge("holdfast_sync_subscriptions", "Active webhook subscriptions.", gauges.subscriptions);
     out.gauge(
         "holdfast_sync_circuits_open",
-        "Subscriptions whose receiver does not take messages.",
+        "Subscriptions whose last delivery attempt failed.",
         gauges.circuits_open,
     );
     out.gauge(
         "holdfast_sync_outbox_movements",
-        "Movements that are kept for stores, delivered or not.",
+        "Movements retained in the outboxes, delivered or not.",
         gauges.outbox,
     );
     out.gauge(
         "holdfast_sync_delivery_lag_records",
-        "Records of the feed that the receiver lacks which is furthest behind.",
+        "Lag of the slowest webhook receiver, in feed records.",
         gauges.delivery_lag,
     );
     if !gauges.sinks.is_empty() {
@@ -111,11 +115,12 @@ fn write_sinks(out: &mut Text, sinks: &[SinkNumbers]) {
             family.value(&[("sink", &sink.name)], number(sink));
         }
     };
-    let records = out.counters("holdfast_sync_sink_records_total", "Records that a broker took.");
+    let records = out.counters("holdfast_sync_sink_records_total", "Records acknowledged by a broker.");
     write(records, |sink| sink.records);
-    let failures = out.counters("holdfast_sync_sink_failures_total", "Failures to give records to a broker.");
+    let failures =
+        out.counters("holdfast_sync_sink_failures_total", "Failures to publish the feed to a broker.");
     write(failures, |sink| sink.failures);
-    let lag = out.gauges("holdfast_sync_sink_lag_records", "Records of the feed that a broker lacks.");
+    let lag = out.gauges("holdfast_sync_sink_lag_records", "Feed records not yet published to a broker.");
     write(lag, |sink| sink.lag);
 }
 
@@ -128,7 +133,7 @@ mod tests {
         let counters = Counters::default();
         holdfast_metrics::add(&counters.records, 3);
         let text = text(&counters, &Gauges { seq: 7, ready: true, ..Gauges::default() });
-        let expected = "# HELP holdfast_sync_records_total Records of the feed that were taken into the view.\n\
+        let expected = "# HELP holdfast_sync_records_total Feed records applied to the view.\n\
                         # TYPE holdfast_sync_records_total counter\nholdfast_sync_records_total 3\n";
         assert!(text.starts_with(expected), "{text}");
         assert!(text.contains("\nholdfast_sync_seq 7\n") && text.contains("\nholdfast_sync_ready 1\n"));

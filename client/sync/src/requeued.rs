@@ -29,7 +29,7 @@ pub async fn run(app: App, mut stop: watch::Receiver<bool>) {
 async fn try_marked(app: &App, letter: &DeadLetter) {
     let id = &letter.dead_letter_id;
     let Err(problem) = try_again(app, app.client.clone(), letter).await else {
-        tracing::info!(letter = id, "a dead letter that was requeued is done with");
+        tracing::info!(letter = id, "a requeued dead letter was replayed");
         return;
     };
     match problem.code {
@@ -38,7 +38,7 @@ async fn try_marked(app: &App, letter: &DeadLetter) {
         // The cluster could not say yes or no: the letter stays marked.
         code if code.retryable() && code != ErrorCode::DeliveryFailed => {}
         code => {
-            tracing::warn!(letter = id, error = problem.detail, "a dead letter was requeued in vain");
+            tracing::warn!(letter = id, error = problem.detail, "a requeued dead letter failed again");
             let reason = format!("{}: {}", code.as_str(), problem.detail);
             if let Ok(letter) = Letter::in_vain(letter, &reason) {
                 // One that is not kept stays marked, too.

@@ -42,7 +42,7 @@ pub async fn run(config: Config) -> Outcome {
     };
     let shutdown = match ShutdownSignal::new(config.process.stop_when_stdin_closes) {
         Ok(shutdown) => shutdown,
-        Err(error) => return Outcome::CannotStart(format!("signals cannot be received: {error}")),
+        Err(error) => return Outcome::CannotStart(format!("cannot install signal handlers: {error}")),
     };
     let (stop, stopped) = watch::channel(false);
     let app = match build(&config, stopped.clone()) {
@@ -72,12 +72,12 @@ pub async fn run(config: Config) -> Outcome {
     }
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
     let reason = until_asked(shutdown, following).await;
-    tracing::info!("stopping: finishing what is under way");
+    tracing::info!("stopping: draining in-flight work");
     app.is_draining.store(true, Ordering::Release);
     stop.send_replace(true);
     let draining = async { tokio::join!(serving, pushing, trying_again) };
     if timeout(config.drain_timeout, draining).await.is_err() {
-        tracing::warn!("something was still under way when the time to finish it was over");
+        tracing::warn!("the drain timeout expired with work still in flight");
     }
     app.tracer.flush(LAST_SPANS).await;
     close(&app).await;
@@ -100,11 +100,11 @@ async fn until_asked(
         failed = following => failed,
     };
     let reason = match failed {
-        Ok(Ok(())) => "the view is not kept any more".to_owned(),
+        Ok(Ok(())) => "the task that updates the view stopped".to_owned(),
         Ok(Err(reason)) => reason,
-        Err(error) => format!("keeping the view ended early: {error}"),
+        Err(error) => format!("the task that updates the view failed: {error}"),
     };
-    tracing::error!(reason, "this service stops");
+    tracing::error!(reason, "stopping after a fatal error");
     Some(reason)
 }
 
@@ -167,7 +167,7 @@ async fn close(app: &App) {
     let Some(view) = app.views.current() else { return };
     match tokio::task::spawn_blocking(move || view.flush()).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::warn!(%error, "the view was not written whole"),
-        Err(error) => tracing::warn!(%error, "the view was not written whole"),
+        Ok(Err(error)) => tracing::warn!(%error, "cannot flush the view to disk"),
+        Err(error) => tracing::warn!(%error, "cannot flush the view to disk"),
     }
 }

@@ -103,8 +103,8 @@ fn fed(record: Record) -> Result<Fed, Ended> {
 }
 
 fn moment(text: &str) -> Result<i64, Ended> {
-    let at =
-        time::parse(text).ok_or_else(|| Ended::Later(format!("the cluster says that now is {text:?}")))?;
+    let at = time::parse(text)
+        .ok_or_else(|| Ended::Later(format!("the cluster sent an invalid timestamp: {text:?}")))?;
     Ok(at.0)
 }
 

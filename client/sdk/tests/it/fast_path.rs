@@ -44,7 +44,7 @@ async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own(
     let unknown = Err(Refusal::UnknownHold { hold: id() });
     let made = || Ok(Outcome::Hold(view()));
     let node = Node::start([replies([made(), unknown, made()])]).await;
-    let client = client(&[&node.address]).gathered();
+    let client = client(&[&node.address]).with_coalescing();
     let (first, second, third) =
         tokio::join!(client.hold(hold()), client.confirm(id(), &WHOLE), client.confirm(id(), &WHOLE));
     assert_eq!(first.unwrap(), Hold::from(&view()));
@@ -68,7 +68,7 @@ async fn what_is_refused_of_all_is_asked_for_one_by_one() {
         replies([Err(Refusal::KeyTableFull { cap_bytes: 1 })]),
     ] {
         let node = Node::start([trouble, no_calls(), Act::json(&held())]).await;
-        client(&[&node.address]).gathered().hold(hold()).await.unwrap();
+        client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
         assert_eq!(paths, ["/batch", CALLS_PATH, "/holds"]);
     }
@@ -77,14 +77,14 @@ async fn what_is_refused_of_all_is_asked_for_one_by_one() {
 #[tokio::test]
 async fn a_batch_without_an_answer_is_repeated_under_the_same_ids_and_stays_unknown() {
     let node = Node::start([Act::Cut, no_calls(), Act::json(&held())]).await;
-    client(&[&node.address]).gathered().hold(hold()).await.unwrap();
+    client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
     let seen = node.seen();
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&seen[0].body).unwrap();
     let Command::Reserve { hold: first, .. } = &sent[0].command else { panic!("{sent:?}") };
     assert_eq!(seen.last().unwrap().json()["holdId"], first.to_string());
 
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::NoLeader)]).await;
-    let client = Client::new([&node.address], impatient()).unwrap().gathered();
+    let client = Client::new([&node.address], impatient()).unwrap().with_coalescing();
     let error = client.hold(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
 }
@@ -93,7 +93,7 @@ async fn a_batch_without_an_answer_is_repeated_under_the_same_ids_and_stays_unkn
 async fn a_caller_s_own_key_and_a_part_of_a_hold_go_the_ordinary_way() {
     let answer = || Act::json(&held());
     let node = Node::start([no_calls(), answer(), no_calls(), answer()]).await;
-    let client = client(&[&node.address]).gathered();
+    let client = client(&[&node.address]).with_coalescing();
     client.with_key("mine").unwrap().hold(hold()).await.unwrap();
     client.confirm(id(), &ConfirmHold { lines: Some(hold().lines), reacquire: false }).await.unwrap();
     assert!(node.seen().iter().all(|request| request.path != "/batch"));
@@ -104,7 +104,7 @@ async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
     let full = Act::problem(ErrorCode::Overloaded).with("retry-after", "1");
     let node = Node::start([full, no_calls(), Act::json(&held())]).await;
     let started = Instant::now();
-    client(&[&node.address]).gathered().hold(hold()).await.unwrap();
+    client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
     assert!(started.elapsed() >= Duration::from_secs(1), "{:?}", started.elapsed());
 }
 
@@ -112,7 +112,7 @@ async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
 async fn a_call_has_no_more_time_than_it_was_given() {
     let node = Node::start([Act::Silent]).await;
     let options = Options { attempt_timeout: Duration::from_secs(60), ..impatient() };
-    let client = Client::new([&node.address], options).unwrap().gathered();
+    let client = Client::new([&node.address], options).unwrap().with_coalescing();
     let started = Instant::now();
     let error = client.hold(hold()).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");

@@ -70,7 +70,7 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
             }
             Err(error) => {
                 if was_reached {
-                    tracing::warn!(%error, "the list of subscriptions cannot be had");
+                    tracing::warn!(%error, "cannot fetch the list of subscriptions; retrying");
                 }
                 was_reached = false;
             }

@@ -46,7 +46,7 @@ impl Sender {
             .timeout(*timeout)
             .build()
             .map(Self)
-            .map_err(|error| format!("no HTTP client: {error}"))
+            .map_err(|error| format!("cannot create the HTTP client: {error}"))
     }
 
     /// Sends a message. It was taken when the answer is 2xx and comes whole.

@@ -37,7 +37,7 @@ impl Secret {
     /// When it is none, in words that do not tell it.
     pub fn kept(text: &str) -> Result<Self, String> {
         let bytes = text.strip_prefix(PREFIX).and_then(|rest| LENIENT.decode(rest).ok());
-        bytes.map(Self).ok_or_else(|| "a secret that the cluster keeps cannot be read".to_owned())
+        bytes.map(Self).ok_or_else(|| "cannot decode a webhook secret stored in the cluster".to_owned())
     }
 
     /// Its text, prefix and all.

@@ -149,7 +149,10 @@ impl Worker {
                 return Ok(());
             }
             let Some(next) = page.next else { break };
-            after = Some(next.parse().map_err(|_| ViewError::Damaged("an item's name".to_owned()))?);
+            after = Some(
+                next.parse()
+                    .map_err(|_| ViewError::Damaged("a row key has an invalid item ID".to_owned()))?,
+            );
         }
         holdfast_metrics::one(&self.shared.counters.resets);
         view.set_position(self.subscription.id, Position::At(mark.seq))?;
@@ -162,7 +165,7 @@ impl Worker {
     async fn flush(&self, view: &Arc<Generation>) -> Result<(), ViewError> {
         let view = view.clone();
         let flushed = tokio::task::spawn_blocking(move || view.flush()).await;
-        flushed.unwrap_or_else(|error| Err(ViewError::Damaged(format!("writing ended early: {error}"))))
+        flushed.unwrap_or_else(|error| Err(ViewError::Damaged(format!("the flush task failed: {error}"))))
     }
 
     fn move_to(&self, view: &Generation, position: Position) -> Result<(), ViewError> {
@@ -201,7 +204,7 @@ impl Worker {
             let wait = self.circuit.failed(&self.shared.settings, failure.wait);
             if self.circuit.failures() == 1 {
                 let Subscription { id, store, .. } = &self.subscription;
-                tracing::warn!(subscription = %id, %store, error = failure.detail, "a receiver does not take messages");
+                tracing::warn!(subscription = %id, %store, error = failure.detail, "webhook delivery failed; retrying");
             }
             self.note_failure(Some(&failure.detail));
             if attempts >= self.shared.settings.attempts
@@ -232,7 +235,7 @@ impl Worker {
         let kept = self.shared.registry.keep(std::slice::from_ref(&letter)).await;
         let kept = match kept.map(|mut kept| kept.pop()) {
             Ok(Some(kept)) => kept.map_err(|problem| problem.detail),
-            Ok(None) => Err("the cluster did not answer".to_owned()),
+            Ok(None) => Err("the cluster returned no result".to_owned()),
             Err(error) => Err(error.to_string()),
         };
         match kept {
@@ -248,7 +251,7 @@ impl Worker {
                 true
             }
             Err(refused) => {
-                tracing::warn!(letter = %letter.id, error = refused, "a dead letter was not taken; it is kept");
+                tracing::warn!(letter = %letter.id, error = refused, "cannot store a dead letter; retrying its message");
                 false
             }
         }

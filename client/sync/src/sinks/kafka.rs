@@ -101,7 +101,7 @@ async fn last(partition: &PartitionClient) -> Result<Option<Record>, String> {
 fn after(message: &Record) -> Result<Cursor, String> {
     let text = message.headers.get(AFTER).and_then(|text| str::from_utf8(text).ok());
     let cursor = text.and_then(|text| text.parse().ok());
-    cursor.ok_or_else(|| "a partition's last message is no record of a feed".to_owned())
+    cursor.ok_or_else(|| "a partition's last message is not a Holdfast feed record".to_owned())
 }
 
 fn now() -> DateTime<Utc> {

@@ -125,7 +125,7 @@ async fn feed<S: Sink>(client: &Client, to: &Target, standing: &Standing) -> Inf
         let has_moved = standing.records.load(Ordering::Relaxed) > before;
         // One line for each time that it begins to fail.
         if has_moved || wait == FIRST_WAIT {
-            tracing::warn!(sink = standing.name, error, "a sink does not take the feed; it is tried again");
+            tracing::warn!(sink = standing.name, error, "cannot publish the feed to a sink; retrying");
         }
         wait = if has_moved { FIRST_WAIT } else { (wait * 2).min(MAX_WAIT) };
         tokio::time::sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
@@ -138,7 +138,7 @@ async fn feed_until_it_fails<S: Sink>(
     standing: &Standing,
 ) -> Result<Infallible, String> {
     let opened = timeout(PATIENCE, S::open(to)).await;
-    let (mut sink, last) = opened.map_err(|_| "it takes too long to connect".to_owned())??;
+    let (mut sink, last) = opened.map_err(|_| "connecting to the broker timed out".to_owned())??;
     tracing::info!(sink = standing.name, after = last.as_ref().map(Cursor::to_string), "a sink is connected");
     let mut after = last.unwrap_or(Cursor::bare(0));
     loop {
@@ -155,7 +155,7 @@ async fn feed_until_it_fails<S: Sink>(
                 // One that began with a bare sequence is of the history that the feed turned out to be of.
                 after.epoch.clone_from(&cursor.epoch);
                 let published = timeout(PATIENCE, sink.publish(&after, messages)).await;
-                published.map_err(|_| "it takes too long to take records".to_owned())??;
+                published.map_err(|_| "publishing to the broker timed out".to_owned())??;
                 standing.seq.store(cursor.seq, Ordering::Relaxed);
                 holdfast_metrics::add(&standing.records, count);
                 after = cursor;
@@ -168,7 +168,7 @@ async fn feed_until_it_fails<S: Sink>(
         tracing::warn!(
             sink = standing.name,
             %error,
-            "the feed cannot go on from where a sink is: it is given what there is from the oldest record on"
+            "cannot resume the feed from a sink's cursor; publishing from the oldest retained record"
         );
     }
 }

@@ -38,8 +38,15 @@ impl Sink for Nats {
         let stream = context.get_or_create_stream(config).await.map_err(|error| deepest(&error))?;
         let cursor = match stream.get_last_raw_message_by_subject(&format!("{}.>", to.name)).await {
             Ok(message) => {
-                let id = message.headers.get(header::NATS_MESSAGE_ID).ok_or("its last message has no id")?;
-                Some(id.as_str().parse().map_err(|_| "its last message is no record of a feed")?)
+                let id = message
+                    .headers
+                    .get(header::NATS_MESSAGE_ID)
+                    .ok_or("the stream's last message has no ID")?;
+                Some(
+                    id.as_str()
+                        .parse()
+                        .map_err(|_| "the stream's last message is not a Holdfast feed record")?,
+                )
             }
             Err(error) if error.kind() == LastRawMessageErrorKind::NoMessageFound => None,
             Err(error) => return Err(deepest(&error)),

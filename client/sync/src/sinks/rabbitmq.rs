@@ -129,7 +129,7 @@ async fn connect(to: &Target) -> Result<Connection, String> {
     let mut failed = String::new();
     for server in &to.servers {
         let (host, port) = server.rsplit_once(':').ok_or("a server has no port")?;
-        let port = port.parse().map_err(|_| "a server's port is no number")?;
+        let port = port.parse().map_err(|_| "a server's port is not a number")?;
         let mut options = OpenConnectionArguments::new(host, port, &user, &password);
         options.connection_name("holdfast-sync");
         if let Some(virtual_host) = &to.virtual_host {
@@ -155,7 +155,7 @@ async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, Str
     let back = BasicRejectArguments::new(taken.delivery_tag(), true);
     channel.basic_reject(back).await.map_err(|error| deepest(&error))?;
     let cursor = str::from_utf8(&text).ok().and_then(|text| text.parse().ok());
-    cursor.map(Some).ok_or_else(|| "what lies in the queue of the cursor is none".to_owned())
+    cursor.map(Some).ok_or_else(|| "the message in the cursor queue is not a valid cursor".to_owned())
 }
 
 /// Passes on what the broker says. When the connection is lost it is dropped, and so heard no more.
@@ -188,10 +188,13 @@ impl ChannelCallback for Listener {
     }
 
     async fn publish_nack(&mut self, _: &Channel, _: Nack) {
-        self.tell(Said::Refused("a queue did not take a record".to_owned()));
+        self.tell(Said::Refused("the broker rejected a record (nack)".to_owned()));
     }
 
     async fn publish_return(&mut self, _: &Channel, back: Return, _: BasicProperties, _: Vec<u8>) {
-        self.tell(Said::Refused(format!("no queue takes what the exchange is given: {}", back.reply_text())));
+        self.tell(Said::Refused(format!(
+            "no queue takes the records; bind one to the exchange: {}",
+            back.reply_text()
+        )));
     }
 }

@@ -51,8 +51,7 @@ impl FromStr for Target {
         let (scheme, rest) = text.split_once("://").ok_or("it has no scheme")?;
         let (plain, is_secure) = scheme.strip_suffix("+tls").map_or((scheme, false), |plain| (plain, true));
         let broker = SCHEMES.iter().find(|(name, _)| *name == plain);
-        let (_, broker) =
-            *broker.ok_or("its scheme is none of nats, amqp and kafka, or one of them and +tls")?;
+        let (_, broker) = *broker.ok_or("its scheme is not nats, amqp or kafka, with an optional +tls")?;
         let (authority, path) = rest.split_once('/').ok_or("it names no stream, exchange or topic")?;
         let (credentials, servers) = match authority.rsplit_once('@') {
             Some((user, servers)) => {
@@ -69,7 +68,7 @@ impl FromStr for Target {
         };
         let is_name = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
         if name.is_empty() || name.len() > MAX_NAME_BYTES || !name.chars().all(is_name) {
-            return Err("its name must be of letters, digits and any of - _ .");
+            return Err("its name must be 1 to 200 letters, digits or any of - _ .");
         }
         let name = name.to_owned();
         Ok(Self { broker, is_secure, ca: None, credentials, servers, virtual_host, name })
@@ -86,7 +85,7 @@ fn server(text: &str) -> Result<String, &'static str> {
 
 fn decoded(text: &str) -> Result<String, &'static str> {
     let decoded = percent_decode_str(text).decode_utf8();
-    decoded.map(Into::into).map_err(|_| "its credentials or virtual host are no text")
+    decoded.map(Into::into).map_err(|_| "its credentials or virtual host are not valid UTF-8")
 }
 
 impl fmt::Display for Target {

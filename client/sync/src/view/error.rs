@@ -8,13 +8,13 @@ use holdfast_sdk::model::codec::CodecError;
 #[derive(Debug, thiserror::Error)]
 pub enum ViewError {
     /// It is damaged; it is to be built again.
-    #[error("the view is damaged: {0}")]
+    #[error("the view is corrupt: {0}")]
     Damaged(String),
     /// It cannot be written, which building it again would not change: the disk may be full.
     #[error("the view cannot be written: {0}")]
     Blocked(String),
     /// What came does not follow from what is there: it is to be built again.
-    #[error("the view does not fit the feed: {0}")]
+    #[error("the view is inconsistent with the feed: {0}")]
     Unfit(String),
 }
 

@@ -112,7 +112,7 @@ impl Generation {
         if (sum, rows) == (mark.checksum, mark.rows) {
             Ok(())
         } else {
-            Err(ViewError::damaged("its rows are not those that its checksum was made of"))
+            Err(ViewError::damaged("its rows do not match its checksum"))
         }
     }
 
@@ -172,7 +172,7 @@ impl Generation {
         let rows: Vec<(String, Row)> = rows
             .iter()
             .map(|(key, value)| {
-                let item = record::item_of(key).ok_or_else(|| ViewError::damaged("a row's key"))?;
+                let item = record::item_of(key).ok_or_else(|| ViewError::damaged("a row key is invalid"))?;
                 Ok((item.to_owned(), record::decode(value)?))
             })
             .collect::<Result<_, ViewError>>()?;
@@ -275,7 +275,7 @@ impl Drop for Generation {
         if self.is_replaced.load(Ordering::Acquire)
             && let Err(error) = std::fs::remove_dir_all(&self.dir)
         {
-            tracing::warn!(dir = %self.dir.display(), %error, "a view that was replaced cannot be removed");
+            tracing::warn!(dir = %self.dir.display(), %error, "cannot remove a replaced view");
         }
     }
 }

@@ -50,7 +50,7 @@ impl Views {
     /// # Errors
     /// When a view may be whole but cannot be opened, or the directory cannot be used; in words.
     pub fn open(dir: &Path) -> Result<(Self, Vec<String>), String> {
-        std::fs::create_dir_all(dir).map_err(|error| format!("cannot make {}: {error}", dir.display()))?;
+        std::fs::create_dir_all(dir).map_err(|error| format!("cannot create {}: {error}", dir.display()))?;
         let mut numbers = numbers(dir).map_err(|error| format!("cannot read {}: {error}", dir.display()))?;
         numbers.sort_unstable();
         let (mut current, mut notes) = (None, Vec::new());
@@ -63,12 +63,13 @@ impl Views {
             match Generation::open(&path, number) {
                 Ok(view) => current = Some(Arc::new(view)),
                 Err(Unopened::Unfinished) => {
-                    notes.push(format!("the building of {} was interrupted; it is removed", path.display()));
+                    notes.push(format!("the build of {} was interrupted; removing it", path.display()));
                     remove(&path)?;
                 }
                 Err(Unopened::Broken(error)) => {
                     let aside = set_aside(&path)?;
-                    notes.push(format!("the view did not open, and lies at {}: {error}", aside.display()));
+                    notes
+                        .push(format!("the view did not open and was moved to {}: {error}", aside.display()));
                 }
                 Err(Unopened::Blocked(error)) => {
                     return Err(format!("the view at {} cannot be opened: {error}", path.display()));
@@ -132,8 +133,8 @@ impl Views {
         if let Some(old) = old {
             if *self.0.damaged.borrow() == old.number {
                 match set_aside(&old.dir) {
-                    Ok(aside) => tracing::warn!(aside = %aside.display(), "the damaged view was set aside"),
-                    Err(error) => tracing::warn!(error, "the damaged view cannot be set aside"),
+                    Ok(aside) => tracing::warn!(aside = %aside.display(), "the corrupt view was moved aside"),
+                    Err(error) => tracing::warn!(error, "cannot move the corrupt view aside"),
                 }
             } else {
                 old.replace();
@@ -170,6 +171,7 @@ fn remove(path: &Path) -> Result<(), String> {
 fn set_aside(path: &Path) -> Result<PathBuf, String> {
     let name = |number: u32| path.with_extension(format!("damaged-{number}"));
     let aside = (1..).map(name).find(|aside| !aside.exists()).unwrap_or_else(|| name(0));
-    std::fs::rename(path, &aside).map_err(|error| format!("cannot set {} aside: {error}", path.display()))?;
+    std::fs::rename(path, &aside)
+        .map_err(|error| format!("cannot move {} aside: {error}", path.display()))?;
     Ok(aside)
 }

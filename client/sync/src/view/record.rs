@@ -147,10 +147,11 @@ impl Entry {
         let seq = seq_of(key).ok_or("an entry's key is too short")?;
         let (format, rest) = value.split_first().ok_or("an entry is empty")?;
         if *format != ENTRY_FORMAT {
-            return Err(format!("an entry of format {format}"));
+            return Err(format!("an entry has the unknown format {format}"));
         }
         let (prev, json) = rest.split_first_chunk().ok_or("an entry is too short")?;
-        let json = std::str::from_utf8(json).map_err(|error| format!("an entry: {error}"))?;
+        let json =
+            std::str::from_utf8(json).map_err(|error| format!("an entry is not valid UTF-8: {error}"))?;
         Ok(Self { seq, prev: u64::from_be_bytes(*prev), json: json.to_owned() })
     }
 }

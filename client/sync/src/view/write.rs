@@ -117,7 +117,7 @@ impl Generation {
                 .collect::<Result<Vec<_>, _>>()
         })?;
         for key in cut {
-            record::seq_of(&key).ok_or_else(|| ViewError::damaged("an entry's key"))?;
+            record::seq_of(&key).ok_or_else(|| ViewError::damaged("an entry's key is too short"))?;
             batch.remove(key);
             head.count -= 1;
         }
@@ -246,7 +246,7 @@ fn push(
     movement: &Movement,
 ) -> Result<(), ViewError> {
     let json = serde_json::to_string(movement)
-        .map_err(|error| ViewError::Unfit(format!("{} cannot be written: {error}", movement.seq)))?;
+        .map_err(|error| ViewError::Unfit(format!("cannot serialize movement {}: {error}", movement.seq)))?;
     let entry = Entry { seq: movement.seq, prev: head.last, json };
     batch.insert(record::entry_key(store, entry.seq), entry.encode());
     (head.last, head.count) = (entry.seq, head.count + 1);
