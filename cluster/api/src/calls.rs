@@ -3,8 +3,10 @@
 use holdfast_model::codec;
 use serde::{Deserialize, Serialize};
 
+use crate::routes::BatchRoute;
+
 /// Where they are sent to.
-pub const CALLS_PATH: &str = "/calls";
+pub const CALLS_PATH: &str = BatchRoute::Calls.access().path;
 
 /// The most requests in one.
 pub const MAX_CALLS: usize = 1000;

@@ -20,6 +20,7 @@ mod problem;
 mod record;
 mod registry;
 mod request;
+pub mod routes;
 mod seen;
 pub mod time;
 

@@ -23,6 +23,7 @@ pub mod query;
 mod rate_limit;
 pub mod response;
 mod response_budget;
+mod routes;
 mod write_timeout;
 
 pub use arrival::Delayed;
@@ -34,3 +35,4 @@ pub use limits::{
 pub use listener::{listen, serve};
 pub use memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 pub use rate_limit::{RateLimitStatus, RateLimiter};
+pub use routes::{Endpoint, Routes, endpoint};

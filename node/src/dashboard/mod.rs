@@ -4,14 +4,14 @@
 //! The page reads and changes everything through this node's API, with the credentials of its user. Its files therefore
 //! contain no secrets and grant no rights.
 
-use axum::Router;
 use axum::extract::Path;
 use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS};
 use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
-use axum::routing::get;
+use holdfast_api::routes::DashboardRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::{problem, with_body};
+use holdfast_http::{Routes, endpoint};
 
 const HTML: &str = "text/html; charset=utf-8";
 const CSS: &str = "text/css; charset=utf-8";
@@ -52,8 +52,11 @@ files! {
 }
 
 /// The routes of the page and its files. They need no state.
-pub fn router<S: Clone + Send + Sync + 'static>() -> Router<S> {
-    Router::new().route("/", get(page)).route("/dashboard/{file}", get(file))
+pub fn routes<S: Clone + Send + Sync + 'static>() -> Routes<S> {
+    Routes::of(|route| match route {
+        DashboardRoute::Page => endpoint(page),
+        DashboardRoute::File => endpoint(file),
+    })
 }
 
 async fn page() -> Response {

@@ -1,13 +1,13 @@
 //! Holds of one line, without an order.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Method;
 use axum::response::Response;
-use axum::routing::post;
+use holdfast_api::routes::RowHoldRoute;
 use holdfast_api::{Confirm, Problem, Release, Reserve};
 use holdfast_http::query::id;
 use holdfast_http::response::problem;
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -20,11 +20,12 @@ use crate::relay::Whole;
 type Row = Path<(String, String)>;
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/inventory/{storeId}/items/{itemId}/reserve", post(reserve))
-        .route("/inventory/{storeId}/items/{itemId}/confirm", post(confirm))
-        .route("/inventory/{storeId}/items/{itemId}/release", post(release))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        RowHoldRoute::Reserve => endpoint(reserve),
+        RowHoldRoute::Confirm => endpoint(confirm),
+        RowHoldRoute::Release => endpoint(release),
+    })
 }
 
 /// No hold that is made here lasts for ever: whoever made it may die before it is confirmed.

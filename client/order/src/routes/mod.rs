@@ -7,6 +7,7 @@ mod orders;
 
 use axum::Router;
 use axum::middleware;
+use holdfast_http::Routes;
 use holdfast_sdk::model::HoldId;
 use uuid::Uuid;
 
@@ -15,17 +16,18 @@ use crate::relay::admit;
 
 /// All routes. Whether the service lives is told however much it has to do.
 pub fn router(app: &App) -> Router<App> {
-    passed_on().route_layer(middleware::from_fn_with_state(app.clone(), admit)).merge(own())
+    let admission = middleware::from_fn_with_state(app.clone(), admit);
+    passed_on().into_router().route_layer(admission).merge(own().into_router())
 }
 
 /// The routes that the cluster answers.
-fn passed_on() -> Router<App> {
-    Router::new().merge(orders::router()).merge(inventory::router())
+fn passed_on() -> Routes<App> {
+    orders::routes().merge(inventory::routes())
 }
 
 /// The routes about the service itself.
-fn own() -> Router<App> {
-    Router::new().merge(health::router()).merge(openapi::router())
+fn own() -> Routes<App> {
+    health::routes().merge(openapi::routes())
 }
 
 /// An id for a new hold.

@@ -2,11 +2,11 @@
 
 use std::sync::LazyLock;
 
-use axum::Router;
 use axum::response::Response;
-use axum::routing::get;
 use holdfast_api::openapi::{self, Document};
+use holdfast_api::routes::DocumentRoute;
 use holdfast_http::response::with_body;
+use holdfast_http::{Routes, endpoint};
 use holdfast_metrics::CONTENT_TYPE;
 
 use crate::app::App;
@@ -15,8 +15,8 @@ use crate::app::App;
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| document().into_json().to_string().into_bytes());
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route(openapi::PATH, get(show))
+pub fn routes() -> Routes<App> {
+    Routes::of(|DocumentRoute::Get| endpoint(show))
 }
 
 async fn show() -> Response {
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_document_and_the_router_have_the_same_routes() {
-        let served = openapi::routes_in(&format!("{:?}", routes::passed_on().merge(routes::own())));
+        let served = routes::passed_on().merge(routes::own()).mounted();
         assert!(served.contains(&("PUT".to_owned(), "/orders/{orderId}/lines".to_owned())));
         assert_eq!(document().routes(), served);
     }

@@ -1,13 +1,13 @@
 //! Orders: placed, changed, paid, taken back, given their money back.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Method, Uri};
 use axum::response::Response;
-use axum::routing::{get, post, put};
+use holdfast_api::routes::OrderRoute;
 use holdfast_api::{Cancel, PayOrder, PlaceOrder, Problem, RefundOrder, ReplaceOrderLines};
 use holdfast_http::query::id;
 use holdfast_http::response::problem;
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{Currency, OrderId, PaymentId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -19,14 +19,16 @@ use crate::config::LatePayments;
 use crate::relay::{Whole, look};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/orders", post(place).get(list))
-        .route("/orders/{orderId}", get(order))
-        .route("/orders/{orderId}/lines", put(replace_lines))
-        .route("/orders/{orderId}/payment", post(pay))
-        .route("/orders/{orderId}/cancel", post(cancel))
-        .route("/orders/{orderId}/refund", post(refund))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        OrderRoute::Place => endpoint(place),
+        OrderRoute::List => endpoint(list),
+        OrderRoute::Get => endpoint(order),
+        OrderRoute::ReplaceLines => endpoint(replace_lines),
+        OrderRoute::Pay => endpoint(pay),
+        OrderRoute::Cancel => endpoint(cancel),
+        OrderRoute::Refund => endpoint(refund),
+    })
 }
 
 /// How a payment went, as its provider says it.

@@ -1,14 +1,14 @@
 //! What could not be passed on: looked at, tried again, or thrown away by a person.
 
-use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
 use axum::response::Response;
-use axum::routing::{delete, get, post};
+use holdfast_api::routes::DlqRoute;
 use holdfast_api::{DeadLetter, ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{self, malformed, problem};
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{DeadLetterId, StoreId};
 use holdfast_service::of_cluster;
@@ -22,11 +22,12 @@ use crate::push::Message;
 use crate::registry::{Registry, Subscription, Undelivered};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/dlq", get(list))
-        .route("/dlq/{letterId}", delete(remove))
-        .route("/dlq/{letterId}/replay", post(replay))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        DlqRoute::List => endpoint(list),
+        DlqRoute::Remove => endpoint(remove),
+        DlqRoute::Replay => endpoint(replay),
+    })
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> Response {

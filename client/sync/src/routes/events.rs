@@ -1,13 +1,13 @@
 //! What has happened in the stores.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::response::Response;
-use axum::routing::post;
+use holdfast_api::routes::EventRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::body::{must_be_json, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::StoreId;
 
 use crate::app::App;
@@ -20,8 +20,8 @@ const MAX_BODY_BYTES: usize = 8 << 20;
 const MULTI_STATUS: u16 = 207;
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/stores/{storeId}/events", post(take))
+pub fn routes() -> Routes<App> {
+    Routes::of(|EventRoute::Submit| endpoint(take))
 }
 
 async fn take(State(app): State<App>, Path(store): Path<String>, request: Request) -> Response {

@@ -5,12 +5,10 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, Uri};
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
 use futures_util::stream;
 use holdfast_api::{Cursor, ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
@@ -35,12 +33,12 @@ const CHUNK_BYTES: usize = 64 << 10;
 /// Rows in a part of a reset.
 const RESET_ROWS: usize = 500;
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/stores/{storeId}/feed", get(feed))
-}
-
-async fn feed(State(app): State<App>, Path(store): Path<String>, headers: HeaderMap, uri: Uri) -> Response {
+pub async fn feed(
+    State(app): State<App>,
+    Path(store): Path<String>,
+    headers: HeaderMap,
+    uri: Uri,
+) -> Response {
     match Reader::new(app, &store, &headers, &uri) {
         Ok(reader) => {
             let events = stream::unfold(reader, |mut reader| async move {

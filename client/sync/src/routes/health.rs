@@ -2,13 +2,12 @@
 
 use std::sync::atomic::Ordering;
 
-use axum::Router;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
-use axum::routing::get;
+use holdfast_api::routes::HealthRoute;
 use holdfast_http::query::Params;
-use holdfast_http::response;
+use holdfast_http::{Routes, endpoint, response};
 use holdfast_metrics::CONTENT_TYPE;
 use serde_json::json;
 
@@ -17,8 +16,12 @@ use crate::app::App;
 use crate::metrics::{self, Gauges};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/livez", get(live)).route("/readyz", get(ready)).route("/metrics", get(numbers))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        HealthRoute::Live => endpoint(live),
+        HealthRoute::Ready => endpoint(ready),
+        HealthRoute::Metrics => endpoint(numbers),
+    })
 }
 
 async fn live() -> Response {

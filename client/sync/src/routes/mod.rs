@@ -10,20 +10,23 @@ mod stores;
 mod subscriptions;
 
 use axum::Router;
+use holdfast_http::Routes;
 
 pub use dead_letters::try_again;
 
 use crate::app::App;
 
 /// All routes.
+fn all() -> Routes<App> {
+    state::routes()
+        .merge(subscriptions::routes())
+        .merge(events::routes())
+        .merge(dead_letters::routes())
+        .merge(health::routes())
+        .merge(openapi::routes())
+}
+
+/// The router for all routes.
 pub fn router() -> Router<App> {
-    Router::new()
-        .merge(state::router())
-        .merge(feed::router())
-        .merge(stores::router())
-        .merge(subscriptions::router())
-        .merge(events::router())
-        .merge(dead_letters::router())
-        .merge(health::router())
-        .merge(openapi::router())
+    all().into_router()
 }

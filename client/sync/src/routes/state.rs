@@ -1,21 +1,28 @@
 //! The stock as the view has it.
 
-use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::Uri;
 use axum::response::Response;
-use axum::routing::get;
+use holdfast_api::routes::ViewRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{json, problem};
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{ItemId, StoreId};
 
+use super::feed::feed;
+use super::stores::stores;
 use crate::app::App;
 use crate::body::{RowBody, StateBody, StatePage, cursor};
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/state/{storeId}", get(page)).route("/state/{storeId}/{itemId}", get(row))
+/// The routes of this file and of `feed` and `stores`.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        ViewRoute::Stores => endpoint(stores),
+        ViewRoute::Rows => endpoint(page),
+        ViewRoute::Row => endpoint(row),
+        ViewRoute::Feed => endpoint(feed),
+    })
 }
 
 async fn row(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> Response {

@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use axum::Router;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
-use axum::routing::get;
 use holdfast_api::Problem;
 use holdfast_http::query::Params;
 use holdfast_http::response::{json, problem};
@@ -17,12 +15,7 @@ use crate::body::{StoreBody, StoresBody, cursor};
 use crate::push::Standing;
 use crate::view::{Generation, Head};
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/stores", get(stores))
-}
-
-async fn stores(State(app): State<App>, uri: Uri) -> Response {
+pub async fn stores(State(app): State<App>, uri: Uri) -> Response {
     page(&app, &uri).unwrap_or_else(|refused| problem(&refused))
 }
 

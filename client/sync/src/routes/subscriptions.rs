@@ -1,15 +1,15 @@
 //! Where a store's messages go.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
 use axum::response::Response;
-use axum::routing::{delete, get};
+use holdfast_api::routes::WebhookRoute;
 use holdfast_api::{ErrorCode, NewSubscription, Problem, read_post_url};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{self, malformed, problem};
+use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{Description, SecretError, StoreId, SubscriptionId, WebhookUrl};
 use holdfast_service::of_cluster;
 use schemars::JsonSchema;
@@ -25,10 +25,12 @@ use crate::registry::{Registry, Subscription};
 const MAX_BODY_BYTES: usize = 64 << 10;
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/stores/{storeId}/subscriptions", get(list).post(subscribe))
-        .route("/stores/{storeId}/subscriptions/{subscriptionId}", delete(unsubscribe))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        WebhookRoute::List => endpoint(list),
+        WebhookRoute::Subscribe => endpoint(subscribe),
+        WebhookRoute::Unsubscribe => endpoint(unsubscribe),
+    })
 }
 
 /// A subscription that is to be made, or to get another secret.

@@ -7,35 +7,39 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
 use super::Document;
+use crate::routes::{BatchRoute, Route};
 use crate::{
-    Adjust, BatchBody, BatchCommand, BatchResult, CALLS_PATH, Cancel, Close, ConfirmHold, Count, ErrorCode,
-    Extend, MAX_BATCH_COMMANDS, NewDeadLetter, NewHold, NewSku, NewSubscription, NewTransfer, OCTET_STREAM,
-    PayOrder, PlaceOrder, Policy, Receive, ReceiveTransfer, RefundOrder, ReleaseHold, ReplaceOrderLines,
-    Retire, Sale,
+    Adjust, BatchBody, BatchCommand, BatchResult, Cancel, Close, ConfirmHold, Count, ErrorCode, Extend,
+    MAX_BATCH_COMMANDS, NewDeadLetter, NewHold, NewSku, NewSubscription, NewTransfer, OCTET_STREAM, PayOrder,
+    PlaceOrder, Policy, Receive, ReceiveTransfer, RefundOrder, ReleaseHold, ReplaceOrderLines, Retire, Sale,
 };
 
 /// Many commands at once.
 pub(super) fn describe_batch(document: &mut Document) {
     document.tag("Batches");
-    document
-        .post("/batch", "batch", "Many commands in one log entry, one outcome each")
-        .takes::<BatchBody>()
-        .takes_bytes(OCTET_STREAM)
-        .changes()
-        .refuses(&[ErrorCode::ModelVersion, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged])
-        .answers::<BatchResult>(200, "One outcome for each command, in order.")
-        .answers_any(200, "One outcome for each command, in order.", OCTET_STREAM);
-    document
-        .post(CALLS_PATH, "calls", "Many requests in one, for services that pass them on")
-        .takes_bytes(OCTET_STREAM)
-        .answers_any(200, "One answer for each request, in order.", OCTET_STREAM)
-        .refuses(&[
-            ErrorCode::Malformed,
-            ErrorCode::Overloaded,
-            ErrorCode::RequestTimeout,
-            ErrorCode::TooLarge,
-            ErrorCode::UnsupportedMediaType,
-        ]);
+    for &route in BatchRoute::ALL {
+        match route {
+            BatchRoute::Commands => document
+                .operation(route, "batch", "Many commands in one log entry, one outcome each")
+                .takes::<BatchBody>()
+                .takes_bytes(OCTET_STREAM)
+                .changes()
+                .refuses(&[ErrorCode::ModelVersion, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged])
+                .answers::<BatchResult>(200, "One outcome for each command, in order.")
+                .answers_any(200, "One outcome for each command, in order.", OCTET_STREAM),
+            BatchRoute::Calls => document
+                .operation(route, "calls", "Many requests in one, for services that pass them on")
+                .takes_bytes(OCTET_STREAM)
+                .answers_any(200, "One answer for each request, in order.", OCTET_STREAM)
+                .refuses(&[
+                    ErrorCode::Malformed,
+                    ErrorCode::Overloaded,
+                    ErrorCode::RequestTimeout,
+                    ErrorCode::TooLarge,
+                    ErrorCode::UnsupportedMediaType,
+                ]),
+        };
+    }
 }
 
 impl JsonSchema for BatchBody {

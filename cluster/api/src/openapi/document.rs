@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use holdfast_model::{Actor, DeadLetterId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId};
 
 use crate::access::{self, Need};
+use crate::routes::Route;
 use crate::{ErrorCode, PROBLEM_JSON, Problem};
 
 /// The version of OpenAPI.
@@ -32,7 +33,8 @@ pub struct Document {
 }
 
 struct Operation {
-    method: &'static str,
+    /// In lower case, as OpenAPI writes it.
+    method: String,
     path: &'static str,
     id: &'static str,
     summary: &'static str,
@@ -81,6 +83,17 @@ impl Document {
         self.tag = tag;
     }
 
+    /// Adds the operation for a route of the [route table](crate::routes).
+    pub fn operation(
+        &mut self,
+        route: impl Route,
+        id: &'static str,
+        summary: &'static str,
+    ) -> OperationBuilder<'_> {
+        let definition = route.definition();
+        self.add(definition.method, definition.path, id, summary)
+    }
+
     /// Adds an operation that only looks.
     pub fn get(
         &mut self,
@@ -123,7 +136,7 @@ impl Document {
 
     fn add(
         &mut self,
-        method: &'static str,
+        method: &str,
         path: &'static str,
         id: &'static str,
         summary: &'static str,
@@ -135,7 +148,7 @@ impl Document {
             codes.extend([ErrorCode::Unauthenticated, ErrorCode::Forbidden]);
         }
         self.operations.push(Operation {
-            method,
+            method: method.to_lowercase(),
             path,
             id,
             summary,
@@ -189,7 +202,7 @@ impl Document {
         let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
         for operation in &self.operations {
             let item = paths.entry(operation.path).or_default();
-            let before = item.insert(operation.method.to_owned(), operation.to_json(self.is_node));
+            let before = item.insert(operation.method.clone(), operation.to_json(self.is_node));
             assert!(before.is_none(), "{} {} was described twice", operation.method, operation.path);
         }
         json!({

@@ -3,6 +3,7 @@
 use holdfast_model::{ItemId, StoreId};
 
 use super::{Document, RESERVE};
+use crate::routes::{HoldRoute, Route, TransferRoute};
 use crate::{
     Cancel, Close, ConfirmHold, ErrorCode as Code, Extend, Hold, HoldList, NewHold, NewTransfer,
     ReceiveTransfer, ReleaseHold, Transfer,
@@ -42,94 +43,109 @@ pub(super) const RELEASE: &[Code] = &[
 /// Holds over any rows.
 pub fn describe_holds(document: &mut Document) {
     document.tag("Holds");
-    document
-        .post("/holds", "createHold", "A hold of many lines, all or none")
-        .takes::<NewHold>()
-        .changes()
-        .creates::<Hold>("The hold")
-        .refuses(RESERVE);
-    document
-        .get("/holds", "openHolds", "Open holds that have an end, the earliest first, or those of a row")
-        .looks()
-        .query::<StoreId>("storeId", "With `itemId`: all open holds on this row, those without an end last.")
-        .query::<ItemId>("itemId", "With `storeId`.")
-        .pages()
-        .answers::<HoldList>(200, "Open holds.")
-        .refuses(&[Code::Overloaded]);
-    document
-        .get("/holds/{holdId}", "hold", "One hold")
-        .looks()
-        .answers::<Hold>(200, "The hold.")
-        .refuses(&[Code::UnknownHold]);
-    document
-        .post("/holds/{holdId}/confirm", "confirmHold", "Sells a hold, or lines of it")
-        .may_take::<ConfirmHold>()
-        .changes()
-        .answers::<Hold>(200, "The hold.")
-        .refuses(CONFIRM);
-    document
-        .post("/holds/{holdId}/release", "releaseHold", "Gives back a hold, or lines of it")
-        .may_take::<ReleaseHold>()
-        .changes()
-        .answers::<Hold>(200, "The hold.")
-        .refuses(RELEASE);
-    document
-        .post("/holds/{holdId}/extend", "extendHold", "Lets a hold last longer")
-        .takes::<Extend>()
-        .changes()
-        .answers::<Hold>(200, "The hold.")
-        .refuses(&[
-            Code::UnknownHold,
-            Code::HoldExpired,
-            Code::HoldReleased,
-            Code::HoldConfirmed,
-            Code::TtlOutOfRange,
-        ]);
+    for &route in HoldRoute::ALL {
+        match route {
+            HoldRoute::Create => document
+                .operation(route, "createHold", "A hold of many lines, all or none")
+                .takes::<NewHold>()
+                .changes()
+                .creates::<Hold>("The hold")
+                .refuses(RESERVE),
+            HoldRoute::List => document
+                .operation(
+                    route,
+                    "openHolds",
+                    "Open holds that have an end, the earliest first, or those of a row",
+                )
+                .looks()
+                .query::<StoreId>(
+                    "storeId",
+                    "With `itemId`: all open holds on this row, those without an end last.",
+                )
+                .query::<ItemId>("itemId", "With `storeId`.")
+                .pages()
+                .answers::<HoldList>(200, "Open holds.")
+                .refuses(&[Code::Overloaded]),
+            HoldRoute::Get => document
+                .operation(route, "hold", "One hold")
+                .looks()
+                .answers::<Hold>(200, "The hold.")
+                .refuses(&[Code::UnknownHold]),
+            HoldRoute::Confirm => document
+                .operation(route, "confirmHold", "Sells a hold, or lines of it")
+                .may_take::<ConfirmHold>()
+                .changes()
+                .answers::<Hold>(200, "The hold.")
+                .refuses(CONFIRM),
+            HoldRoute::Release => document
+                .operation(route, "releaseHold", "Gives back a hold, or lines of it")
+                .may_take::<ReleaseHold>()
+                .changes()
+                .answers::<Hold>(200, "The hold.")
+                .refuses(RELEASE),
+            HoldRoute::Extend => document
+                .operation(route, "extendHold", "Lets a hold last longer")
+                .takes::<Extend>()
+                .changes()
+                .answers::<Hold>(200, "The hold.")
+                .refuses(&[
+                    Code::UnknownHold,
+                    Code::HoldExpired,
+                    Code::HoldReleased,
+                    Code::HoldConfirmed,
+                    Code::TtlOutOfRange,
+                ]),
+        };
+    }
 }
 
 /// Goods on their way between stores.
 pub(super) fn describe_transfers(document: &mut Document) {
     document.tag("Transfers");
-    document
-        .post("/transfers", "createTransfer", "Goods from one store to another")
-        .takes::<NewTransfer>()
-        .changes()
-        .creates::<Transfer>("The transfer")
-        .refuses(&[
-            Code::UnknownItem,
-            Code::ItemRetired,
-            Code::InsufficientStock,
-            Code::TransferExists,
-            Code::SameStore,
-            Code::QuantityOutOfRange,
-        ]);
-    document
-        .get("/transfers/{transferId}", "transfer", "One transfer")
-        .looks()
-        .answers::<Transfer>(200, "The transfer.")
-        .refuses(&[Code::UnknownTransfer]);
-    document
-        .post("/transfers/{transferId}/receive", "receiveTransfer", "Books an arrival, whole or in part")
-        .may_take::<ReceiveTransfer>()
-        .changes()
-        .answers::<Transfer>(200, "The transfer.")
-        .refuses(&[
-            Code::UnknownTransfer,
-            Code::UnknownItem,
-            Code::TransferConflict,
-            Code::OverReceipt,
-            Code::IdempotencyKeyRequired,
-        ]);
-    document
-        .post("/transfers/{transferId}/close", "closeTransfer", "Ends one whose rest will not arrive")
-        .takes::<Close>()
-        .changes()
-        .answers::<Transfer>(200, "The transfer.")
-        .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]);
-    document
-        .post("/transfers/{transferId}/cancel", "cancelTransfer", "Takes one back")
-        .may_take::<Cancel>()
-        .changes()
-        .answers::<Transfer>(200, "The transfer.")
-        .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]);
+    for &route in TransferRoute::ALL {
+        match route {
+            TransferRoute::Create => document
+                .operation(route, "createTransfer", "Goods from one store to another")
+                .takes::<NewTransfer>()
+                .changes()
+                .creates::<Transfer>("The transfer")
+                .refuses(&[
+                    Code::UnknownItem,
+                    Code::ItemRetired,
+                    Code::InsufficientStock,
+                    Code::TransferExists,
+                    Code::SameStore,
+                    Code::QuantityOutOfRange,
+                ]),
+            TransferRoute::Get => document
+                .operation(route, "transfer", "One transfer")
+                .looks()
+                .answers::<Transfer>(200, "The transfer.")
+                .refuses(&[Code::UnknownTransfer]),
+            TransferRoute::Receive => document
+                .operation(route, "receiveTransfer", "Books an arrival, whole or in part")
+                .may_take::<ReceiveTransfer>()
+                .changes()
+                .answers::<Transfer>(200, "The transfer.")
+                .refuses(&[
+                    Code::UnknownTransfer,
+                    Code::UnknownItem,
+                    Code::TransferConflict,
+                    Code::OverReceipt,
+                    Code::IdempotencyKeyRequired,
+                ]),
+            TransferRoute::Close => document
+                .operation(route, "closeTransfer", "Ends one whose rest will not arrive")
+                .takes::<Close>()
+                .changes()
+                .answers::<Transfer>(200, "The transfer.")
+                .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
+            TransferRoute::Cancel => document
+                .operation(route, "cancelTransfer", "Takes one back")
+                .may_take::<Cancel>()
+                .changes()
+                .answers::<Transfer>(200, "The transfer.")
+                .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
+        };
+    }
 }

@@ -24,14 +24,16 @@ pub use keys::describe_keys;
 pub use ledger::describe_ledger;
 pub use orders::describe_orders;
 pub use registry::describe_registry;
+#[allow(deprecated)]
 pub use routes::routes_in;
 pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, utc};
 pub use stock::{describe_holds_of_a_row, describe_stock};
 
 use crate::ErrorCode;
+use crate::routes::{DocumentRoute, HealthRoute, Route};
 
 /// Where every service has its document.
-pub const PATH: &str = "/openapi.json";
+pub const PATH: &str = DocumentRoute::Get.access().path;
 
 /// The document of a node.
 #[must_use]
@@ -56,24 +58,34 @@ pub fn node() -> Document {
 /// Whether a service lives and is ready, as it says that, and its numbers of a content type.
 pub fn describe_service(document: &mut Document, ready: &'static str, numbers: &str) {
     document.tag("Service");
-    document.get("/livez", "live", "Whether the service lives").answers::<Live>(200, "It does.");
-    document
-        .get("/readyz", "ready", ready)
-        .query_of("verbose", &["", "true"], "Names the checks.")
-        .answers::<Ready>(200, "It is ready.")
-        .answers::<Ready>(503, "It is not, or it is about to stop.");
-    document.get("/metrics", "metrics", "Its numbers").answers_schema(
-        200,
-        "The text format of Prometheus.",
-        numbers,
-        serde_json::json!({"type": "string"}),
-    );
+    for &route in HealthRoute::ALL {
+        match route {
+            HealthRoute::Live => document
+                .operation(route, "live", "Whether the service lives")
+                .answers::<Live>(200, "It does."),
+            HealthRoute::Ready => document
+                .operation(route, "ready", ready)
+                .query_of("verbose", &["", "true"], "Names the checks.")
+                .answers::<Ready>(200, "It is ready.")
+                .answers::<Ready>(503, "It is not, or it is about to stop."),
+            HealthRoute::Metrics => document.operation(route, "metrics", "Its numbers").answers_schema(
+                200,
+                "The text format of Prometheus.",
+                numbers,
+                serde_json::json!({"type": "string"}),
+            ),
+        };
+    }
 }
 
 /// The document itself.
 pub fn describe_itself(document: &mut Document) {
     document.tag("Service");
-    document.get(PATH, "document", "This document").answers_any(200, "The document", "application/json");
+    document.operation(DocumentRoute::Get, "document", "This document").answers_any(
+        200,
+        "The document",
+        "application/json",
+    );
 }
 
 /// What a reservation is refused with.
@@ -140,16 +152,5 @@ mod tests {
             let error = read.expect_err("a command needs more than its name").to_string();
             assert!(!error.contains("no op"), "{error}");
         }
-    }
-
-    #[test]
-    fn routes_are_read_from_the_text_of_a_router_and_from_nothing_else() {
-        let text = r#"Router { path_router: PathRouter { routes: {RouteId(2): MethodRouter(MethodRouter { get: BoxedHandler,
-            allow_header: Bytes(b"GET,HEAD,POST") }), RouteId(1): MethodRouter(MethodRouter { allow_header: Bytes(b"PUT") })},
-            node: Node { paths: {RouteId(1): "/b/{id}", RouteId(2): "/a"} } } }"#;
-        let found: Vec<(String, String)> = routes_in(text).into_iter().collect();
-        let expected = [("GET", "/a"), ("POST", "/a"), ("PUT", "/b/{id}")];
-        assert_eq!(found, expected.map(|(method, path)| (method.to_owned(), path.to_owned())));
-        assert!(routes_in("Router").is_empty());
     }
 }

@@ -1,9 +1,10 @@
-//! The routes of a router, for tests that compare them with a document.
+//! A deprecated helper, kept because it is public API.
 
 use std::collections::BTreeSet;
 
 /// Every path with every method that it takes (`HEAD` aside, which comes with `GET`) in the debug text of an axum router,
 /// which has no other way to tell them. What it cannot read is left out, so a comparison fails when the text's form changes.
+#[deprecated(note = "axum's `Debug` output is not stable; use the table in `routes` instead")]
 #[must_use]
 pub fn routes_in(router: &str) -> BTreeSet<(String, String)> {
     // Routes come first, each with its id and the methods that it allows; what paths the ids stand for comes after.

@@ -1,14 +1,12 @@
 //! `GET /cluster/backup`: streams a backup of this node. Nothing waits for the client, and at most a few mebibytes are
 //! buffered.
 
-use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
-use axum::routing::get;
 use futures_util::stream;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem};
 use holdfast_http::response::problem;
@@ -22,13 +20,8 @@ use crate::feed::Patience;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/cluster/backup", get(backup))
-}
-
 /// A backup has everything, the secrets of webhooks included: it is written down who takes one.
-async fn backup(State(app): State<App>, parts: Parts) -> Response {
+pub async fn backup(State(app): State<App>, parts: Parts) -> Response {
     let response = begin(&app, &parts.uri).await.unwrap_or_else(|refused| problem(&refused));
     Audited::new(&parts).write(&response);
     response

@@ -1,18 +1,18 @@
 //! `POST /batch`: many commands in one request and one log entry.
 
-use axum::Router;
 use axum::extract::{Request, State};
 use axum::response::Response;
-use axum::routing::post;
+use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
     AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
     OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
-use holdfast_http::BODIES_BYTES;
 use holdfast_http::response::{json, malformed, with_body};
+use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{Effect, Request as ModelRequest, codec};
 use holdfast_replica::Submitted;
 
+use super::calls::calls;
 use crate::auth::Asker;
 use crate::http::App;
 use crate::http::reply::{HandlerResult, of_refusal};
@@ -28,9 +28,12 @@ const MAX_COMPACT_BYTES: usize = 16 << 20;
 /// The longest key of a whole batch, in bytes.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/batch", post(batch))
+/// The routes of this file and of `calls`.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        BatchRoute::Commands => endpoint(batch),
+        BatchRoute::Calls => endpoint(calls),
+    })
 }
 
 async fn batch(State(app): State<App>, request: Request) -> HandlerResult {

@@ -4,7 +4,6 @@
 use axum::extract::{Extension, Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
-use axum::routing::post;
 use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
@@ -24,12 +23,11 @@ const MAX_BYTES: usize = 4 << 20;
 #[derive(Clone)]
 pub struct Each(pub Router);
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route(CALLS_PATH, post(calls))
-}
-
-async fn calls(State(app): State<App>, Extension(each): Extension<Each>, request: Request) -> HandlerResult {
+pub async fn calls(
+    State(app): State<App>,
+    Extension(each): Extension<Each>,
+    request: Request,
+) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BYTES).await?;
     if !is_octets(&buffered.parts.headers) {
         let detail = format!("the content type must be {OCTET_STREAM}");

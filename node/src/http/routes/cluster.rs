@@ -1,18 +1,19 @@
 //! Handlers for cluster status, membership, leadership, the model version, snapshots and the audit of the invariants.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::request::Parts;
 use axum::response::Response;
-use axum::routing::{delete, get, post};
+use holdfast_api::routes::ClusterRoute;
 use holdfast_api::{
     AddMember, Audit, Digest, ErrorCode, MemberState, Problem, RaiseModelVersion, Status, TransferLeadership,
     Violation,
 };
 use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{self as model, Replay, Seq};
 use holdfast_replica::{self as replica, LedgerError, Member, Role};
 
+use super::backup::backup;
 use crate::auth::Audited;
 use crate::blocking::blocking;
 use crate::errors::{of_admin_error, of_ledger_error};
@@ -23,17 +24,19 @@ use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
 /// How many records are replayed before others get a turn.
 const REPLAY_STEP: usize = 10_000;
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/cluster", get(status))
-        .route("/cluster/members", post(add))
-        .route("/cluster/members/{id}", delete(remove))
-        .route("/cluster/members/{id}/promote", post(promote))
-        .route("/cluster/leader", post(transfer))
-        .route("/cluster/model-version", post(raise_model_version))
-        .route("/cluster/snapshot", post(snapshot))
-        .route("/audit", get(audit))
+/// The routes of this file and of `backup`.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        ClusterRoute::Status => endpoint(status),
+        ClusterRoute::AddMember => endpoint(add),
+        ClusterRoute::RemoveMember => endpoint(remove),
+        ClusterRoute::PromoteMember => endpoint(promote),
+        ClusterRoute::TransferLeadership => endpoint(transfer),
+        ClusterRoute::RaiseModelVersion => endpoint(raise_model_version),
+        ClusterRoute::TakeSnapshot => endpoint(snapshot),
+        ClusterRoute::Backup => endpoint(backup),
+        ClusterRoute::Audit => endpoint(audit),
+    })
 }
 
 async fn status(State(app): State<App>) -> Response {

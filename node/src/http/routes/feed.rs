@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use axum::Router;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use axum::response::Response;
-use axum::routing::get;
+use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
 use holdfast_http::response::malformed;
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
 
 use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
@@ -22,8 +22,11 @@ use crate::http::reply::HandlerResult;
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/feed", get(feed)).route("/snapshot", get(snapshot))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        FeedRoute::Stream => endpoint(feed),
+        FeedRoute::Snapshot => endpoint(snapshot),
+    })
 }
 
 async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerResult {

@@ -1,14 +1,15 @@
 //! The liveness and readiness probes, `GET /livez` and `GET /readyz`.
 
-use axum::Router;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
-use axum::routing::get;
+use holdfast_api::routes::HealthRoute;
 use holdfast_http::response::json;
+use holdfast_http::{Routes, endpoint};
 use serde_json::json;
 use std::time::Duration;
 
+use super::metrics::metrics;
 use crate::http::App;
 use crate::http::read_path::parse_query;
 use crate::http::reply::HandlerResult;
@@ -16,9 +17,13 @@ use crate::http::reply::HandlerResult;
 /// How long an up-to-date read may take for a node to count as ready.
 const READY_TIMEOUT: Duration = Duration::from_millis(1000);
 
-/// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/livez", get(live)).route("/readyz", get(ready))
+/// The routes of this file and of `metrics`.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        HealthRoute::Live => endpoint(live),
+        HealthRoute::Ready => endpoint(ready),
+        HealthRoute::Metrics => endpoint(metrics),
+    })
 }
 
 async fn live() -> Response {

@@ -1,14 +1,14 @@
 //! Handlers for `/holds`: holds with any number of lines.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::routing::{get, post};
+use holdfast_api::routes::HoldRoute;
 use holdfast_api::{
     ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold, lines_of, ttl_ms,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
 };
@@ -22,13 +22,15 @@ use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/holds", post(new_hold).get(open_holds))
-        .route("/holds/{holdId}", get(hold))
-        .route("/holds/{holdId}/confirm", post(confirm))
-        .route("/holds/{holdId}/release", post(release))
-        .route("/holds/{holdId}/extend", post(extend))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        HoldRoute::Create => endpoint(new_hold),
+        HoldRoute::List => endpoint(open_holds),
+        HoldRoute::Get => endpoint(hold),
+        HoldRoute::Confirm => endpoint(confirm),
+        HoldRoute::Release => endpoint(release),
+        HoldRoute::Extend => endpoint(extend),
+    })
 }
 
 async fn new_hold(State(app): State<App>, request: Request) -> HandlerResult {

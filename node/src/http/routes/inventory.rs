@@ -1,15 +1,15 @@
 //! Handlers for stock rows: reading, creating, adjusting, counting, sales, receipts and single-line holds.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::routing::{delete, get, post, put};
+use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
     Adjust, Confirm, Count, ErrorCode, NewSku, Policy, Problem, Receive, Release, Reserve, Retire, Row,
     RowPage, Sale,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Command, HoldId, HoldLineView, Inventory, ItemId, Line, Page, Quantity, RowView, Seq, StoreId,
 };
@@ -21,25 +21,28 @@ use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-const ROW: &str = "/inventory/{storeId}/items/{itemId}";
-
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/admin/newSKU", post(new_sku))
-        .route("/inventory/{storeId}/items", get(store_rows))
-        .route("/items/{itemId}", get(item_rows))
-        .route(ROW, get(row).merge(delete(remove)))
-        .route("/inventory/{storeId}/items/{itemId}/reserve", post(reserve))
-        .route("/inventory/{storeId}/items/{itemId}/confirm", post(confirm))
-        .route("/inventory/{storeId}/items/{itemId}/release", post(release))
-        .route("/inventory/{storeId}/items/{itemId}/adjust", post(adjust))
-        .route("/inventory/{storeId}/items/{itemId}/count", post(count))
-        .route("/inventory/{storeId}/items/{itemId}/sale", post(sale))
-        .route("/inventory/{storeId}/items/{itemId}/receive", post(receive))
-        .route("/inventory/{storeId}/items/{itemId}/policy", put(policy))
-        .route("/inventory/{storeId}/items/{itemId}/retire", post(retire))
-        .route("/inventory/{storeId}/items/{itemId}/reactivate", post(reactivate))
+pub fn routes() -> Routes<App> {
+    let stock = Routes::of(|route| match route {
+        StockRoute::Get => endpoint(row),
+        StockRoute::ListByStore => endpoint(store_rows),
+        StockRoute::ListByItem => endpoint(item_rows),
+        StockRoute::Create => endpoint(new_sku),
+        StockRoute::Remove => endpoint(remove),
+        StockRoute::Adjust => endpoint(adjust),
+        StockRoute::Count => endpoint(count),
+        StockRoute::Sale => endpoint(sale),
+        StockRoute::Receive => endpoint(receive),
+        StockRoute::SetPolicy => endpoint(policy),
+        StockRoute::Retire => endpoint(retire),
+        StockRoute::Reactivate => endpoint(reactivate),
+    });
+    let holds = Routes::of(|route| match route {
+        RowHoldRoute::Reserve => endpoint(reserve),
+        RowHoldRoute::Confirm => endpoint(confirm),
+        RowHoldRoute::Release => endpoint(release),
+    });
+    stock.merge(holds)
 }
 
 type RowPath = Path<(String, String)>;

@@ -2,13 +2,13 @@
 
 use std::time::SystemTime;
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::routing::{delete, get};
+use holdfast_api::routes::KeyRoute;
 use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, WhoAmI, header};
 use holdfast_http::query::id;
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Actor, ApiKeyAction, Command, Role};
 use uuid::Uuid;
 
@@ -22,11 +22,13 @@ use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, execute_
 const SECRET_PREFIX: &str = "hfk_";
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/whoami", get(who_am_i))
-        .route("/keys", get(list).post(create))
-        .route("/keys/{name}", delete(revoke))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        KeyRoute::WhoAmI => endpoint(who_am_i),
+        KeyRoute::List => endpoint(list),
+        KeyRoute::Create => endpoint(create),
+        KeyRoute::Revoke => endpoint(revoke),
+    })
 }
 
 async fn who_am_i(asker: Asker, uri: Uri) -> HandlerResult {

@@ -20,30 +20,32 @@ mod settings;
 mod transfers;
 
 use axum::Router;
+use holdfast_http::Routes;
 
 pub use self::dispatch::app;
 use crate::dashboard;
 use crate::http::App;
 
 /// All routes.
+fn all() -> Routes<App> {
+    inventory::routes()
+        .merge(holds::routes())
+        .merge(transfers::routes())
+        .merge(orders::routes())
+        .merge(registry::routes())
+        .merge(batch::routes())
+        .merge(movements::routes())
+        .merge(feed::routes())
+        .merge(settings::routes())
+        .merge(cluster::routes())
+        .merge(nodes::routes())
+        .merge(dashboard::routes())
+        .merge(keys::routes())
+        .merge(health::routes())
+        .merge(openapi::routes())
+}
+
+/// The router for all routes.
 fn router() -> Router<App> {
-    Router::new()
-        .merge(inventory::router())
-        .merge(holds::router())
-        .merge(transfers::router())
-        .merge(orders::router())
-        .merge(registry::router())
-        .merge(batch::router())
-        .merge(calls::router())
-        .merge(movements::router())
-        .merge(feed::router())
-        .merge(settings::router())
-        .merge(cluster::router())
-        .merge(nodes::router())
-        .merge(backup::router())
-        .merge(dashboard::router())
-        .merge(keys::router())
-        .merge(health::router())
-        .merge(metrics::router())
-        .merge(openapi::router())
+    all().into_router()
 }

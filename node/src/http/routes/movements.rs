@@ -1,11 +1,11 @@
 //! Handlers that read the ledger: all records, a row's history, and a row as of an earlier sequence.
 
-use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::Uri;
-use axum::routing::get;
+use holdfast_api::routes::MovementRoute;
 use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
 use holdfast_http::response::json;
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{ItemId, RowView, Seq, StoreId};
 
 use holdfast_replica::{LedgerError, Replica};
@@ -21,10 +21,11 @@ use crate::http::reply::HandlerResult;
 const MAX_LOOKED_THROUGH: usize = 100_000;
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/movements", get(movements))
-        .route("/inventory/{storeId}/items/{itemId}/movements", get(history))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        MovementRoute::List => endpoint(movements),
+        MovementRoute::History => endpoint(history),
+    })
 }
 
 async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {

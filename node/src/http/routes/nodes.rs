@@ -1,15 +1,15 @@
 //! Handlers that give an operator a view of the whole cluster from one node: every member's status, the refusals, and the
 //! stores' progress.
 
-use axum::Router;
 use axum::extract::State;
 use axum::http::header::AUTHORIZATION;
 use axum::http::{HeaderMap, HeaderValue, Uri};
 use axum::response::Response;
-use axum::routing::get;
 use futures_util::future::join_all;
+use holdfast_api::routes::OverviewRoute;
 use holdfast_api::{ErrorCode, NodeState, Nodes, Problem, Refusals, RefusedCode, RefusedRow, Status};
 use holdfast_http::response::{json, with_body};
+use holdfast_http::{Routes, endpoint};
 use holdfast_replica::MemberStatus;
 
 use super::cluster::status_body;
@@ -22,11 +22,12 @@ use crate::http::reply::HandlerResult;
 const MAX_SHOWN_BYTES: usize = 8 << 20;
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/cluster/nodes", get(nodes))
-        .route("/refusals", get(refusals))
-        .route("/stores", get(stores))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        OverviewRoute::Nodes => endpoint(nodes),
+        OverviewRoute::Refusals => endpoint(refusals),
+        OverviewRoute::Stores => endpoint(stores),
+    })
 }
 
 async fn nodes(State(app): State<App>, headers: HeaderMap) -> Response {

@@ -2,11 +2,11 @@
 
 use std::sync::LazyLock;
 
-use axum::Router;
 use axum::response::Response;
-use axum::routing::get;
 use holdfast_api::openapi;
+use holdfast_api::routes::DocumentRoute;
 use holdfast_http::response::with_body;
+use holdfast_http::{Routes, endpoint};
 
 use crate::http::App;
 
@@ -14,8 +14,8 @@ use crate::http::App;
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| openapi::node().into_json().to_string().into_bytes());
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route(openapi::PATH, get(document))
+pub fn routes() -> Routes<App> {
+    Routes::of(|DocumentRoute::Get| endpoint(document))
 }
 
 async fn document() -> Response {
@@ -29,7 +29,7 @@ mod tests {
 
     #[test]
     fn the_document_and_the_router_have_the_same_routes() {
-        let served = openapi::routes_in(&format!("{:?}", routes::router()));
+        let served = routes::all().mounted();
         assert!(served.contains(&("GET".to_owned(), "/inventory/{storeId}/items/{itemId}".to_owned())));
         assert!(served.contains(&("DELETE".to_owned(), "/inventory/{storeId}/items/{itemId}".to_owned())));
         assert_eq!(openapi::node().routes(), served);
@@ -37,7 +37,7 @@ mod tests {
 
     #[test]
     fn every_route_says_who_may_ask() {
-        let served = openapi::routes_in(&format!("{:?}", routes::router()));
+        let served = routes::all().mounted();
         let table = holdfast_api::access::NODE;
         let listed = table.iter().map(|access| (access.method.to_owned(), access.path.to_owned()));
         assert_eq!(listed.collect::<std::collections::BTreeSet<_>>(), served);

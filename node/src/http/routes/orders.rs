@@ -1,15 +1,15 @@
 //! Handlers for `/orders`: placing, changing, paying, cancelling and refunding.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::routing::{get, post, put};
+use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
     Cancel, ErrorCode, Order, OrderFilter, OrderPage, PayOrder, PlaceOrder, Problem, RefundOrder,
     ReplaceOrderLines,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{ClusterTime, Command, OrderAction, OrderId, OrderView};
 use serde::de::DeserializeOwned;
 
@@ -20,14 +20,16 @@ use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/orders", post(place).get(list))
-        .route("/orders/{orderId}", get(order))
-        .route("/orders/{orderId}/lines", put(replace_lines))
-        .route("/orders/{orderId}/payment", post(pay))
-        .route("/orders/{orderId}/cancel", post(cancel))
-        .route("/orders/{orderId}/refund", post(refund))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        OrderRoute::Place => endpoint(place),
+        OrderRoute::List => endpoint(list),
+        OrderRoute::Get => endpoint(order),
+        OrderRoute::ReplaceLines => endpoint(replace_lines),
+        OrderRoute::Pay => endpoint(pay),
+        OrderRoute::Cancel => endpoint(cancel),
+        OrderRoute::Refund => endpoint(refund),
+    })
 }
 
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {

@@ -1,16 +1,16 @@
 //! Handlers for webhook subscriptions and dead letters, which the cluster keeps for the sync service.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
-use axum::routing::{get, post};
+use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
     DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewSubscription, Problem, Retire, Subscription,
     SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 
 use crate::http::App;
@@ -19,13 +19,18 @@ use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/subscriptions", post(subscribe).get(subscriptions))
-        .route("/subscriptions/{subscriptionId}", get(subscription).delete(unsubscribe))
-        .route("/dead-letters", post(keep_letter).get(letters))
-        .route("/dead-letters/{deadLetterId}", get(letter).delete(remove_letter))
-        .route("/dead-letters/{deadLetterId}/requeue", post(requeue_letter))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        RegistryRoute::Subscribe => endpoint(subscribe),
+        RegistryRoute::ListSubscriptions => endpoint(subscriptions),
+        RegistryRoute::GetSubscription => endpoint(subscription),
+        RegistryRoute::Unsubscribe => endpoint(unsubscribe),
+        RegistryRoute::KeepLetter => endpoint(keep_letter),
+        RegistryRoute::ListLetters => endpoint(letters),
+        RegistryRoute::GetLetter => endpoint(letter),
+        RegistryRoute::RemoveLetter => endpoint(remove_letter),
+        RegistryRoute::RequeueLetter => endpoint(requeue_letter),
+    })
 }
 
 /// Reads a request, makes a command of it, and carries it out.

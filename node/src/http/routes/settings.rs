@@ -1,11 +1,11 @@
 //! Handlers for the replicated settings (`/config`) and for trimming the ledger.
 
-use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::Uri;
-use axum::routing::{get, post};
+use holdfast_api::routes::SettingsRoute;
 use holdfast_api::{Problem, Settings, TrimLedger, settings as settings_body};
 use holdfast_http::response::{json, malformed};
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
 
 use crate::http::App;
@@ -14,8 +14,12 @@ use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new().route("/config", get(config).put(configure)).route("/ledger/trim", post(trim))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        SettingsRoute::Get => endpoint(config),
+        SettingsRoute::Configure => endpoint(configure),
+        SettingsRoute::TrimLedger => endpoint(trim),
+    })
 }
 
 async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {

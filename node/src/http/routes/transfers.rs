@@ -1,12 +1,12 @@
 //! Handlers for `/transfers`: goods in transit between stores.
 
-use axum::Router;
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use axum::routing::{get, post};
+use holdfast_api::routes::TransferRoute;
 use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
 use holdfast_http::query::id;
 use holdfast_http::response::json;
+use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, TransferId};
 use serde::de::DeserializeOwned;
 
@@ -17,13 +17,14 @@ use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
-pub fn router() -> Router<App> {
-    Router::new()
-        .route("/transfers", post(new_transfer))
-        .route("/transfers/{transferId}", get(transfer))
-        .route("/transfers/{transferId}/receive", post(receive))
-        .route("/transfers/{transferId}/close", post(close))
-        .route("/transfers/{transferId}/cancel", post(cancel))
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        TransferRoute::Create => endpoint(new_transfer),
+        TransferRoute::Get => endpoint(transfer),
+        TransferRoute::Receive => endpoint(receive),
+        TransferRoute::Close => endpoint(close),
+        TransferRoute::Cancel => endpoint(cancel),
+    })
 }
 
 async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult {

@@ -1,0 +1,267 @@
+//! The route table: the only definition of each route's method, path and access rule.
+//!
+//! Routes are grouped in families, one enum each. A server's router and its OpenAPI document both match on these enums
+//! without a wildcard, so a new route does not compile until it has a handler and a description. Later releases add
+//! variants, so code outside this repository should not match on them exhaustively.
+
+use holdfast_model::Role;
+
+/// What a caller must have to be let in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    /// Nothing: whoever reaches the process may know this.
+    Nothing,
+    /// To be known, with any role.
+    AnyRole,
+    /// This role.
+    Role(Role),
+}
+
+/// Where the store of a request is named, for callers that may act in some stores alone.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Scope {
+    /// In the path, or in the commands that the request is made of.
+    Named,
+    /// In the parameter `storeId`, which such a caller must give.
+    Parameter,
+    /// What is asked for is looked up first, and is only shown with all its stores in the scope.
+    LookedUp,
+    /// It is about no store: such a caller may do it all the same.
+    NoStore,
+    /// It is about all stores: such a caller may not.
+    AllStores,
+}
+
+/// A route, and what it needs.
+#[derive(Debug, Clone, Copy)]
+pub struct Access {
+    /// The method.
+    pub method: &'static str,
+    /// The path, as the router has it.
+    pub path: &'static str,
+    /// What a caller must have.
+    pub need: Need,
+    /// Where the store is named.
+    pub scope: Scope,
+}
+
+/// A family of routes.
+pub trait Route: Copy + 'static {
+    /// Every route of the family. Methods of one path appear in the `Allow` header in this order.
+    const ALL: &'static [Self];
+
+    /// The route's method, path and access rule.
+    fn definition(self) -> Access;
+}
+
+const PUBLIC: Need = Need::Nothing;
+const ANY_ROLE: Need = Need::AnyRole;
+pub(crate) const READ: Need = Need::Role(Role::Read);
+pub(crate) const SELL: Need = Need::Role(Role::Sell);
+const STOCK: Need = Need::Role(Role::Stock);
+pub(crate) const ADMIN: Need = Need::Role(Role::Admin);
+
+/// Defines the enum of one family.
+macro_rules! family {
+    (
+        $(#[$doc:meta])*
+        $family:ident { $($route:ident: ($method:literal, $path:literal, $need:expr, $scope:ident),)* }
+    ) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum $family {
+            $(#[doc = concat!("`", $method, " ", $path, "`")] $route,)*
+        }
+
+        impl $family {
+            /// [`Route::definition`], usable in constants.
+            #[must_use]
+            pub const fn access(self) -> Access {
+                match self {
+                    $(Self::$route => Access { method: $method, path: $path, need: $need, scope: Scope::$scope },)*
+                }
+            }
+        }
+
+        impl Route for $family {
+            const ALL: &'static [Self] = &[$(Self::$route),*];
+
+            fn definition(self) -> Access {
+                self.access()
+            }
+        }
+    };
+}
+
+/// Defines every family, and the lists in which the node and the sync service look up access rules.
+macro_rules! route_table {
+    (
+        node { $($(#[$node_doc:meta])* $node:ident { $($node_route:ident: $node_row:tt,)* })* }
+        sync { $($(#[$sync_doc:meta])* $sync:ident { $($sync_route:ident: $sync_row:tt,)* })* }
+        both { $($(#[$both_doc:meta])* $both:ident { $($both_route:ident: $both_row:tt,)* })* }
+    ) => {
+        $(family! { $(#[$node_doc])* $node { $($node_route: $node_row,)* } })*
+        $(family! { $(#[$sync_doc])* $sync { $($sync_route: $sync_row,)* } })*
+        $(family! { $(#[$both_doc])* $both { $($both_route: $both_row,)* } })*
+
+        /// The routes of a node.
+        pub const NODE: &[Access] = &[$($($node::$node_route.access(),)*)* $($($both::$both_route.access(),)*)*];
+
+        /// The routes of the sync service.
+        pub const SYNC: &[Access] = &[$($($sync::$sync_route.access(),)*)* $($($both::$both_route.access(),)*)*];
+    };
+}
+
+// Columns: method, path, what the caller needs, where the store is named.
+route_table! {
+    node {
+        /// Stock rows.
+        StockRoute {
+            Get: ("GET", "/inventory/{storeId}/items/{itemId}", READ, Named),
+            ListByStore: ("GET", "/inventory/{storeId}/items", READ, Named),
+            ListByItem: ("GET", "/items/{itemId}", READ, AllStores),
+            Create: ("POST", "/admin/newSKU", STOCK, Named),
+            Remove: ("DELETE", "/inventory/{storeId}/items/{itemId}", STOCK, Named),
+            Adjust: ("POST", "/inventory/{storeId}/items/{itemId}/adjust", STOCK, Named),
+            Count: ("POST", "/inventory/{storeId}/items/{itemId}/count", STOCK, Named),
+            Sale: ("POST", "/inventory/{storeId}/items/{itemId}/sale", STOCK, Named),
+            Receive: ("POST", "/inventory/{storeId}/items/{itemId}/receive", STOCK, Named),
+            SetPolicy: ("PUT", "/inventory/{storeId}/items/{itemId}/policy", STOCK, Named),
+            Retire: ("POST", "/inventory/{storeId}/items/{itemId}/retire", STOCK, Named),
+            Reactivate: ("POST", "/inventory/{storeId}/items/{itemId}/reactivate", STOCK, Named),
+        }
+        /// Single-line holds, addressed by their row. The order service serves these too.
+        RowHoldRoute {
+            Reserve: ("POST", "/inventory/{storeId}/items/{itemId}/reserve", SELL, Named),
+            Confirm: ("POST", "/inventory/{storeId}/items/{itemId}/confirm", SELL, Named),
+            Release: ("POST", "/inventory/{storeId}/items/{itemId}/release", SELL, Named),
+        }
+        /// Holds with any number of lines.
+        HoldRoute {
+            Create: ("POST", "/holds", SELL, Named),
+            List: ("GET", "/holds", READ, AllStores),
+            Get: ("GET", "/holds/{holdId}", READ, LookedUp),
+            Confirm: ("POST", "/holds/{holdId}/confirm", SELL, Named),
+            Release: ("POST", "/holds/{holdId}/release", SELL, Named),
+            Extend: ("POST", "/holds/{holdId}/extend", SELL, Named),
+        }
+        /// Transfers between stores.
+        TransferRoute {
+            Create: ("POST", "/transfers", STOCK, Named),
+            Get: ("GET", "/transfers/{transferId}", READ, LookedUp),
+            Receive: ("POST", "/transfers/{transferId}/receive", STOCK, Named),
+            Close: ("POST", "/transfers/{transferId}/close", STOCK, Named),
+            Cancel: ("POST", "/transfers/{transferId}/cancel", STOCK, Named),
+        }
+        /// Orders. The order service serves these too.
+        OrderRoute {
+            Place: ("POST", "/orders", SELL, Named),
+            List: ("GET", "/orders", READ, AllStores),
+            Get: ("GET", "/orders/{orderId}", READ, LookedUp),
+            ReplaceLines: ("PUT", "/orders/{orderId}/lines", SELL, Named),
+            Pay: ("POST", "/orders/{orderId}/payment", SELL, Named),
+            Cancel: ("POST", "/orders/{orderId}/cancel", SELL, Named),
+            Refund: ("POST", "/orders/{orderId}/refund", SELL, Named),
+        }
+        /// Subscriptions and dead letters. Reads need the admin role too, because they can reveal webhook secrets.
+        RegistryRoute {
+            Subscribe: ("POST", "/subscriptions", ADMIN, Named),
+            ListSubscriptions: ("GET", "/subscriptions", ADMIN, Parameter),
+            GetSubscription: ("GET", "/subscriptions/{subscriptionId}", ADMIN, AllStores),
+            Unsubscribe: ("DELETE", "/subscriptions/{subscriptionId}", ADMIN, Named),
+            KeepLetter: ("POST", "/dead-letters", ADMIN, Named),
+            ListLetters: ("GET", "/dead-letters", ADMIN, Parameter),
+            GetLetter: ("GET", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
+            RemoveLetter: ("DELETE", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
+            RequeueLetter: ("POST", "/dead-letters/{deadLetterId}/requeue", ADMIN, AllStores),
+        }
+        /// Many commands or requests in one request. Each of them is authorized separately.
+        BatchRoute {
+            Commands: ("POST", "/batch", ANY_ROLE, Named),
+            Calls: ("POST", "/calls", ANY_ROLE, NoStore),
+        }
+        /// Pages of the ledger.
+        MovementRoute {
+            List: ("GET", "/movements", READ, Parameter),
+            History: ("GET", "/inventory/{storeId}/items/{itemId}/movements", READ, Named),
+        }
+        /// The change feed, and a snapshot to start it from.
+        FeedRoute {
+            Stream: ("GET", "/feed", READ, Parameter),
+            Snapshot: ("GET", "/snapshot", READ, Parameter),
+        }
+        /// The replicated settings and the start of the ledger.
+        SettingsRoute {
+            Get: ("GET", "/config", READ, NoStore),
+            Configure: ("PUT", "/config", ADMIN, AllStores),
+            TrimLedger: ("POST", "/ledger/trim", ADMIN, AllStores),
+        }
+        /// Cluster status and administration.
+        ClusterRoute {
+            Status: ("GET", "/cluster", READ, NoStore),
+            AddMember: ("POST", "/cluster/members", ADMIN, AllStores),
+            RemoveMember: ("DELETE", "/cluster/members/{id}", ADMIN, AllStores),
+            PromoteMember: ("POST", "/cluster/members/{id}/promote", ADMIN, AllStores),
+            TransferLeadership: ("POST", "/cluster/leader", ADMIN, AllStores),
+            RaiseModelVersion: ("POST", "/cluster/model-version", ADMIN, AllStores),
+            TakeSnapshot: ("POST", "/cluster/snapshot", ADMIN, AllStores),
+            Backup: ("GET", "/cluster/backup", ADMIN, AllStores),
+            Audit: ("GET", "/audit", ADMIN, AllStores),
+        }
+        /// An operator's overview of the members, the refusals and the stores.
+        OverviewRoute {
+            Nodes: ("GET", "/cluster/nodes", READ, NoStore),
+            Refusals: ("GET", "/refusals", READ, AllStores),
+            Stores: ("GET", "/stores", READ, AllStores),
+        }
+        /// API keys and the caller's identity.
+        KeyRoute {
+            WhoAmI: ("GET", "/whoami", ANY_ROLE, NoStore),
+            List: ("GET", "/keys", ADMIN, AllStores),
+            Create: ("POST", "/keys", ADMIN, AllStores),
+            Revoke: ("DELETE", "/keys/{name}", ADMIN, AllStores),
+        }
+        /// The dashboard's static files. They are public: the page fetches its data with its user's credentials.
+        DashboardRoute {
+            Page: ("GET", "/", PUBLIC, NoStore),
+            File: ("GET", "/dashboard/{file}", PUBLIC, NoStore),
+        }
+    }
+    sync {
+        /// Reads from the sync service's view.
+        ViewRoute {
+            Stores: ("GET", "/stores", READ, AllStores),
+            Rows: ("GET", "/state/{storeId}", READ, Named),
+            Row: ("GET", "/state/{storeId}/{itemId}", READ, Named),
+            Feed: ("GET", "/stores/{storeId}/feed", READ, Named),
+        }
+        /// A store's webhook subscriptions at the sync service.
+        WebhookRoute {
+            List: ("GET", "/stores/{storeId}/subscriptions", ADMIN, Named),
+            Subscribe: ("POST", "/stores/{storeId}/subscriptions", ADMIN, Named),
+            Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
+        }
+        /// Events that stores report to the sync service.
+        EventRoute {
+            Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),
+        }
+        /// The sync service's dead-letter queue.
+        DlqRoute {
+            List: ("GET", "/dlq", ADMIN, Parameter),
+            Remove: ("DELETE", "/dlq/{letterId}", ADMIN, AllStores),
+            Replay: ("POST", "/dlq/{letterId}/replay", ADMIN, AllStores),
+        }
+    }
+    both {
+        /// Probes and metrics, which every server has.
+        HealthRoute {
+            Live: ("GET", "/livez", PUBLIC, NoStore),
+            Ready: ("GET", "/readyz", PUBLIC, NoStore),
+            Metrics: ("GET", "/metrics", PUBLIC, NoStore),
+        }
+        /// The OpenAPI document, which every server has.
+        DocumentRoute {
+            Get: ("GET", "/openapi.json", PUBLIC, NoStore),
+        }
+    }
+}
