@@ -175,7 +175,7 @@ impl Config {
         if !cluster.is_empty() && !join.is_empty() {
             return wrong("set cluster to bootstrap a cluster or join to join one, not both".to_owned());
         }
-        check_me(&me, &cluster)?;
+        check_own_membership(&me, &cluster)?;
         let timing = timing(settings.heartbeat_ms, settings.election_min_ms, settings.election_max_ms)?;
         let mib = |name: &str, value: u64| in_range(name, value, 0, 1 << 40).map(|mib| mib << 20);
         let quota = Quota {
@@ -404,7 +404,7 @@ fn member(text: &str) -> Option<Member> {
     })
 }
 
-fn check_me(me: &Member, cluster: &[Member]) -> Result<(), ConfigError> {
+fn check_own_membership(me: &Member, cluster: &[Member]) -> Result<(), ConfigError> {
     if cluster.is_empty() {
         return Ok(());
     }

@@ -14,7 +14,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// How long the allocator keeps what was freed until the kernel has it back, in milliseconds, unless the environment says otherwise.
 /// After its own 10 ms every batch has to be given as much memory anew, which makes batches a twentieth slower.
-const KEEPS_FREED: (&str, &str) = ("MIMALLOC_PURGE_DELAY", "1000");
+const PURGE_DELAY: (&str, &str) = ("MIMALLOC_PURGE_DELAY", "1000");
 
 const PROGRAM: &str = "holdfast-node";
 
@@ -65,7 +65,7 @@ fn cannot_start(error: &str) -> ExitCode {
 /// Starts this program anew in its own place, with what the allocator looks for before `main`. Where that cannot be, it goes on
 /// without.
 fn set_up_allocator() {
-    let (name, value) = KEEPS_FREED;
+    let (name, value) = PURGE_DELAY;
     if env::var_os(name).is_none()
         && let Ok(program) = env::current_exe()
     {

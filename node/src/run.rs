@@ -20,7 +20,7 @@ use crate::http::routes::app;
 const CLOSE_AFTER_STALLS: u32 = 3;
 
 /// What a node that has stopped by itself gives its streams to tell their readers so.
-const LAST_WORDS: Duration = Duration::from_secs(1);
+const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs a node until it is asked to stop or its replica stops.
 pub async fn run(config: Config) -> Outcome {
@@ -87,7 +87,7 @@ pub async fn run(config: Config) -> Outcome {
             service.drain(&format!("this node has stopped: {reason}"));
             drop(stop);
             // Who has not taken it by then sees the connection break off.
-            let _ = tokio::time::timeout(LAST_WORDS, serving).await;
+            let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, serving).await;
             // A disk that has failed is not asked again, and the ledger's library would sync it as its last act.
             std::mem::forget(replica.clone());
             return Outcome::Stopped(reason);
@@ -105,14 +105,14 @@ pub async fn run(config: Config) -> Outcome {
     if tokio::time::timeout(drain, serving).await.is_err() {
         tracing::warn!("the drain timeout expired with requests still in flight");
     }
-    tracer.flush(LAST_WORDS).await;
+    tracer.flush(FINAL_FLUSH_TIMEOUT).await;
     replica.shutdown(drain).await;
     tracing::info!("stopped");
     Outcome::ShutDown
 }
 
 /// Between two looks at whether the cluster has keys, while this node asks for none.
-const LOOK_FOR_KEYS: Duration = Duration::from_secs(1);
+const API_KEY_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A node that was started without asking for credentials asks for them all the same where the cluster has keys: its door is
 /// not to be the open one.
@@ -124,7 +124,7 @@ async fn watch_for_keys(app: App) {
             );
             app.auth().turn_on();
         }
-        tokio::time::sleep(LOOK_FOR_KEYS).await;
+        tokio::time::sleep(API_KEY_POLL_INTERVAL).await;
     }
 }
 

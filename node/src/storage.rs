@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use holdfast_replica::Replica;
 
 /// Between two looks. Nobody writes as much as is kept free in that time.
-const EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// There is room again when a quarter more than the limit is free, or a tenth less than the most is used: not to go to and
 /// fro.
@@ -20,10 +20,10 @@ const CLEAR_FREE_PERCENT: u64 = 125;
 const CLEAR_USED_PERCENT: u64 = 90;
 
 /// How long handing over leadership may take.
-const HAND_OVER: Duration = Duration::from_secs(5);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Between two times that leadership is handed over: where nobody has room it is not to go round and round.
-const HAND_OVER_EVERY: Duration = Duration::from_secs(300);
+const TRANSFER_INTERVAL: Duration = Duration::from_secs(300);
 
 /// What a node may take.
 #[derive(Debug, Clone)]
@@ -38,7 +38,7 @@ pub struct Quota {
 
 /// How it stands.
 #[derive(Debug, Clone, Copy)]
-struct Space {
+struct DiskUsage {
     free_bytes: u64,
     /// What the next snapshot will take, as far as is known, beside what there is of it already.
     snapshot_bytes: u64,
@@ -63,28 +63,28 @@ impl Storage {
         }
         let mut handed_over = None::<Instant>;
         loop {
-            match look(&replica, &quota) {
-                Ok(space) => self.judge(&quota, space),
+            match measure(&replica, &quota) {
+                Ok(space) => self.update(&quota, space),
                 // It cannot be known now; the disk itself tells when it is full.
                 Err(error) => tracing::warn!(%error, "cannot determine the free disk space"),
             }
-            let is_time = handed_over.is_none_or(|at| at.elapsed() >= HAND_OVER_EVERY);
+            let is_time = handed_over.is_none_or(|at| at.elapsed() >= TRANSFER_INTERVAL);
             if self.is_low() && replica.leads() && is_time {
                 handed_over = Some(Instant::now());
                 // One of the others may have room.
-                if let Err(error) = replica.transfer_leadership(None, HAND_OVER).await {
+                if let Err(error) = replica.transfer_leadership(None, TRANSFER_TIMEOUT).await {
                     tracing::warn!(%error, "leadership transfer failed");
                 }
             }
             tokio::select! {
-                () = tokio::time::sleep(EVERY) => {}
+                () = tokio::time::sleep(POLL_INTERVAL) => {}
                 _ = replica.stopped() => return,
             }
         }
     }
 
-    fn judge(&self, quota: &Quota, space: Space) {
-        let Space { free_bytes, used_bytes, .. } = space;
+    fn update(&self, quota: &Quota, space: DiskUsage) {
+        let DiskUsage { free_bytes, used_bytes, .. } = space;
         let (was_low, is_low) = (self.is_low(), quota.is_low(space, self.is_low()));
         self.0.store(is_low, Ordering::Relaxed);
         match (was_low, is_low) {
@@ -99,18 +99,18 @@ impl Storage {
     }
 }
 
-fn look(replica: &Replica, quota: &Quota) -> std::io::Result<Space> {
+fn measure(replica: &Replica, quota: &Quota) -> std::io::Result<DiskUsage> {
     let found = rustix::fs::statvfs(&quota.dir)?;
     let status = replica.status();
-    Ok(Space {
+    Ok(DiskUsage {
         free_bytes: found.f_bavail.saturating_mul(found.f_frsize),
-        snapshot_bytes: status.snapshot_size_bytes.saturating_sub(begun_bytes(&quota.dir)?),
+        snapshot_bytes: status.snapshot_size_bytes.saturating_sub(partial_snapshot_bytes(&quota.dir)?),
         used_bytes: status.log_size_bytes + 2 * status.snapshot_size_bytes + status.ledger_size_bytes,
     })
 }
 
 /// How much there is of a snapshot that is being written.
-fn begun_bytes(dir: &Path) -> std::io::Result<u64> {
+fn partial_snapshot_bytes(dir: &Path) -> std::io::Result<u64> {
     let mut bytes = 0;
     for file in std::fs::read_dir(dir)? {
         let file = file?;
@@ -125,7 +125,7 @@ fn begun_bytes(dir: &Path) -> std::io::Result<u64> {
 }
 
 impl Quota {
-    fn is_low(&self, space: Space, was_low: bool) -> bool {
+    fn is_low(&self, space: DiskUsage, was_low: bool) -> bool {
         let percent = |bytes: u64, percent: u64| bytes / 100 * percent + bytes % 100 * percent / 100;
         let (free, used) = if was_low { (CLEAR_FREE_PERCENT, CLEAR_USED_PERCENT) } else { (100, 100) };
         let needed = self.min_free_bytes.saturating_add(space.snapshot_bytes);
@@ -146,8 +146,8 @@ mod tests {
         Quota { dir: PathBuf::new(), min_free_bytes: min_free * MIB, max_data_bytes }
     }
 
-    fn space(free: u64, snapshot: u64, used: u64) -> Space {
-        Space { free_bytes: free * MIB, snapshot_bytes: snapshot * MIB, used_bytes: used * MIB }
+    fn space(free: u64, snapshot: u64, used: u64) -> DiskUsage {
+        DiskUsage { free_bytes: free * MIB, snapshot_bytes: snapshot * MIB, used_bytes: used * MIB }
     }
 
     #[test]

@@ -14,10 +14,10 @@ use tokio::time::Instant;
 use super::Asker;
 
 /// The same look at secrets by the same caller is written down once in as long: the sync service looks every few seconds.
-const LOOKED_AGAIN: Duration = Duration::from_secs(3600);
+const SECRET_READ_LOG_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// So many looks are remembered; all are forgotten, and written down again, when there are more.
-const MAX_LOOKS: usize = 10_000;
+const MAX_SECRET_READS: usize = 10_000;
 
 /// A response extension that marks the leader's response to a forwarded request. The leader has written the audit line.
 #[derive(Clone)]
@@ -72,17 +72,17 @@ impl Attempt {
 
 /// Looks at secrets that were written down, and when.
 #[derive(Default)]
-pub struct Looks(Mutex<HashMap<Attempt, Instant>>);
+pub struct SecretReadLog(Mutex<HashMap<Attempt, Instant>>);
 
-impl Looks {
+impl SecretReadLog {
     /// Writes down that secrets are shown, unless the same was written down a while ago.
     pub fn write(&self, parts: &Parts) {
         let (look, now) = (Attempt::new(parts), Instant::now());
         let mut looks = self.0.lock();
-        if looks.get(&look).is_some_and(|at| now.duration_since(*at) < LOOKED_AGAIN) {
+        if looks.get(&look).is_some_and(|at| now.duration_since(*at) < SECRET_READ_LOG_INTERVAL) {
             return;
         }
-        if looks.len() >= MAX_LOOKS {
+        if looks.len() >= MAX_SECRET_READS {
             looks.clear();
         }
         look.write(Some(200));

@@ -27,7 +27,7 @@ use super::{Caller, unauthenticated};
 const ACTOR_PREFIX: &str = "jwt:";
 
 /// How every token begins: with an object in JSON, `{"`.
-const BEGINNING: &str = "eyJ";
+const JWT_PREFIX: &str = "eyJ";
 
 /// The shortest secret that tokens may be signed with, in bytes (RFC 7518, section 3.2).
 const MIN_SECRET_BYTES: usize = 32;
@@ -54,11 +54,11 @@ pub struct Tokens(Arc<Inner>);
 
 struct Inner {
     settings: TokenSettings,
-    current: RwLock<Current>,
+    current: RwLock<KeySet>,
 }
 
 /// The file as it was read, and its keys.
-struct Current {
+struct KeySet {
     file: Vec<u8>,
     keys: Arc<[Key]>,
 }
@@ -80,12 +80,12 @@ struct Claims {
     /// Others than those of Holdfast are for somebody else.
     #[serde(default)]
     roles: Vec<String>,
-    #[serde(default, deserialize_with = "some")]
+    #[serde(default, deserialize_with = "reject_null")]
     stores: Option<Vec<StoreId>>,
 }
 
 /// Absent is all; null is nothing, lest a claim that its issuer could not fill in opens every store.
-fn some<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<StoreId>>, D::Error> {
+fn reject_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<StoreId>>, D::Error> {
     Vec::deserialize(deserializer).map(Some)
 }
 
@@ -97,7 +97,7 @@ impl Tokens {
     pub fn open(settings: TokenSettings) -> Result<Self, String> {
         // It was installed already where this process opens them twice.
         let _ = RING.install_default();
-        let current = RwLock::new(Current::read(&settings)?);
+        let current = RwLock::new(KeySet::read(&settings)?);
         Ok(Self(Arc::new(Inner { settings, current })))
     }
 
@@ -108,7 +108,7 @@ impl Tokens {
 
     /// Reads the keys again. False when they are as they were.
     fn reload(&self) -> Result<bool, String> {
-        let current = Current::read(&self.0.settings)?;
+        let current = KeySet::read(&self.0.settings)?;
         let is_new = current.file != self.0.current.read().file;
         if is_new {
             *self.0.current.write() = current;
@@ -117,8 +117,8 @@ impl Tokens {
     }
 
     /// Whether what a caller shows is a token, good or not.
-    pub fn is_one(shown: &str) -> bool {
-        shown.starts_with(BEGINNING) && shown.matches('.').count() == 2
+    pub fn is_jwt(shown: &str) -> bool {
+        shown.starts_with(JWT_PREFIX) && shown.matches('.').count() == 2
     }
 
     /// Who shows a token.
@@ -126,7 +126,7 @@ impl Tokens {
     /// # Errors
     /// When it is not good, or gives no role.
     pub fn caller(&self, token: &str) -> Result<Caller, Problem> {
-        let refused = |error: Error| unauthenticated(why(error.kind()));
+        let refused = |error: Error| unauthenticated(rejection_reason(error.kind()));
         let id = decode_header(token).map_err(refused)?.kid;
         let keys = self.0.current.read().keys.clone();
         let key = keys.iter().find(|key| key.id == id);
@@ -150,7 +150,7 @@ impl Tokens {
 }
 
 /// Why a token is not good. Nothing of it is said again.
-fn why(error: &ErrorKind) -> &'static str {
+fn rejection_reason(error: &ErrorKind) -> &'static str {
     match error {
         ErrorKind::ExpiredSignature => "the token has expired",
         ErrorKind::ImmatureSignature => "the token is not valid yet",
@@ -165,7 +165,7 @@ fn why(error: &ErrorKind) -> &'static str {
     }
 }
 
-impl Current {
+impl KeySet {
     fn read(settings: &TokenSettings) -> Result<Self, String> {
         let named = |what: String| format!("{}: {what}", settings.keys.display());
         let file = std::fs::read(&settings.keys).map_err(|error| named(error.to_string()))?;
@@ -186,7 +186,7 @@ fn keys(file: &[u8], settings: &TokenSettings) -> Result<Vec<Key>, String> {
         let id = jwk.common.key_id.clone();
         let name = id.as_deref().unwrap_or("without kid");
         let key = DecodingKey::from_jwk(jwk).map_err(|_| format!("the key {name} is malformed"))?;
-        if !is_long(&key) {
+        if !is_long_enough(&key) {
             return Err(format!(
                 "the key {name} is too short: a secret needs {MIN_SECRET_BYTES} bytes, an RSA key {} bits",
                 8 * MIN_MODULUS_BYTES
@@ -213,7 +213,7 @@ fn algorithm(jwk: &Jwk) -> Option<Algorithm> {
     (is_for_it && purpose.is_none_or(|purpose| *purpose == PublicKeyUse::Signature)).then_some(algorithm)
 }
 
-fn is_long(key: &DecodingKey) -> bool {
+fn is_long_enough(key: &DecodingKey) -> bool {
     match key.kind() {
         DecodingKeyKind::SecretOrDer(bytes) => bytes.len() >= MIN_SECRET_BYTES,
         DecodingKeyKind::RsaModulusExponent { n, .. } => n.len() >= MIN_MODULUS_BYTES,
@@ -233,23 +233,23 @@ fn validation(algorithm: Algorithm, settings: &TokenSettings) -> Validation {
 /// What the library checks signatures with: what TLS has already, in place of a second implementation of each algorithm.
 static RING: CryptoProvider = CryptoProvider {
     signer_factory: |_, _| Err(jsonwebtoken::errors::new_error(ErrorKind::UnsupportedAlgorithm)),
-    verifier_factory: |algorithm, key| Ok(Box::new(Check { algorithm: *algorithm, key: key.clone() })),
+    verifier_factory: |algorithm, key| Ok(Box::new(RingVerifier { algorithm: *algorithm, key: key.clone() })),
     key_utils: KeyUtils::new_unimplemented(),
 };
 
 /// A check of signatures.
-struct Check {
+struct RingVerifier {
     algorithm: Algorithm,
     key: DecodingKey,
 }
 
-impl JwtVerifier for Check {
+impl JwtVerifier for RingVerifier {
     fn algorithm(&self) -> Algorithm {
         self.algorithm
     }
 }
 
-impl Verifier<Vec<u8>> for Check {
+impl Verifier<Vec<u8>> for RingVerifier {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> Result<(), signature::Error> {
         let checked = match (self.algorithm, self.key.kind()) {
             (Algorithm::HS256, DecodingKeyKind::SecretOrDer(secret)) => {

@@ -24,7 +24,7 @@ use holdfast_model::{Actor, SecretHash};
 use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
-pub use self::audited::{Audited, AuditedByLeader, Looks};
+pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
 pub use self::caller::{Asker, Caller};
 pub use self::commands::{check_commands, may_see, needs_admin};
 pub use self::jwt::{TokenSettings, Tokens};
@@ -38,10 +38,10 @@ const BEARER: &str = "Bearer ";
 const MIN_ADMIN_KEY_BYTES: usize = 32;
 
 /// How long a node may take to see whether the others know a key that it does not.
-const CATCH_UP: Duration = Duration::from_secs(1);
+const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// So many keys a second that this node does not know are worth a look whether the others do.
-const UNKNOWN_KEYS: u32 = 100;
+const UNKNOWN_KEYS_PER_SECOND: u32 = 100;
 
 /// How a node knows callers.
 pub struct Auth {
@@ -50,7 +50,7 @@ pub struct Auth {
     tokens: Option<Tokens>,
     rate_limiter: Option<RateLimiter>,
     unknown: RateLimiter,
-    looks: Looks,
+    looks: SecretReadLog,
     is_on: AtomicBool,
 }
 
@@ -66,7 +66,7 @@ pub struct AuthSettings {
 }
 
 /// A request that was counted, and what is left to its caller.
-pub struct Counted {
+pub struct RateLimitCharge {
     caller: Actor,
     left: RateLimitStatus,
 }
@@ -80,8 +80,9 @@ impl Auth {
         let AuthSettings { admin_key: admin, tokens, rate_limit } = settings;
         let tokens = tokens.map(Tokens::open).transpose()?;
         let is_on = AtomicBool::new(admin.is_some() || tokens.is_some());
-        let (rate_limiter, unknown) = (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS));
-        Ok(Self { admin, tokens, rate_limiter, unknown, looks: Looks::default(), is_on })
+        let (rate_limiter, unknown) =
+            (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS_PER_SECOND));
+        Ok(Self { admin, tokens, rate_limiter, unknown, looks: SecretReadLog::default(), is_on })
     }
 
     /// The tokens that are good, if any are.
@@ -92,7 +93,7 @@ impl Auth {
 
     /// Looks at secrets that were written down.
     #[must_use]
-    pub fn looks(&self) -> &Looks {
+    pub fn looks(&self) -> &SecretReadLog {
         &self.looks
     }
 
@@ -113,7 +114,7 @@ impl Auth {
         &self,
         replica: &Replica,
         request: &mut Request,
-    ) -> (Result<(), Problem>, Option<Counted>) {
+    ) -> (Result<(), Problem>, Option<RateLimitCharge>) {
         let (access, store) = access::find(access::NODE, request.method().as_str(), request.uri().path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
@@ -124,7 +125,7 @@ impl Auth {
         };
         let counted = self.rate_limiter.as_ref().map(|rate_limiter| {
             let left = rate_limiter.count(caller.name.as_str());
-            Counted { caller: caller.name.clone(), left }
+            RateLimitCharge { caller: caller.name.clone(), left }
         });
         if let Some(over) = counted.as_ref().map(|counted| counted.left).filter(|left| left.is_over) {
             return (Err(over.problem(caller.name.as_str())), counted);
@@ -142,7 +143,7 @@ impl Auth {
 
     /// Tells a caller what is left to it. The leader has told it, and counted the request, where that was passed on: it counts
     /// here only when the leader refused it, so that this node does not pass on whatever comes.
-    pub fn tell(&self, counted: &Counted, response: &mut Response) {
+    pub fn tell(&self, counted: &RateLimitCharge, response: &mut Response) {
         if !response.headers().contains_key(header::RATE_LIMIT) {
             counted.left.tell(response);
         } else if response.status() != StatusCode::TOO_MANY_REQUESTS
@@ -158,7 +159,7 @@ impl Auth {
     /// When there are no credentials, or they are not known.
     async fn caller(&self, replica: &Replica, headers: &HeaderMap) -> Result<Caller, Problem> {
         let shown = bearer(headers)?;
-        if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_one(shown)) {
+        if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_jwt(shown)) {
             return tokens.caller(shown);
         }
         let secret = hash(shown);
@@ -174,7 +175,7 @@ impl Auth {
             let detail = "this node is receiving too many unknown API keys: retry later";
             return Err(Problem::new(ErrorCode::RateLimited, detail));
         }
-        replica.read_barrier(CATCH_UP).await.map_err(|error| of_read_error(&error))?;
+        replica.read_barrier(KEY_LOOKUP_TIMEOUT).await.map_err(|error| of_read_error(&error))?;
         look().ok_or_else(|| unauthenticated("the credentials are unknown or no longer valid"))
     }
 }
@@ -227,7 +228,8 @@ mod tests {
         let auth = Auth::open(AuthSettings { rate_limit: Some(1), ..AuthSettings::default() }).unwrap();
         let (rate_limiter, caller) = (auth.rate_limiter.as_ref().unwrap(), Caller::administrator().name);
         let ask = |status, left: Option<&'static str>| {
-            let counted = Counted { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };
+            let counted =
+                RateLimitCharge { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };
             let mut response = Response::default();
             *response.status_mut() = status;
             response.headers_mut().extend(left.map(|left| (RATE_LIMIT, HeaderValue::from_static(left))));

@@ -51,7 +51,7 @@ impl Parsed {
     }
 
     fn from_args(args: impl IntoIterator<Item = std::ffi::OsString>) -> Result<Self, ConfigError> {
-        let matches = matches(Cli::command(), args, from_where)?;
+        let matches = matches(Cli::command(), args, environment_hint)?;
         let cli = Cli::from_arg_matches(&matches).map_err(|error| ConfigError(error.to_string()))?;
         if cli.command.is_some() {
             return Ok(Self { command: cli.command, config: None });
@@ -61,7 +61,7 @@ impl Parsed {
 }
 
 /// Where a value that was not taken came from, when that was not the command line: the library names the flag alone.
-fn from_where(error: &clap::Error) -> String {
+fn environment_hint(error: &clap::Error) -> String {
     let (Some(ContextValue::String(flag)), Some(ContextValue::String(value))) =
         (error.get(ContextKind::InvalidArg), error.get(ContextKind::InvalidValue))
     else {

@@ -33,8 +33,8 @@ impl Format {
         let (mut events, mut lines) = (Liking::default(), Liking::default());
         for range in texts.flat_map(|text| text.split(',')) {
             let (kind, weight) = media_range(range);
-            events.hear(&kind, weight, &[EVENT_STREAM]);
-            lines.hear(&kind, weight, &[NDJSON, "application/ndjson", "application/jsonl"]);
+            events.consider(&kind, weight, &[EVENT_STREAM]);
+            lines.consider(&kind, weight, &[NDJSON, "application/ndjson", "application/jsonl"]);
         }
         match (events.weight, lines.weight) {
             (0, 0) => None,
@@ -52,7 +52,7 @@ impl Format {
     }
 
     /// What a stream begins with: a bookmark, so that its reader has a cursor whatever comes.
-    pub fn greeting(self, epoch: &Epoch, at: Seq) -> Bytes {
+    pub fn preamble(self, epoch: &Epoch, at: Seq) -> Bytes {
         let bookmark = self.bookmark(epoch, at);
         match self {
             Self::Events => [format!("retry: {RETRY_MS}\n").as_bytes(), &bookmark].concat().into(),
@@ -100,12 +100,12 @@ impl Format {
 #[derive(Default)]
 struct Liking {
     weight: u16,
-    closeness: u8,
+    specificity: u8,
 }
 
 impl Liking {
-    fn hear(&mut self, range: &str, weight: u16, names: &[&str]) {
-        let closeness = match range {
+    fn consider(&mut self, range: &str, weight: u16, names: &[&str]) {
+        let specificity = match range {
             "*/*" => 1,
             _ if range
                 .strip_suffix("/*")
@@ -116,8 +116,8 @@ impl Liking {
             _ if names.contains(&range) => 3,
             _ => return,
         };
-        if closeness > self.closeness || (closeness == self.closeness && weight > self.weight) {
-            *self = Self { weight, closeness };
+        if specificity > self.specificity || (specificity == self.specificity && weight > self.weight) {
+            *self = Self { weight, specificity };
         }
     }
 }

@@ -20,17 +20,17 @@ use super::ring::{Ring, Taken};
 const BLOCK_RECORDS: usize = 256;
 
 /// Reads of the ledger, or of a snapshot, that go on at the same time for subscribers: those that catch up take turns.
-const TURNS: usize = 2;
+const MAX_CONCURRENT_READS: usize = 2;
 
 /// Snapshots that are streamed at the same time: each keeps a state of its own alive as the live one moves on.
-const SNAPSHOTS: usize = 4;
+const MAX_SNAPSHOTS: usize = 4;
 
 /// What waking a subscriber costs, about: that much time is left to others after it, so that many subscribers of a busy
 /// ledger get more at a time instead of taking the node from those who write.
 const WAKE_COST: Duration = Duration::from_micros(20);
 
 /// A pause shorter than the timer's step is not worth one.
-const LEAST_PAUSE: Duration = Duration::from_millis(1);
+const MIN_PAUSE: Duration = Duration::from_millis(1);
 
 /// Limits of a feed.
 #[derive(Debug, Clone, Copy)]
@@ -53,18 +53,18 @@ impl<H: Host> Clone for Feed<H> {
 struct Inner<H: Host> {
     replica: Replica<H>,
     options: FeedOptions,
-    ring: Mutex<Fed>,
+    ring: Mutex<RingState>,
     readers: Arc<Semaphore>,
     snapshots: Arc<Semaphore>,
-    turns: Semaphore,
+    reads: Semaphore,
     end: OnceLock<Problem>,
 }
 
 #[derive(Default)]
-struct Fed {
+struct RingState {
     ring: Ring,
     /// Whether the task that publishes runs. While it does not, nobody stands idle.
-    is_fed: bool,
+    is_publishing: bool,
 }
 
 impl<H: Host> Feed<H> {
@@ -76,8 +76,8 @@ impl<H: Host> Feed<H> {
             options,
             ring: Mutex::default(),
             readers: Arc::new(Semaphore::new(readers)),
-            snapshots: Arc::new(Semaphore::new(SNAPSHOTS)),
-            turns: Semaphore::new(TURNS),
+            snapshots: Arc::new(Semaphore::new(MAX_SNAPSHOTS)),
+            reads: Semaphore::new(MAX_CONCURRENT_READS),
             end: OnceLock::new(),
         }))
     }
@@ -106,7 +106,7 @@ impl<H: Host> Feed<H> {
     /// # Errors
     /// When there is none, or the feed has ended.
     pub fn admit(&self) -> Result<OwnedSemaphorePermit, Problem> {
-        self.room(&self.0.readers, self.0.options.max_readers, "feeds")
+        self.try_admit(&self.0.readers, self.0.options.max_readers, "feeds")
     }
 
     /// Room for a snapshot.
@@ -114,10 +114,15 @@ impl<H: Host> Feed<H> {
     /// # Errors
     /// When there is none, or the feed has ended.
     pub fn admit_snapshot(&self) -> Result<OwnedSemaphorePermit, Problem> {
-        self.room(&self.0.snapshots, SNAPSHOTS, "snapshots")
+        self.try_admit(&self.0.snapshots, MAX_SNAPSHOTS, "snapshots")
     }
 
-    fn room(&self, of: &Arc<Semaphore>, limit: usize, what: &str) -> Result<OwnedSemaphorePermit, Problem> {
+    fn try_admit(
+        &self,
+        of: &Arc<Semaphore>,
+        limit: usize,
+        what: &str,
+    ) -> Result<OwnedSemaphorePermit, Problem> {
         if let Some(end) = self.ended() {
             return Err(end.clone());
         }
@@ -128,8 +133,8 @@ impl<H: Host> Feed<H> {
     }
 
     /// Waits for a turn at reading the ledger.
-    pub async fn turn(&self) -> tokio::sync::SemaphorePermit<'_> {
-        self.0.turns.acquire().await.expect("nobody closes it")
+    pub async fn read_permit(&self) -> tokio::sync::SemaphorePermit<'_> {
+        self.0.reads.acquire().await.expect("nobody closes it")
     }
 
     /// Ends all streams with `problem`, now and for good.
@@ -151,20 +156,20 @@ impl<H: Host> Feed<H> {
 
     /// A subscriber's place.
     pub fn join(&self, filter: Arc<Filter>, after: Seq) -> Seat<H> {
-        let bell = Arc::new(Notify::new());
-        let key = self.fed(|ring| ring.join(filter, bell.clone(), after));
-        Seat { feed: self.clone(), key, bell }
+        let notify = Arc::new(Notify::new());
+        let key = self.with_ring(|ring| ring.join(filter, notify.clone(), after));
+        Seat { feed: self.clone(), key, notify }
     }
 
     /// Does something with the ring while it is fed.
-    fn fed<T>(&self, work: impl FnOnce(&mut Ring) -> T) -> T {
-        let mut fed = self.0.ring.lock();
-        if !fed.is_fed {
-            fed.is_fed = true;
-            fed.ring.restart(self.0.replica.applied_seq());
+    fn with_ring<T>(&self, work: impl FnOnce(&mut Ring) -> T) -> T {
+        let mut state = self.0.ring.lock();
+        if !state.is_publishing {
+            state.is_publishing = true;
+            state.ring.restart(self.0.replica.applied_seq());
             self.0.replica.spawn(self.clone().publish());
         }
-        work(&mut fed.ring)
+        work(&mut state.ring)
     }
 
     /// Publishes what is applied until nobody subscribes.
@@ -178,15 +183,15 @@ impl<H: Host> Feed<H> {
                 Err(LedgerError::Rebuilding { .. }) => continue,
                 Err(_) => {
                     // Each finds out in the ledger how that concerns it.
-                    let mut fed = self.0.ring.lock();
-                    fed.ring.scatter();
-                    fed.is_fed = false;
+                    let mut state = self.0.ring.lock();
+                    state.ring.fall_back_to_ledger();
+                    state.is_publishing = false;
                     return;
                 }
             }
-            let mut fed = self.0.ring.lock();
-            if fed.ring.is_deserted() {
-                *fed = Fed::default();
+            let mut state = self.0.ring.lock();
+            if state.ring.is_deserted() {
+                *state = RingState::default();
                 return;
             }
         }
@@ -210,7 +215,7 @@ impl<H: Host> Feed<H> {
 
     async fn pause_for(&self, woken: usize) {
         let pause = WAKE_COST.saturating_mul(u32::try_from(woken).unwrap_or(u32::MAX));
-        if pause >= LEAST_PAUSE {
+        if pause >= MIN_PAUSE {
             self.0.replica.pause(pause).await;
         }
     }
@@ -220,7 +225,7 @@ impl<H: Host> Feed<H> {
 pub struct Seat<H: Host = ProductionHost> {
     feed: Feed<H>,
     key: u64,
-    bell: Arc<Notify>,
+    notify: Arc<Notify>,
 }
 
 impl<H: Host> Seat<H> {
@@ -236,12 +241,12 @@ impl<H: Host> Seat<H> {
 
     /// It has read the ledger up to `after`.
     pub fn move_to(&self, after: Seq) {
-        self.feed.fed(|ring| ring.move_to(self.key, after));
+        self.feed.with_ring(|ring| ring.move_to(self.key, after));
     }
 
     /// Waits until there may be something for it.
-    pub async fn called(&self) {
-        self.bell.notified().await;
+    pub async fn notified(&self) {
+        self.notify.notified().await;
     }
 }
 

@@ -7,20 +7,20 @@
 mod block;
 mod filter;
 mod hub;
-mod patience;
 mod reader;
 mod record;
 mod ring;
+mod slow_consumer;
+mod snapshot;
 mod start;
-mod stock;
 
 pub use block::{Block, Format};
 pub use filter::{Asked, Filter};
 pub use hub::{Feed, FeedOptions, Seat};
-pub use patience::Patience;
 pub use reader::{Reader, Wish};
 pub use ring::{Ring, Taken};
-pub use stock::{Stock, What};
+pub use slow_consumer::Patience;
+pub use snapshot::{Stock, What};
 
 #[cfg(test)]
 mod tests {

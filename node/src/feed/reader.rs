@@ -16,9 +16,9 @@ use tokio::sync::OwnedSemaphorePermit;
 use super::block::{Format, write_wanted};
 use super::filter::Filter;
 use super::hub::Seat;
-use super::patience::Patience;
 use super::record;
 use super::ring::Taken;
+use super::slow_consumer::Patience;
 use crate::errors::of_ledger_error;
 
 /// A stream that has nothing to give for so long gives a bookmark.
@@ -27,9 +27,9 @@ const BOOKMARK_AFTER: Duration = Duration::from_secs(3);
 /// Records read from the ledger at once.
 const READ_RECORDS: usize = 256;
 /// A turn at the ledger ends when there are so many bytes for the subscriber,
-const TURN_BYTES: usize = 64 << 10;
+const BATCH_BYTES: usize = 64 << 10;
 /// or when so many records were looked through.
-const TURN_RECORDS: usize = 4096;
+const BATCH_RECORDS: usize = 4096;
 
 /// What a subscriber wants, and how.
 pub struct Wish {
@@ -89,7 +89,7 @@ impl<H: Host> Reader<H> {
         let Wish { format, epoch, filter } = &*self.wish;
         if !self.is_greeted {
             self.is_greeted = true;
-            return Ok(format.greeting(epoch, self.after));
+            return Ok(format.preamble(epoch, self.after));
         }
         let began = Moment::<H>::now();
         loop {
@@ -109,7 +109,7 @@ impl<H: Host> Reader<H> {
                 Taken::Nothing { upto } => {
                     self.after = self.after.max(upto);
                     // Whether something has come is seen in the next turn.
-                    self.seat.feed().replica().at_most(left, self.seat.called()).await;
+                    self.seat.feed().replica().at_most(left, self.seat.notified()).await;
                     continue;
                 }
                 Taken::Behind { after } => {
@@ -131,9 +131,9 @@ impl<H: Host> Reader<H> {
         let feed = self.seat.feed();
         let replica = feed.replica();
         let (to_read, wish, after) = (replica.clone(), self.wish.clone(), self.after);
-        let turn = feed.turn().await;
-        let read = replica.blocking(move || read_turn(&to_read, &wish, after)).await;
-        drop(turn);
+        let permit = feed.read_permit().await;
+        let read = replica.blocking(move || read_batch(&to_read, &wish, after)).await;
+        drop(permit);
         match read {
             Ok((chunk, upto)) => {
                 self.seat.move_to(upto);
@@ -144,7 +144,7 @@ impl<H: Host> Reader<H> {
                     tokio::select! {
                         biased;
                         () = replica.wait_for_more(after) => {}
-                        () = self.seat.called() => {}
+                        () = self.seat.notified() => {}
                     }
                 };
                 replica.at_most(patience, more).await;
@@ -156,13 +156,13 @@ impl<H: Host> Reader<H> {
 }
 
 /// Reads on from `after` until there is enough for the subscriber, or enough was looked through.
-fn read_turn<H: Host>(
+fn read_batch<H: Host>(
     replica: &Replica<H>,
     wish: &Wish,
     mut after: Seq,
 ) -> Result<(Bytes, Seq), LedgerError> {
     let (mut chunk, mut looked_through) = (Vec::new(), 0);
-    while chunk.len() < TURN_BYTES && looked_through < TURN_RECORDS {
+    while chunk.len() < BATCH_BYTES && looked_through < BATCH_RECORDS {
         let records = match replica.tail(after, READ_RECORDS) {
             Ok(records) => records,
             // What was found before is given first.

@@ -15,11 +15,11 @@ use super::filter::Filter;
 use super::record;
 
 /// How many of the newest records are kept: with their bytes about 10 MB. Who is further behind reads the ledger.
-const RECORDS: usize = 8192;
+const MAX_RECORDS: usize = 8192;
 
 /// Where a subscriber stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum Position {
     /// It has had all that it wants of what was published.
     Idle,
     /// The next block with something for it has this number; it has had all up to `after`.
@@ -28,10 +28,10 @@ enum Place {
     Behind { after: Seq },
 }
 
-struct Seat {
+struct Subscriber {
     filter: Arc<Filter>,
-    bell: Arc<Notify>,
-    place: Place,
+    notify: Arc<Notify>,
+    place: Position,
 }
 
 /// What there is for a subscriber.
@@ -59,7 +59,7 @@ pub struct Ring {
     records: usize,
     published: Seq,
     /// In the order in which they came: those that one block wakes are woken in it.
-    seats: BTreeMap<u64, Seat>,
+    subscribers: BTreeMap<u64, Subscriber>,
     next_key: u64,
     /// Each subscriber is in one of these: by what it wants to know of stores, else of items.
     by_store: HashMap<StoreId, BTreeSet<u64>>,
@@ -75,92 +75,92 @@ impl Ring {
 
     /// Whether nobody subscribes.
     pub fn is_deserted(&self) -> bool {
-        self.seats.is_empty()
+        self.subscribers.is_empty()
     }
 
     /// How many subscribers there are, and the last record that the slowest of them has taken.
     pub fn slowest(&self) -> (usize, Option<Seq>) {
-        let taken = self.seats.values().map(|seat| match seat.place {
-            Place::Idle => self.published,
-            Place::From { after, .. } | Place::Behind { after } => after,
+        let taken = self.subscribers.values().map(|subscriber| match subscriber.place {
+            Position::Idle => self.published,
+            Position::From { after, .. } | Position::Behind { after } => after,
         });
-        (self.seats.len(), taken.min())
+        (self.subscribers.len(), taken.min())
     }
 
     /// Begins anew after `published`, without blocks. Nobody may stand idle.
     pub fn restart(&mut self, published: Seq) {
-        self.forget(self.blocks.len());
+        self.evict(self.blocks.len());
         self.published = published;
     }
 
     /// A new subscriber, which has had all up to `after`; returns its key.
-    pub fn join(&mut self, filter: Arc<Filter>, bell: Arc<Notify>, after: Seq) -> u64 {
+    pub fn join(&mut self, filter: Arc<Filter>, notify: Arc<Notify>, after: Seq) -> u64 {
         let key = self.next_key;
         self.next_key += 1;
         for store in &filter.stores {
             self.by_store.entry(store.clone()).or_default().insert(key);
         }
-        for item in items_to_list(&filter) {
+        for item in indexed_items(&filter) {
             self.by_item.entry(item.clone()).or_default().insert(key);
         }
         if filter.stores.is_empty() && filter.items.is_empty() {
             self.others.insert(key);
         }
-        self.seats.insert(key, Seat { filter, bell, place: self.place_after(after) });
+        self.subscribers.insert(key, Subscriber { filter, notify, place: self.position_after(after) });
         key
     }
 
     /// A subscriber has gone.
     pub fn leave(&mut self, key: u64) {
-        let Some(seat) = self.seats.remove(&key) else { return };
-        for store in &seat.filter.stores {
-            unlist(&mut self.by_store, store, key);
+        let Some(subscriber) = self.subscribers.remove(&key) else { return };
+        for store in &subscriber.filter.stores {
+            remove_from_index(&mut self.by_store, store, key);
         }
-        for item in items_to_list(&seat.filter) {
-            unlist(&mut self.by_item, item, key);
+        for item in indexed_items(&subscriber.filter) {
+            remove_from_index(&mut self.by_item, item, key);
         }
         self.others.remove(&key);
     }
 
     /// A subscriber that was behind has read the ledger up to `after`.
     pub fn move_to(&mut self, key: u64, after: Seq) {
-        let place = self.place_after(after);
-        if let Some(seat) = self.seats.get_mut(&key) {
-            seat.place = place;
+        let place = self.position_after(after);
+        if let Some(subscriber) = self.subscribers.get_mut(&key) {
+            subscriber.place = place;
         }
     }
 
-    fn place_after(&self, after: Seq) -> Place {
+    fn position_after(&self, after: Seq) -> Position {
         if after >= self.published {
-            return Place::Idle;
+            return Position::Idle;
         }
         match self.blocks.front() {
             Some(front) if front.first() <= after.next() => {
                 let passed = self.blocks.partition_point(|block| block.last() <= after);
-                Place::From { number: self.first_number + passed as u64, after }
+                Position::From { number: self.first_number + passed as u64, after }
             }
-            _ => Place::Behind { after },
+            _ => Position::Behind { after },
         }
     }
 
     /// Adds the block that follows what was published; returns how many subscribers it wakes.
     pub fn publish(&mut self, block: Arc<Block>) -> usize {
         let number = self.first_number + self.blocks.len() as u64;
-        let place = Place::From { number, after: self.published };
+        let place = Position::From { number, after: self.published };
         let mut woken = 0;
         for key in self.candidates(&block) {
-            let Some(seat) = self.seats.get_mut(&key) else { continue };
-            if seat.place == Place::Idle && block.has_any(&seat.filter) {
-                seat.place = place;
-                seat.bell.notify_one();
+            let Some(subscriber) = self.subscribers.get_mut(&key) else { continue };
+            if subscriber.place == Position::Idle && block.has_any(&subscriber.filter) {
+                subscriber.place = place;
+                subscriber.notify.notify_one();
                 woken += 1;
             }
         }
         self.published = block.last();
         self.records += block.records().len();
         self.blocks.push_back(block);
-        while self.records > RECORDS && self.blocks.len() > 1 {
-            self.forget(1);
+        while self.records > MAX_RECORDS && self.blocks.len() > 1 {
+            self.evict(1);
         }
         woken
     }
@@ -169,10 +169,10 @@ impl Ring {
     fn candidates(&self, block: &Block) -> Vec<u64> {
         let mut keys: Vec<u64> = self.others.iter().copied().collect();
         if !self.by_store.is_empty() {
-            listed(&self.by_store, block.records().iter().filter_map(record::store), &mut keys);
+            collect_indexed(&self.by_store, block.records().iter().filter_map(record::store), &mut keys);
         }
         if !self.by_item.is_empty() {
-            listed(&self.by_item, block.records().iter().filter_map(record::item), &mut keys);
+            collect_indexed(&self.by_item, block.records().iter().filter_map(record::item), &mut keys);
         }
         keys
     }
@@ -181,22 +181,22 @@ impl Ring {
     pub fn take(&mut self, key: u64) -> Taken {
         let end = self.first_number + self.blocks.len() as u64;
         let nothing = Taken::Nothing { upto: self.published };
-        let Some(seat) = self.seats.get_mut(&key) else { return nothing };
-        match seat.place {
-            Place::Idle => nothing,
-            Place::Behind { after } => Taken::Behind { after },
-            Place::From { number, after } => {
+        let Some(subscriber) = self.subscribers.get_mut(&key) else { return nothing };
+        match subscriber.place {
+            Position::Idle => nothing,
+            Position::Behind { after } => Taken::Behind { after },
+            Position::From { number, after } => {
                 let place =
                     number.checked_sub(self.first_number).and_then(|place| usize::try_from(place).ok());
                 let Some(block) = place.and_then(|place| self.blocks.get(place)).cloned() else {
-                    seat.place = Place::Behind { after };
+                    subscriber.place = Position::Behind { after };
                     return Taken::Behind { after };
                 };
                 let is_last = number + 1 == end;
-                seat.place = if is_last {
-                    Place::Idle
+                subscriber.place = if is_last {
+                    Position::Idle
                 } else {
-                    Place::From { number: number + 1, after: block.last() }
+                    Position::From { number: number + 1, after: block.last() }
                 };
                 Taken::Block(block)
             }
@@ -204,24 +204,24 @@ impl Ring {
     }
 
     /// Sends everybody to the ledger: what comes next cannot be published.
-    pub fn scatter(&mut self) {
-        for seat in self.seats.values_mut() {
-            let after = match seat.place {
-                Place::Idle => self.published,
-                Place::From { after, .. } | Place::Behind { after } => after,
+    pub fn fall_back_to_ledger(&mut self) {
+        for subscriber in self.subscribers.values_mut() {
+            let after = match subscriber.place {
+                Position::Idle => self.published,
+                Position::From { after, .. } | Position::Behind { after } => after,
             };
-            seat.place = Place::Behind { after };
+            subscriber.place = Position::Behind { after };
         }
-        self.forget(self.blocks.len());
+        self.evict(self.blocks.len());
         self.ring_all();
     }
 
     /// Wakes everybody.
     pub fn ring_all(&self) {
-        self.seats.values().for_each(|seat| seat.bell.notify_one());
+        self.subscribers.values().for_each(|subscriber| subscriber.notify.notify_one());
     }
 
-    fn forget(&mut self, count: usize) {
+    fn evict(&mut self, count: usize) {
         let forgotten = self.blocks.drain(..count).map(|block| block.records().len()).sum::<usize>();
         self.records -= forgotten;
         self.first_number += count as u64;
@@ -229,11 +229,11 @@ impl Ring {
 }
 
 /// A subscriber that wants certain stores is found by these alone.
-fn items_to_list(filter: &Filter) -> &[ItemId] {
+fn indexed_items(filter: &Filter) -> &[ItemId] {
     if filter.stores.is_empty() { &filter.items } else { &[] }
 }
 
-fn unlist<T: Eq + Hash>(lists: &mut HashMap<T, BTreeSet<u64>>, name: &T, key: u64) {
+fn remove_from_index<T: Eq + Hash>(lists: &mut HashMap<T, BTreeSet<u64>>, name: &T, key: u64) {
     if let Some(keys) = lists.get_mut(name) {
         keys.remove(&key);
         if keys.is_empty() {
@@ -242,7 +242,7 @@ fn unlist<T: Eq + Hash>(lists: &mut HashMap<T, BTreeSet<u64>>, name: &T, key: u6
     }
 }
 
-fn listed<'a, T: Ord + Hash + 'a>(
+fn collect_indexed<'a, T: Ord + Hash + 'a>(
     lists: &HashMap<T, BTreeSet<u64>>,
     names: impl Iterator<Item = &'a T>,
     keys: &mut Vec<u64>,
@@ -323,12 +323,12 @@ mod tests {
         let (slow, idle) = (join(&mut ring, Some("S1"), 0), join(&mut ring, Some("S2"), 0));
         ring.publish(block(1, &["S3"]));
         ring.publish(block(2, &["S1"]));
-        let many = vec!["S1"; RECORDS];
+        let many = vec!["S1"; MAX_RECORDS];
         ring.publish(block(3, &many));
         assert_eq!(told(&mut ring, slow), "behind after 1", "what came before was nothing for it");
         assert_eq!(told(&mut ring, slow), "behind after 1", "until it has read the ledger");
-        assert_eq!(told(&mut ring, idle), format!("nothing up to {}", RECORDS + 2));
-        assert_eq!(ring.records, RECORDS);
+        assert_eq!(told(&mut ring, idle), format!("nothing up to {}", MAX_RECORDS + 2));
+        assert_eq!(ring.records, MAX_RECORDS);
     }
 
     #[test]
@@ -337,7 +337,7 @@ mod tests {
         let (late, idle) = (join(&mut ring, Some("S1"), 0), join(&mut ring, Some("S2"), 0));
         ring.publish(block(1, &["S3", "S3"]));
         ring.publish(block(3, &["S1"]));
-        ring.scatter();
+        ring.fall_back_to_ledger();
         assert_eq!(told(&mut ring, late), "behind after 2");
         assert_eq!(told(&mut ring, idle), "behind after 3");
     }

@@ -100,7 +100,7 @@ fn one_of_each() -> [String; 3] {
 
 #[track_caller]
 fn assert_refused(tokens: &Tokens, token: &str, because: &str) {
-    assert!(Tokens::is_one(token), "{token}");
+    assert!(Tokens::is_jwt(token), "{token}");
     let refused = tokens.caller(token).expect_err(because);
     assert_eq!(refused.code, ErrorCode::Unauthenticated, "{refused:?}");
     assert!(refused.detail.contains(because), "{because}: {}", refused.detail);

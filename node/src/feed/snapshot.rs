@@ -12,15 +12,15 @@ use holdfast_model::{Frozen, StoreId};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::hub::Feed;
-use super::patience::Patience;
+use super::slow_consumer::Patience;
 use crate::blocking::blocking;
 
 /// Places looked at before the bytes so far are counted: a page of the state.
-const STEP_PLACES: u32 = 256;
+const STEP_SLOTS: u32 = 256;
 /// A turn ends when it has so many bytes,
-const TURN_BYTES: usize = 64 << 10;
+const BATCH_BYTES: usize = 64 << 10;
 /// or has looked at so many places.
-const TURN_PLACES: u32 = 64 * STEP_PLACES;
+const BATCH_SLOTS: u32 = 64 * STEP_SLOTS;
 
 /// What a snapshot is of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,18 +38,18 @@ pub struct Stock {
     what: What,
     store: Option<StoreId>,
     epoch: Epoch,
-    next: Next,
+    next: Stage,
     count: u64,
     patience: Patience,
     _room: OwnedSemaphorePermit,
 }
 
-enum Next {
+enum Stage {
     Head,
     /// What is from this place on.
-    Places(u32),
+    Slots(u32),
     End,
-    Nothing,
+    Finished,
 }
 
 impl Stock {
@@ -68,7 +68,7 @@ impl Stock {
             what,
             store,
             epoch,
-            next: Next::Head,
+            next: Stage::Head,
             count: 0,
             patience,
             _room: room,
@@ -84,11 +84,11 @@ impl Stock {
     }
 
     async fn next(&mut self) -> Option<Bytes> {
-        if matches!(self.next, Next::Nothing) {
+        if matches!(self.next, Stage::Finished) {
             return None;
         }
         let chunk = self.write().await.unwrap_or_else(|problem| {
-            self.next = Next::Nothing;
+            self.next = Stage::Finished;
             line(&SnapshotLine::Error(Box::new(problem))).into()
         });
         self.patience.give();
@@ -101,32 +101,32 @@ impl Stock {
             return Err(end.clone());
         }
         match self.next {
-            Next::Head => {
-                self.next = Next::Places(0);
+            Stage::Head => {
+                self.next = Stage::Slots(0);
                 Ok(line(&SnapshotLine::Snapshot(self.head())).into())
             }
-            Next::Places(from) => {
+            Stage::Slots(from) => {
                 let (frozen, what, store) = (self.frozen.clone(), self.what, self.store.clone());
-                let turn = self.feed.turn().await;
-                let written = blocking(move || write_places(&frozen, what, store.as_ref(), from)).await?;
-                drop(turn);
+                let permit = self.feed.read_permit().await;
+                let written = blocking(move || write_slots(&frozen, what, store.as_ref(), from)).await?;
+                drop(permit);
                 self.count += written.count;
-                self.next = written.next.map_or(Next::End, Next::Places);
+                self.next = written.next.map_or(Stage::End, Stage::Slots);
                 if self.next_is_end() {
                     return Ok(self.with_end(written.bytes));
                 }
                 Ok(written.bytes.into())
             }
-            Next::End | Next::Nothing => Ok(self.with_end(Vec::new())),
+            Stage::End | Stage::Finished => Ok(self.with_end(Vec::new())),
         }
     }
 
     fn next_is_end(&self) -> bool {
-        matches!(self.next, Next::End)
+        matches!(self.next, Stage::End)
     }
 
     fn with_end(&mut self, mut bytes: Vec<u8>) -> Bytes {
-        self.next = Next::Nothing;
+        self.next = Stage::Finished;
         let end = match self.what {
             What::Rows => SnapshotEnd { rows: self.count, holds: None },
             What::Holds => SnapshotEnd { rows: 0, holds: Some(self.count) },
@@ -147,24 +147,24 @@ impl Stock {
     }
 }
 
-struct Written {
+struct Batch {
     bytes: Vec<u8>,
     count: u64,
     next: Option<u32>,
 }
 
-fn write_places(frozen: &Frozen, what: What, store: Option<&StoreId>, from: u32) -> Written {
+fn write_slots(frozen: &Frozen, what: What, store: Option<&StoreId>, from: u32) -> Batch {
     let (mut bytes, mut count, mut next) = (Vec::new(), 0, Some(from));
-    while let Some(place) = next
-        && bytes.len() < TURN_BYTES
-        && place - from < TURN_PLACES
+    while let Some(slot) = next
+        && bytes.len() < BATCH_BYTES
+        && slot - from < BATCH_SLOTS
     {
-        let (found, after) = lines(frozen, what, store, place);
+        let (found, after) = lines(frozen, what, store, slot);
         count += found.len() as u64;
         found.iter().for_each(|found| bytes.extend(line(found)));
         next = after;
     }
-    Written { bytes, count, next }
+    Batch { bytes, count, next }
 }
 
 /// What there is in the next places, and where to go on.
@@ -172,15 +172,15 @@ fn lines(
     frozen: &Frozen,
     what: What,
     store: Option<&StoreId>,
-    place: u32,
+    slot: u32,
 ) -> (Vec<SnapshotLine>, Option<u32>) {
     match what {
         What::Rows => {
-            let (rows, next) = frozen.rows(store, place, STEP_PLACES);
+            let (rows, next) = frozen.rows(store, slot, STEP_SLOTS);
             (rows.iter().map(|row| SnapshotLine::Row(Box::new(Row::from(row)))).collect(), next)
         }
         What::Holds => {
-            let (holds, next) = frozen.open_holds(store, place, STEP_PLACES);
+            let (holds, next) = frozen.open_holds(store, slot, STEP_SLOTS);
             (holds.iter().map(|hold| SnapshotLine::Hold(Box::new(Hold::from(hold)))).collect(), next)
         }
     }
