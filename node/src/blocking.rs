@@ -3,10 +3,10 @@
 
 use holdfast_api::{ErrorCode, Problem};
 
-/// Runs work that reads the disk beside the threads that serve.
+/// Runs `work` on the blocking thread pool.
 ///
 /// # Errors
-/// When the work panicked.
+/// Fails if `work` panics.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Problem> {
     let failed = |error| Problem::new(ErrorCode::LedgerDamaged, format!("a blocking task failed: {error}"));
     tokio::task::spawn_blocking(work).await.map_err(failed)

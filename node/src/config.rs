@@ -82,10 +82,10 @@ settings! {
     [value_name = "ENTRIES"] max_entries_in_flight: u32 = "HOLDFAST_MAX_ENTRIES_IN_FLIGHT";
     /// Minimum size of the log before a snapshot is taken to compact it, in MiB [default: 64]
     [value_name = "MIB"] snapshot_min_log_mib: u64 = "HOLDFAST_SNAPSHOT_MIN_LOG_MIB";
-    /// Disk space to keep free in addition to the space for the next snapshot, in MiB. With less, the node rejects writes that
+    /// Disk space to keep free in addition to the space for the next snapshot, in MiB. With less, a leader rejects writes that
     /// create something, but holds can still be confirmed and released; 0 disables the check [default: 512]
     [value_name = "MIB"] min_free_mib: u64 = "HOLDFAST_MIN_FREE_MIB";
-    /// Disk space that the log, snapshots and ledger may use before the node rejects writes that create something, in MiB
+    /// Disk space that the log, snapshots and ledger may use before a leader rejects writes that create something, in MiB
     /// [default: no limit]
     [value_name = "MIB"] max_data_mib: u64 = "HOLDFAST_MAX_DATA_MIB";
     /// Interval between comparisons of this node's state digest with the other members', in milliseconds; 0 disables the check
@@ -115,34 +115,34 @@ settings! {
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_LOG_LEVEL";
 }
 
-/// Everything that a running node needs to know.
+/// The validated configuration of a node.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// What the replica starts from.
+    /// The replica's options.
     pub replica: Options,
-    /// Where other addresses are dialled than those of the members.
+    /// Addresses to dial instead of the members' advertised addresses.
     pub address_overrides: AddressOverrides,
-    /// Where clients are served.
+    /// The address to listen on for clients.
     pub http: SocketAddr,
-    /// Where the certificates for clients are; none without TLS.
+    /// The directory of the certificates for client connections, or `None` without TLS.
     pub tls: Option<PathBuf>,
-    /// Where the certificates for peers are; none without TLS.
+    /// The directory of the certificates for peer connections, or `None` without TLS.
     pub peer_tls: Option<PathBuf>,
-    /// How callers are known; nobody is asked where it says nothing.
+    /// Authentication settings. With neither an admin key nor JWT settings, the node starts with authentication off.
     pub auth: AuthSettings,
     /// How long a request may take, in milliseconds.
     pub request_timeout_ms: u64,
-    /// How long a stopping node waits for requests, in milliseconds.
+    /// How long the node waits for in-flight requests at shutdown, in milliseconds.
     pub drain_timeout_ms: u64,
-    /// Connections of clients at the same time.
+    /// The maximum number of concurrent client connections.
     pub max_connections: usize,
-    /// How much room it may take.
+    /// Disk space limits.
     pub quota: Quota,
     /// Limits of the feed.
     pub feed: FeedOptions,
-    /// Where the sync service is, which is shown and not otherwise needed.
+    /// The address of the sync service. Only the dashboard uses it.
     pub sync_address: Option<String>,
-    /// The collector of traces.
+    /// The URL of the OTLP trace collector.
     pub otlp_endpoint: Option<String>,
     /// Threads, logging and shutdown.
     pub process: Process,
@@ -326,7 +326,7 @@ fn sync_address(text: Option<String>) -> Result<Option<String>, ConfigError> {
     }
 }
 
-/// What others are told, and what is listened on: the same unless that is said by itself.
+/// Returns the advertised address and the listen address. They are the same unless `listen` is set.
 fn addresses(
     name: &str,
     told: &str,
@@ -353,10 +353,10 @@ fn list(text: &str) -> Vec<String> {
     text.split(',').map(str::trim).filter(|part| !part.is_empty()).map(str::to_owned).collect()
 }
 
-/// The members of a list.
+/// Parses a comma-separated list of `ID=PEER/HTTP`.
 ///
 /// # Errors
-/// When it is none.
+/// Fails if an entry is malformed or an ID appears twice.
 pub(crate) fn parse_members(text: &str) -> Result<Vec<Member>, ConfigError> {
     let mut members: Vec<Member> = Vec::new();
     for part in list(text) {

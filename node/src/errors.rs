@@ -3,7 +3,7 @@
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_replica::{AdminError, LedgerError, ReadError, SubmitError};
 
-/// Why commands were not applied.
+/// The problem for commands that could not be submitted or whose outcome is unknown.
 pub fn of_submit_error(error: &SubmitError) -> Problem {
     match error {
         SubmitError::NotLeader { leader } => {
@@ -18,7 +18,7 @@ pub fn of_submit_error(error: &SubmitError) -> Problem {
     }
 }
 
-/// Why a read was not up to date.
+/// The problem for a failed linearizable read.
 pub fn of_read_error(error: &ReadError) -> Problem {
     match error {
         ReadError::NoLeader => Problem::new(ErrorCode::NoLeader, error.to_string()),
@@ -26,7 +26,7 @@ pub fn of_read_error(error: &ReadError) -> Problem {
     }
 }
 
-/// Why the ledger did not answer.
+/// The problem for a failed ledger read.
 pub fn of_ledger_error(error: &LedgerError) -> Problem {
     match error {
         LedgerError::Compacted { oldest } => {
@@ -38,7 +38,7 @@ pub fn of_ledger_error(error: &LedgerError) -> Problem {
     }
 }
 
-/// Why a change of the cluster was not made.
+/// The problem for a failed administrative operation, such as a membership change.
 pub fn of_admin_error(error: &AdminError) -> Problem {
     match error {
         AdminError::NotLeader { leader } => {

@@ -33,7 +33,7 @@ pub use http::routes::app;
 pub use run::run;
 pub use storage::Quota;
 
-/// Inner parts of the feed, for benchmarks alone: no promise.
+/// Feed internals, exposed only for benchmarks. They are not a stable API.
 #[doc(hidden)]
 pub mod feed_parts {
     pub use crate::feed::{Block, Filter, Format, Ring, Taken};

@@ -8,12 +8,12 @@ use holdfast_node::{Command, Config, Parsed, command_line, run};
 use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, run_process};
 use holdfast_replica::Member;
 
-/// Requests are made of many small pieces that one thread makes and another drops.
+/// Requests make many small allocations that one thread allocates and another frees, which mimalloc handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// How long the allocator keeps what was freed until the kernel has it back, in milliseconds, unless the environment says otherwise.
-/// After its own 10 ms every batch has to be given as much memory anew, which makes batches a twentieth slower.
+/// How long mimalloc keeps freed memory before returning it to the kernel, in milliseconds, unless the environment sets it. With
+/// mimalloc's default of 10 ms, every batch has to obtain its memory from the kernel again, which makes batches 5 % slower.
 const PURGE_DELAY: (&str, &str) = ("MIMALLOC_PURGE_DELAY", "1000");
 
 const PROGRAM: &str = "holdfast-node";
@@ -62,8 +62,8 @@ fn cannot_start(error: &str) -> ExitCode {
     Outcome::CannotStart(error.to_owned()).report(PROGRAM)
 }
 
-/// Starts this program anew in its own place, with what the allocator looks for before `main`. Where that cannot be, it goes on
-/// without.
+/// Re-executes the process with the purge delay in its environment, because mimalloc reads it before `main`. If that fails, the
+/// process continues with the default.
 fn set_up_allocator() {
     let (name, value) = PURGE_DELAY;
     if env::var_os(name).is_none()

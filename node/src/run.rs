@@ -15,11 +15,12 @@ use crate::config::Config;
 use crate::http::App;
 use crate::http::routes::app;
 
-/// A connection whose reader takes nothing is closed after as many times the limit that cuts off a feed: a reader that
-/// comes back in between still finds out why its feed ended.
+/// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. A subscriber that resumes
+/// reading in between still receives the error that ended its feed.
 const CLOSE_AFTER_STALLS: u32 = 3;
 
-/// What a node that has stopped by itself gives its streams to tell their readers so.
+/// How long a stopping node waits for its last output: the streams' final errors after a fatal error, or the remaining traces
+/// after a clean shutdown.
 const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs a node until it is asked to stop or its replica stops.
@@ -86,9 +87,9 @@ pub async fn run(config: Config) -> Outcome {
             tracing::error!(%reason, "this node has stopped");
             service.drain(&format!("this node has stopped: {reason}"));
             drop(stop);
-            // Who has not taken it by then sees the connection break off.
+            // A client that has not read the final error by the timeout sees the connection drop.
             let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, serving).await;
-            // A disk that has failed is not asked again, and the ledger's library would sync it as its last act.
+            // Leak the replica: the ledger's storage engine would fsync on drop, and a failed disk must not be written again.
             std::mem::forget(replica.clone());
             return Outcome::Stopped(reason);
         }
@@ -111,11 +112,11 @@ pub async fn run(config: Config) -> Outcome {
     Outcome::ShutDown
 }
 
-/// Between two looks at whether the cluster has keys, while this node asks for none.
+/// How often a node without authentication checks whether the cluster has API keys.
 const API_KEY_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A node that was started without asking for credentials asks for them all the same where the cluster has keys: its door is
-/// not to be the open one.
+/// Turns on authentication once the cluster has API keys, even if this node was started without it. Otherwise one misconfigured
+/// node would give unauthenticated access to the whole cluster.
 async fn watch_for_keys(app: App) {
     while !app.auth().is_on() {
         if app.replica().read(holdfast_model::Inventory::has_api_keys) {
@@ -128,7 +129,7 @@ async fn watch_for_keys(app: App) {
     }
 }
 
-/// The certificates for clients and for peers, which are read again when they change.
+/// Loads the TLS certificates for clients and for peers, and spawns the tasks that reload them when they change.
 fn certificates(config: &Config) -> Result<(Option<Tls>, Option<Tls>), String> {
     let open = |name: &str, dir: &Option<PathBuf>, purpose| {
         let Some(dir) = dir else { return Ok(None) };

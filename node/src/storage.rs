@@ -1,8 +1,9 @@
-//! Notices that a disk runs out of room before it is full: then this node takes nothing new, but what is held can still be
-//! sold and given back. It clears itself when there is room.
+//! Detects low disk space before the disk is full. `run` spawns the monitor, and the write path checks its flag. While space is
+//! low, a leader rejects writes that create something, but holds can still be confirmed and released. The flag clears when space
+//! is freed.
 //!
-//! A disk that is really full stops the node, since nothing can be acknowledged any more. What is left at the limit is for
-//! the next snapshot, and for ending what has begun.
+//! A disk that is actually full stops the node, because no write can be acknowledged. The reserved space is for the next
+//! snapshot and for completing operations that have already begun.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,52 +12,50 @@ use std::time::{Duration, Instant};
 
 use holdfast_replica::Replica;
 
-/// Between two looks. Nobody writes as much as is kept free in that time.
+/// How often disk usage is measured. A node cannot write as much as the reserved space in this time.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// There is room again when a quarter more than the limit is free, or a tenth less than the most is used: not to go to and
-/// fro.
+/// Hysteresis, so that the flag does not flap: it clears only when free space is 25 % above its minimum and usage is 10 % below
+/// its maximum.
 const CLEAR_FREE_PERCENT: u64 = 125;
 const CLEAR_USED_PERCENT: u64 = 90;
 
-/// How long handing over leadership may take.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Between two times that leadership is handed over: where nobody has room it is not to go round and round.
+/// The minimum time between leadership transfers, so that leadership does not circulate when every node is low on space.
 const TRANSFER_INTERVAL: Duration = Duration::from_secs(300);
 
-/// What a node may take.
+/// The disk space limits of a node.
 #[derive(Debug, Clone)]
 pub struct Quota {
     /// The data directory.
     pub dir: PathBuf,
-    /// Bytes that must stay free beside room for a snapshot; 0 when it does not matter.
+    /// Bytes that must stay free in addition to the space for the next snapshot; 0 disables the check.
     pub min_free_bytes: u64,
-    /// Bytes that log, snapshots and ledger may take; none when it does not matter.
+    /// Bytes that the log, snapshots and ledger may use, or `None` for no limit.
     pub max_data_bytes: Option<u64>,
 }
 
-/// How it stands.
 #[derive(Debug, Clone, Copy)]
 struct DiskUsage {
     free_bytes: u64,
-    /// What the next snapshot will take, as far as is known, beside what there is of it already.
+    /// The estimated size of the next snapshot, minus the part that is already written.
     snapshot_bytes: u64,
     used_bytes: u64,
 }
 
-/// Whether there is room. Cheap to clone: a handle.
+/// A shared flag that is set while disk space is low. Cheap to clone.
 #[derive(Debug, Clone, Default)]
 pub struct Storage(Arc<AtomicBool>);
 
 impl Storage {
-    /// Whether too little room is left for anything new.
+    /// Whether disk space is too low to accept writes that create something.
     #[must_use]
     pub fn is_low(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }
 
-    /// Looks for as long as the replica runs.
+    /// Monitors disk usage until the replica stops. A leader that is low on space tries to transfer leadership.
     pub async fn watch(self, replica: Replica, quota: Quota) {
         if quota.min_free_bytes == 0 && quota.max_data_bytes.is_none() {
             return;
@@ -65,13 +64,13 @@ impl Storage {
         loop {
             match measure(&replica, &quota) {
                 Ok(space) => self.update(&quota, space),
-                // It cannot be known now; the disk itself tells when it is full.
+                // Keep the previous state. If the disk does fill up, the failing write reports it.
                 Err(error) => tracing::warn!(%error, "cannot determine the free disk space"),
             }
             let is_time = handed_over.is_none_or(|at| at.elapsed() >= TRANSFER_INTERVAL);
             if self.is_low() && replica.leads() && is_time {
                 handed_over = Some(Instant::now());
-                // One of the others may have room.
+                // Another member may have more space.
                 if let Err(error) = replica.transfer_leadership(None, TRANSFER_TIMEOUT).await {
                     tracing::warn!(%error, "leadership transfer failed");
                 }
@@ -109,7 +108,7 @@ fn measure(replica: &Replica, quota: &Quota) -> std::io::Result<DiskUsage> {
     })
 }
 
-/// How much there is of a snapshot that is being written.
+/// The bytes written so far of snapshots in progress.
 fn partial_snapshot_bytes(dir: &Path) -> std::io::Result<u64> {
     let mut bytes = 0;
     for file in std::fs::read_dir(dir)? {
@@ -117,7 +116,7 @@ fn partial_snapshot_bytes(dir: &Path) -> std::io::Result<u64> {
         let name = file.file_name();
         let name = name.to_string_lossy();
         if name.starts_with("snapshot-") && name.ends_with(".partial") {
-            // It may have got its name meanwhile.
+            // The snapshot may have been completed and renamed since the directory was listed.
             bytes += file.metadata().map_or(0, |found| found.len());
         }
     }

@@ -1,5 +1,5 @@
-//! The trail of what administrators do: log lines of the target `audit`, one for each attempt, by the node that has carried it out.
-//! They have paths, never queries or bodies; nobody's name where credentials are not asked for.
+//! The audit log of administrative requests, which route handlers write. Each attempt is one log line with the target `audit`,
+//! on the node that executed it. A line has the path but never the query or body, and has no actor if authentication is off.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -13,17 +13,19 @@ use tokio::time::Instant;
 
 use super::Asker;
 
-/// The same look at secrets by the same caller is written down once in as long: the sync service looks every few seconds.
+/// Repeated reads of the same secrets by one caller are logged once per interval, because the sync service polls them every few
+/// seconds.
 const SECRET_READ_LOG_INTERVAL: Duration = Duration::from_secs(3600);
 
-/// So many looks are remembered; all are forgotten, and written down again, when there are more.
+/// The maximum number of remembered reads. At the limit all are forgotten, so each is logged again when it next occurs.
 const MAX_SECRET_READS: usize = 10_000;
 
 /// A response extension that marks the leader's response to a forwarded request. The leader has written the audit line.
 #[derive(Clone)]
 pub struct AuditedByLeader;
 
-/// An attempt that is under way. It is written down when it is answered, or when its caller has gone: it may be done all the same.
+/// Audits an in-flight request. The line is written with the response, or on drop if the client disconnects first, because the
+/// request may still take effect.
 pub struct Audited(Option<Attempt>);
 
 #[derive(PartialEq, Eq, Hash)]
@@ -34,12 +36,12 @@ struct Attempt {
 }
 
 impl Audited {
-    /// What a request attempts.
+    /// Starts auditing a request.
     pub fn new(parts: &Parts) -> Self {
         Self(Some(Attempt::new(parts)))
     }
 
-    /// Writes down what came of it; the leader has done so where it was passed on.
+    /// Logs the request with its response status, unless it was forwarded and the leader has logged it.
     pub fn write(mut self, response: &Response) {
         if let Some(attempt) =
             self.0.take().filter(|_| response.extensions().get::<AuditedByLeader>().is_none())
@@ -70,12 +72,12 @@ impl Attempt {
     }
 }
 
-/// Looks at secrets that were written down, and when.
+/// Audits reads of secrets, and remembers when each was last logged.
 #[derive(Default)]
 pub struct SecretReadLog(Mutex<HashMap<Attempt, Instant>>);
 
 impl SecretReadLog {
-    /// Writes down that secrets are shown, unless the same was written down a while ago.
+    /// Logs a read of secrets, unless the same read was logged recently.
     pub fn write(&self, parts: &Parts) {
         let (look, now) = (Attempt::new(parts), Instant::now());
         let mut looks = self.0.lock();

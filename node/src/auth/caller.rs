@@ -1,4 +1,4 @@
-//! Who asks.
+//! The authenticated caller of a request, and the extractor through which handlers obtain it.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -8,34 +8,34 @@ use axum::http::request::Parts;
 use holdfast_api::access::Judged;
 use holdfast_model::{Actor, ApiKeyView, Role, Roles, StoreId};
 
-/// The actor of what is done with the key of the administrator's file.
+/// The actor name of requests that use the key in `--admin-key-file`.
 const ADMINISTRATOR: &str = "administrator";
 
-/// Who asks, and what it may do.
+/// An authenticated caller and its permissions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Caller {
-    /// Its name, which is the actor of what it does.
+    /// The name that is recorded as the actor of its changes.
     pub name: Actor,
-    /// What it may do.
+    /// The caller's roles.
     pub roles: Roles,
-    /// The stores that it may do it in; all when absent.
+    /// The stores that the caller may access, or `None` for all.
     pub stores: Option<Arc<[StoreId]>>,
-    /// Until when what it shows is good, in seconds since 1970; an API key has no such end.
+    /// When the caller's JWT expires, including the leeway, in Unix seconds. API keys do not expire.
     pub until: Option<u64>,
 }
 
 impl Caller {
-    /// Whoever has the key of the administrator's file.
+    /// The caller that presents the key in `--admin-key-file`.
     ///
     /// # Panics
-    /// Never: the name is one.
+    /// Never: the name and the role are valid constants.
     #[must_use]
     pub fn administrator() -> Self {
         let name = Actor::new(ADMINISTRATOR).expect("a name");
         Self { name, roles: Roles::of(&[Role::Admin]).expect("a role"), stores: None, until: None }
     }
 
-    /// The same, to be judged.
+    /// Borrows the caller's permissions for an authorization check.
     #[must_use]
     pub fn judged(&self) -> Judged<'_> {
         Judged { name: &self.name, roles: self.roles, stores: self.stores.as_deref() }
@@ -48,12 +48,12 @@ impl From<ApiKeyView> for Caller {
     }
 }
 
-/// Who asks, for handlers; nobody is known where credentials are not asked for.
+/// Extracts the authenticated caller for a handler. It holds `None` if authentication is off or the route is public.
 #[derive(Debug, Clone)]
 pub struct Asker(pub Option<Caller>);
 
 impl Asker {
-    /// Who sent a request.
+    /// The authenticated caller of a request, if any.
     #[must_use]
     pub fn of(parts: &Parts) -> Option<&Caller> {
         parts.extensions.get::<Caller>()

@@ -1,4 +1,5 @@
-//! What a change needs by itself: the role, and every store that it touches.
+//! Authorizes commands by their content: the caller needs each command's role and access to every store that it touches. The
+//! write path calls it before submitting, and read handlers use it to check the stores of what they return.
 
 use std::time::Duration;
 
@@ -12,10 +13,11 @@ use holdfast_replica::Replica;
 use super::Caller;
 use crate::errors::of_read_error;
 
-/// Whether a caller may have all of these done.
+/// Checks that the caller may execute all of `requests`.
 ///
 /// # Errors
-/// When one needs a role or a store that it lacks, or this node does not know within `timeout` what one touches.
+/// Fails if the caller lacks a required role or store, or if the linearizable read that finds the stores does not complete
+/// within `timeout`.
 pub async fn check_commands(
     replica: &Replica,
     caller: &Caller,
@@ -28,7 +30,7 @@ pub async fn check_commands(
     if caller.stores.is_none() {
         return Ok(());
     }
-    // Something is only found by its id once this node has applied all that was acknowledged.
+    // A look-up by ID is reliable only after this node has applied every acknowledged write.
     if requests.iter().any(|request| needs_state(request.command.properties().target)) {
         let caught_up = replica.read_barrier(timeout).await;
         caught_up.map_err(|error| of_read_error(&error))?;
@@ -38,15 +40,15 @@ pub async fn check_commands(
     })
 }
 
-/// Whether a command is for administrators alone.
+/// Whether a command requires the admin role.
 pub fn needs_admin(command: &Command) -> bool {
     command.properties().role == Role::Admin
 }
 
-/// Whether a caller may see something of these stores: all must be in its scope.
+/// Checks that the caller may access all of `stores`.
 ///
 /// # Errors
-/// When one is not.
+/// Fails if a store is outside the caller's scope.
 pub fn may_see<'a>(
     caller: Option<&Caller>,
     mut stores: impl Iterator<Item = &'a StoreId>,
@@ -96,7 +98,7 @@ fn check_stores(caller: Judged<'_>, command: &Command, inventory: &Inventory) ->
     }
 }
 
-/// A hold that is not known is none of anybody's, and refused as that.
+/// An unknown hold has no stores, so it passes this check. The state machine then refuses the command as not found.
 fn check_hold(caller: Judged<'_>, hold: HoldId, inventory: &Inventory) -> Result<(), Problem> {
     let lines = inventory.hold(hold).map(|hold| hold.lines).unwrap_or_default();
     lines.iter().try_for_each(|line| caller.needs_store(&line.row.store))

@@ -1,8 +1,8 @@
-//! Callers that somebody else knows: by a token (JWT, RFC 7519) that was signed with a key of a file (a JWK set, RFC 7517), which is
-//! read again when it changes.
+//! Authenticates callers by JWT (RFC 7519), for `Auth`. Signatures are verified with the keys in a JWK set file (RFC 7517),
+//! which is reloaded when it changes.
 //!
-//! A key is good for one algorithm, the token's own word for it counts for nothing: so nobody signs with a public key as if it were
-//! a secret.
+//! Each key is bound to one algorithm, and the token's `alg` header cannot select another. This prevents algorithm confusion, in
+//! which a token is signed using a public key as the HMAC secret.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -23,32 +23,32 @@ use serde_json::Value;
 
 use super::{Caller, unauthenticated};
 
-/// What the actors of tokens begin with, so that none is taken for an API key or the administrator.
+/// The prefix of a JWT caller's actor name, which keeps it distinct from API keys and the administrator.
 const ACTOR_PREFIX: &str = "jwt:";
 
-/// How every token begins: with an object in JSON, `{"`.
+/// Every JWT starts with this: the Base64 encoding of the start of its JSON header, `{"`.
 const JWT_PREFIX: &str = "eyJ";
 
-/// The shortest secret that tokens may be signed with, in bytes (RFC 7518, section 3.2).
+/// The minimum length of an HMAC secret, in bytes (RFC 7518, section 3.2).
 const MIN_SECRET_BYTES: usize = 32;
 
-/// The shortest modulus of an RSA key, in bytes (RFC 7518, section 3.3).
+/// The minimum length of an RSA modulus, in bytes (RFC 7518, section 3.3).
 const MIN_MODULUS_BYTES: usize = 256;
 
-/// What a node was told of tokens.
+/// How a node validates JWTs.
 #[derive(Debug, Clone)]
 pub struct TokenSettings {
-    /// The file with the keys.
+    /// The JWK set file.
     pub keys: PathBuf,
-    /// Who must have issued a token.
+    /// The required issuer (`iss`).
     pub issuer: String,
-    /// Whom it must be for.
+    /// The required audience (`aud`).
     pub audience: String,
-    /// How far the issuer's clock and this one may be apart, in seconds.
+    /// The tolerated clock skew between the issuer and this node, in seconds.
     pub leeway: u64,
 }
 
-/// Tokens, by the keys of a file. Cheap to clone: a handle.
+/// Validates JWTs against the keys in the JWK set file. Cheap to clone.
 #[derive(Clone)]
 pub struct Tokens(Arc<Inner>);
 
@@ -57,56 +57,57 @@ struct Inner {
     current: RwLock<KeySet>,
 }
 
-/// The file as it was read, and its keys.
+/// The parsed keys, and the file's bytes for detecting changes.
 struct KeySet {
     file: Vec<u8>,
     keys: Arc<[Key]>,
 }
 
-/// A key that tokens are signed with.
+/// A key that verifies token signatures.
 struct Key {
     id: Option<String>,
     key: DecodingKey,
-    /// What must be true of a token, its algorithm included.
+    /// The validation rules for tokens signed with this key, including the algorithm.
     validation: Validation,
 }
 
-/// What is read of a token beside what the library checks.
+/// The claims that Holdfast reads itself, in addition to those that `jsonwebtoken` validates.
 #[derive(Deserialize)]
 struct Claims {
     sub: String,
-    /// In seconds, which may have a fraction.
+    /// The expiry in Unix seconds, which may be fractional.
     exp: f64,
-    /// Others than those of Holdfast are for somebody else.
+    /// Roles that Holdfast does not know are ignored, because they may be meant for other services.
     #[serde(default)]
     roles: Vec<String>,
     #[serde(default, deserialize_with = "reject_null")]
     stores: Option<Vec<StoreId>>,
 }
 
-/// Absent is all; null is nothing, lest a claim that its issuer could not fill in opens every store.
+/// An absent `stores` claim grants all stores, but `null` is rejected. Otherwise a claim that the issuer failed to fill in would
+/// grant every store.
 fn reject_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<StoreId>>, D::Error> {
     Vec::deserialize(deserializer).map(Some)
 }
 
 impl Tokens {
-    /// Reads the keys.
+    /// Loads the JWK set.
     ///
     /// # Errors
-    /// When they cannot be used, in words.
+    /// Returns a message if the file is unreadable or its keys are unusable.
     pub fn open(settings: TokenSettings) -> Result<Self, String> {
-        // It was installed already where this process opens them twice.
+        // This fails harmlessly if the process has already installed the provider.
         let _ = RING.install_default();
         let current = RwLock::new(KeySet::read(&settings)?);
         Ok(Self(Arc::new(Inner { settings, current })))
     }
 
-    /// Reads the keys again whenever they have changed; never ends.
+    /// Reloads the keys whenever the file changes. Never returns.
     pub async fn keep_fresh(self) {
         keep_fresh("keys", &self.0.settings.keys, || self.reload()).await;
     }
 
-    /// Reads the keys again. False when they are as they were.
+    /// Reloads the keys. Returns whether the file has changed.
     fn reload(&self) -> Result<bool, String> {
         let current = KeySet::read(&self.0.settings)?;
         let is_new = current.file != self.0.current.read().file;
@@ -116,15 +117,15 @@ impl Tokens {
         Ok(is_new)
     }
 
-    /// Whether what a caller shows is a token, good or not.
+    /// Whether a bearer credential has the shape of a JWT. It may still be invalid.
     pub fn is_jwt(shown: &str) -> bool {
         shown.starts_with(JWT_PREFIX) && shown.matches('.').count() == 2
     }
 
-    /// Who shows a token.
+    /// Validates a token and returns its caller.
     ///
     /// # Errors
-    /// When it is not good, or gives no role.
+    /// Fails if the token is invalid or grants no role.
     pub fn caller(&self, token: &str) -> Result<Caller, Problem> {
         let refused = |error: Error| unauthenticated(rejection_reason(error.kind()));
         let id = decode_header(token).map_err(refused)?.kid;
@@ -149,7 +150,7 @@ impl Tokens {
     }
 }
 
-/// Why a token is not good. Nothing of it is said again.
+/// The error detail for an invalid token. It never echoes any part of the token.
 fn rejection_reason(error: &ErrorKind) -> &'static str {
     match error {
         ErrorKind::ExpiredSignature => "the token has expired",
@@ -174,9 +175,9 @@ impl KeySet {
     }
 }
 
-/// The keys of a JWK set that are for signatures of tokens. Others are for others, but there must be one.
+/// Parses the signature keys of a JWK set. Keys for other uses or algorithms are skipped, but at least one must remain.
 fn keys(file: &[u8], settings: &TokenSettings) -> Result<Vec<Key>, String> {
-    // What the library says of an error can have a part of a key.
+    // Report only the position, because the parser's message can contain key material.
     let set: JwkSet = serde_json::from_slice(file).map_err(|error| {
         format!("not a valid JWK set: see line {}, column {}", error.line(), error.column())
     })?;
@@ -200,7 +201,7 @@ fn keys(file: &[u8], settings: &TokenSettings) -> Result<Vec<Key>, String> {
     if keys.is_empty() { Err("there is no key for HS256, RS256 or EdDSA".to_owned()) } else { Ok(keys) }
 }
 
-/// The one algorithm that a key is good for; none when it is not for signatures, or for none of those that are taken.
+/// The one algorithm that a key may be used with, or `None` if it is not a signature key or its algorithm is unsupported.
 fn algorithm(jwk: &Jwk) -> Option<Algorithm> {
     let algorithm = match &jwk.algorithm {
         AlgorithmParameters::OctetKey(_) => Algorithm::HS256,
@@ -230,14 +231,14 @@ fn validation(algorithm: Algorithm, settings: &TokenSettings) -> Validation {
     validation
 }
 
-/// What the library checks signatures with: what TLS has already, in place of a second implementation of each algorithm.
+/// Makes `jsonwebtoken` verify signatures with `ring`, which TLS already links. This avoids a second implementation of each
+/// algorithm.
 static RING: CryptoProvider = CryptoProvider {
     signer_factory: |_, _| Err(jsonwebtoken::errors::new_error(ErrorKind::UnsupportedAlgorithm)),
     verifier_factory: |algorithm, key| Ok(Box::new(RingVerifier { algorithm: *algorithm, key: key.clone() })),
     key_utils: KeyUtils::new_unimplemented(),
 };
 
-/// A check of signatures.
 struct RingVerifier {
     algorithm: Algorithm,
     key: DecodingKey,

@@ -1,8 +1,8 @@
-//! Who asks, and whether it may: judged before a request is worked on, by the table of routes in `api::access`, and once more
-//! by what a change would touch (`commands`).
+//! Authentication, authorization and per-caller rate limits. `http` authorizes each request before its handler runs, using the
+//! route table in `holdfast_api::access`. Writes are authorized a second time by the stores that they touch (`commands`).
 //!
-//! Where a request is passed on to the leader, its credentials go with it and are judged there again, counted, and written down.
-//! Nothing here prints a secret: an API key is hashed before anything else is done with it.
+//! A request that is forwarded to the leader carries its credentials, and the leader authorizes, rate-limits and audits it
+//! itself. This module never logs a secret: an API key is hashed before it is compared or looked up.
 
 mod audited;
 mod caller;
@@ -31,21 +31,21 @@ pub use self::jwt::{TokenSettings, Tokens};
 
 use crate::errors::of_read_error;
 
-/// How the value of `Authorization` begins (RFC 6750).
+/// The scheme prefix of the `Authorization` header (RFC 6750).
 const BEARER: &str = "Bearer ";
 
-/// The shortest API key of the file of the administrator, in bytes: 128 bits as hexadecimal digits.
+/// The minimum length of the admin API key, in bytes: 128 bits as hexadecimal digits.
 const MIN_ADMIN_KEY_BYTES: usize = 32;
 
-/// How long a node may take to see whether the others know a key that it does not.
+/// The timeout of the linearizable read that checks whether an unknown API key was created recently.
 const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// So many keys a second that this node does not know are worth a look whether the others do.
+/// The rate limit on those reads, so that a client that guesses keys cannot load the cluster.
 const UNKNOWN_KEYS_PER_SECOND: u32 = 100;
 
-/// How a node knows callers.
+/// Authenticates, authorizes and rate-limits the callers of one node.
 pub struct Auth {
-    /// The key of the administrator that is not the cluster's, but of the file that this node was started with.
+    /// The hash of the key in `--admin-key-file`. Unlike other API keys, it is not part of the replicated state.
     admin: Option<SecretHash>,
     tokens: Option<Tokens>,
     rate_limiter: Option<RateLimiter>,
@@ -54,28 +54,28 @@ pub struct Auth {
     is_on: AtomicBool,
 }
 
-/// What a node was told of how to know callers.
+/// A node's authentication settings.
 #[derive(Debug, Clone, Default)]
 pub struct AuthSettings {
-    /// The hash of the key of an administrator.
+    /// The hash of the admin API key.
     pub admin_key: Option<SecretHash>,
-    /// Whose tokens are good.
+    /// How JWTs are validated, or `None` to accept no JWTs.
     pub tokens: Option<TokenSettings>,
-    /// How often each caller may ask, in requests a second.
+    /// The rate limit for each caller, in requests per second.
     pub rate_limit: Option<u32>,
 }
 
-/// A request that was counted, and what is left to its caller.
+/// Records that a request was counted against its caller's rate limit, and the remaining allowance.
 pub struct RateLimitCharge {
     caller: Actor,
     left: RateLimitStatus,
 }
 
 impl Auth {
-    /// Asks for credentials where there is a key of an administrator, or somebody whose tokens are good.
+    /// Loads the JWT keys, if any. Authentication is on if an admin key or JWT settings are given.
     ///
     /// # Errors
-    /// When the keys of tokens cannot be used, in words.
+    /// Returns a message if the JWK set is unusable.
     pub fn open(settings: AuthSettings) -> Result<Self, String> {
         let AuthSettings { admin_key: admin, tokens, rate_limit } = settings;
         let tokens = tokens.map(Tokens::open).transpose()?;
@@ -85,31 +85,31 @@ impl Auth {
         Ok(Self { admin, tokens, rate_limiter, unknown, looks: SecretReadLog::default(), is_on })
     }
 
-    /// The tokens that are good, if any are.
+    /// The JWT validator, if JWTs are accepted.
     #[must_use]
     pub fn tokens(&self) -> Option<&Tokens> {
         self.tokens.as_ref()
     }
 
-    /// Looks at secrets that were written down.
+    /// The audit log of requests that read secrets.
     #[must_use]
     pub fn looks(&self) -> &SecretReadLog {
         &self.looks
     }
 
-    /// Whether credentials are asked for.
+    /// Whether authentication is required.
     #[must_use]
     pub fn is_on(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
     }
 
-    /// Asks for them from now on: the cluster has keys.
+    /// Requires authentication from now on. Called when the cluster turns out to have API keys.
     pub fn turn_on(&self) {
         self.is_on.store(true, Ordering::Relaxed);
     }
 
-    /// Lets a request in, with who asks; or says why not: nobody known asks, or somebody who may not. Whoever may ask only so
-    /// often is counted.
+    /// Authenticates, rate-limits and authorizes a request. On success, stores the `Caller` in the request's extensions, unless
+    /// the route is public. The second result is set if the request was counted against a rate limit.
     pub async fn authorize(
         &self,
         replica: &Replica,
@@ -141,8 +141,9 @@ impl Auth {
         (judged, counted)
     }
 
-    /// Tells a caller what is left to it. The leader has told it, and counted the request, where that was passed on: it counts
-    /// here only when the leader refused it, so that this node does not pass on whatever comes.
+    /// Adds the rate limit headers to a response, unless the leader has added them to a forwarded request's response. In that
+    /// case the leader has counted the request, so this node refunds it. A request that the leader rate-limited is not refunded,
+    /// so that this node does not forward an unlimited number of them.
     pub fn tell(&self, counted: &RateLimitCharge, response: &mut Response) {
         if !response.headers().contains_key(header::RATE_LIMIT) {
             counted.left.tell(response);
@@ -153,10 +154,10 @@ impl Auth {
         }
     }
 
-    /// Who asks.
+    /// Authenticates the caller.
     ///
     /// # Errors
-    /// When there are no credentials, or they are not known.
+    /// Fails if the credentials are missing or invalid, or if an unknown key cannot be checked with the cluster.
     async fn caller(&self, replica: &Replica, headers: &HeaderMap) -> Result<Caller, Problem> {
         let shown = bearer(headers)?;
         if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_jwt(shown)) {
@@ -170,7 +171,8 @@ impl Auth {
         if let Some(caller) = look() {
             return Ok(caller);
         }
-        // This node may be behind the one that told of the key. Whoever guesses is not to keep the cluster busy with that.
+        // This node may lag behind the one that created the key, so look again after a read barrier. The rate limit keeps a
+        // client that guesses keys from loading the cluster with barriers.
         if self.unknown.count("").is_over {
             let detail = "this node is receiving too many unknown API keys: retry later";
             return Err(Problem::new(ErrorCode::RateLimited, detail));
@@ -180,16 +182,16 @@ impl Auth {
     }
 }
 
-/// The hash under which the text of a key is known.
+/// The SHA-256 hash under which an API key is stored.
 #[must_use]
 pub fn hash(key: &str) -> SecretHash {
     SecretHash::new(Sha256::digest(key.as_bytes()).into())
 }
 
-/// The hash of the administrator's key in the text of a file.
+/// Validates and hashes the contents of the admin key file.
 ///
 /// # Errors
-/// When there is none, or it could be guessed; in words.
+/// Returns a message if the key is short enough to be guessed, or is not printable ASCII.
 pub fn admin_key(text: &str) -> Result<SecretHash, String> {
     let key = text.trim();
     if key.len() < MIN_ADMIN_KEY_BYTES || !key.bytes().all(|byte| byte.is_ascii_graphic()) {

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::config::parse_members;
 
-/// Which backups to check.
+/// The arguments of `verify-backup`.
 #[derive(Debug, Args)]
 pub struct VerifyBackup {
     /// A full backup and its incremental backups, in any order
@@ -26,7 +26,7 @@ pub struct VerifyBackup {
     json: bool,
 }
 
-/// What to restore, and where to.
+/// The arguments of `restore`.
 #[derive(Debug, Args)]
 pub struct Restore {
     /// A full backup and its incremental backups, in any order
@@ -50,10 +50,10 @@ pub struct Restore {
 }
 
 impl VerifyBackup {
-    /// Does it; returns what was found, and whether all is well.
+    /// Verifies the backups. Returns the report, and `true` if no violation was found.
     ///
     /// # Errors
-    /// When a file cannot be used, in one line.
+    /// Returns a one-line message if a file is unusable.
     pub fn run(&self) -> Result<(String, bool), String> {
         if self.each {
             let heads = self.files.iter().map(|file| check_file(file));
@@ -70,10 +70,10 @@ impl VerifyBackup {
 }
 
 impl Restore {
-    /// Does it; returns what was done.
+    /// Restores the backups and returns the report.
     ///
     /// # Errors
-    /// When a file cannot be used or nothing can be written, in one line.
+    /// Returns a one-line message if an argument is invalid, a file is unusable or the directories cannot be written.
     pub fn run(&self) -> Result<String, String> {
         let members = parse_members(&self.cluster).map_err(|error| error.to_string())?;
         if members.is_empty() {

@@ -8,7 +8,7 @@ use holdfast_process::Manual;
 
 use super::backup::{Restore, VerifyBackup};
 
-/// What else the program does.
+/// The subcommands, which run instead of a node.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Force a new single-node cluster from a surviving node after quorum is permanently lost. Acknowledged writes that were not
@@ -20,12 +20,12 @@ pub enum Command {
     /// Create the data directories of a new cluster from backups, as of their end or an earlier point. The new cluster has a new
     /// ID and a new epoch.
     Restore(Restore),
-    /// What the program says of itself.
+    /// Generates shell completions or manual pages.
     #[command(flatten)]
     Manual(Manual),
 }
 
-/// How to recover.
+/// The arguments of `recover`.
 #[derive(Debug, Args)]
 pub struct Recover {
     /// ID of this node
@@ -46,7 +46,7 @@ pub struct Recover {
 }
 
 impl Recover {
-    /// What recovering means, for somebody who has not agreed yet.
+    /// The warning that is printed when `--accept-data-loss` is not given.
     #[must_use]
     pub fn explanation(&self) -> String {
         format!(

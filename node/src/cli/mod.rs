@@ -25,27 +25,26 @@ struct Cli {
     settings: Settings,
 }
 
-/// The program's command line, as it describes itself.
+/// The clap definition of the command line, for generating completions and manual pages.
 #[must_use]
 pub fn command_line() -> clap::Command {
     Cli::command()
 }
 
-/// What the program was asked to do.
+/// The parsed command line: either a subcommand or the configuration of a node.
 #[derive(Debug)]
 pub struct Parsed {
-    /// Something else than to run.
+    /// The subcommand, if one was given.
     pub command: Option<Command>,
-    /// How to run.
+    /// The node's configuration, if no subcommand was given.
     pub config: Option<Config>,
 }
 
 impl Parsed {
-    /// Reads the command line and the environment of this process. Ends the process for `--help`, `--version`, and for a
-    /// command line that cannot be read.
+    /// Parses the command line and the environment of this process. Exits the process for `--help` and `--version`.
     ///
     /// # Errors
-    /// When a setting is wrong.
+    /// Fails if the command line or a setting is invalid.
     pub fn from_env() -> Result<Self, ConfigError> {
         Self::from_args(std::env::args_os())
     }
@@ -60,7 +59,7 @@ impl Parsed {
     }
 }
 
-/// Where a value that was not taken came from, when that was not the command line: the library names the flag alone.
+/// Names the environment variable that an invalid value came from, if any. Clap's own message names only the flag.
 fn environment_hint(error: &clap::Error) -> String {
     let (Some(ContextValue::String(flag)), Some(ContextValue::String(value))) =
         (error.get(ContextKind::InvalidArg), error.get(ContextKind::InvalidValue))

@@ -1,4 +1,5 @@
-//! Records that follow each other, and their bytes, which are made once for all who want them.
+//! Wire formats of the feed, and blocks of consecutive records that are encoded once for all subscribers. `hub` builds the
+//! blocks, and `reader` sends their bytes.
 
 use std::sync::OnceLock;
 
@@ -11,10 +12,10 @@ use holdfast_model::Seq;
 use super::filter::Filter;
 use super::record::{self, Record};
 
-/// Milliseconds after which a reader of events is told to come again when the stream has ended.
+/// The reconnection delay that server-sent event clients are told to use, in milliseconds.
 const RETRY_MS: u32 = 1000;
 
-/// How a stream is written.
+/// The wire format of a stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
     /// Server-sent events (HTML Living Standard, section 9.2).
@@ -24,7 +25,8 @@ pub enum Format {
 }
 
 impl Format {
-    /// The one that a request likes best: events unless it prefers lines. None when it takes neither.
+    /// Negotiates the format from the `Accept` header: server-sent events, unless JSON lines have a higher quality value.
+    /// Returns `None` if neither is acceptable.
     pub fn of(headers: &HeaderMap) -> Option<Self> {
         if !headers.contains_key(ACCEPT) {
             return Some(Self::Events);
@@ -51,7 +53,7 @@ impl Format {
         }
     }
 
-    /// What a stream begins with: a bookmark, so that its reader has a cursor whatever comes.
+    /// The first chunk of a stream. It contains a bookmark, so that the client has a cursor even if no record follows.
     pub fn preamble(self, epoch: &Epoch, at: Seq) -> Bytes {
         let bookmark = self.bookmark(epoch, at);
         match self {
@@ -60,7 +62,7 @@ impl Format {
         }
     }
 
-    /// A cursor without a record.
+    /// Encodes a bookmark: a cursor without a record.
     pub fn bookmark(self, epoch: &Epoch, at: Seq) -> Bytes {
         let line = format!("{{\"cursor\":\"{epoch}.{at}\"}}");
         match self {
@@ -69,7 +71,7 @@ impl Format {
         }
     }
 
-    /// What a stream ends with, when it does not simply break off.
+    /// Encodes the error that ends a stream.
     pub fn last(self, problem: &Problem) -> Bytes {
         let json = serde_json::to_string(problem).expect("a problem has plain keys");
         match self {
@@ -95,8 +97,8 @@ impl Format {
     }
 }
 
-/// How much a request likes a content type: what it says of it by name stands over what it says of all (RFC 9110,
-/// section 12.5.1).
+/// The quality value that an `Accept` header gives one content type. A more specific media range overrides a less specific one
+/// (RFC 9110, section 12.5.1).
 #[derive(Default)]
 struct Liking {
     weight: u16,
@@ -122,7 +124,7 @@ impl Liking {
     }
 }
 
-/// A media range in small letters, and its weight in thousandths.
+/// Parses a media range into its lowercase type and its quality value in thousandths.
 fn media_range(text: &str) -> (String, u16) {
     let mut parts = text.split(';').map(str::trim);
     let kind = parts.next().unwrap_or_default().to_ascii_lowercase();
@@ -136,47 +138,47 @@ fn media_range(text: &str) -> (String, u16) {
     (kind, weight)
 }
 
-/// Records that follow each other without a hole; at least one.
+/// A non-empty run of records with consecutive sequence numbers. Each format is encoded on first use and cached.
 pub struct Block {
     records: Vec<Record>,
     events: OnceLock<Encoded>,
     lines: OnceLock<Encoded>,
 }
 
-/// The bytes of a block's records, and where each begins.
+/// A block's encoded records, and the offset at which each starts.
 struct Encoded {
     bytes: Bytes,
     starts: Vec<usize>,
 }
 
 impl Block {
-    /// A block of `records`, unless there are none.
+    /// Creates a block, or returns `None` if `records` is empty.
     pub fn new(records: Vec<Record>) -> Option<Self> {
         let is_some = !records.is_empty();
         is_some.then(|| Self { records, events: OnceLock::new(), lines: OnceLock::new() })
     }
 
-    /// Its records.
+    /// The records, in sequence order.
     pub fn records(&self) -> &[Record] {
         &self.records
     }
 
-    /// Whether it has anything that a subscriber wants.
+    /// Whether any record matches `filter`.
     pub fn has_any(&self, filter: &Filter) -> bool {
         filter.is_open() || self.records.iter().any(|record| filter.wants(record))
     }
 
-    /// Its first record's number.
+    /// The sequence number of the first record.
     pub fn first(&self) -> Seq {
         self.records.first().map_or(Seq(0), record::seq)
     }
 
-    /// Its last record's number.
+    /// The sequence number of the last record.
     pub fn last(&self) -> Seq {
         self.records.last().map_or(Seq(0), record::seq)
     }
 
-    /// What a subscriber gets of it: the records after `after` that it wants.
+    /// The encoded records after `after` that match `filter`.
     pub fn bytes(&self, format: Format, epoch: &Epoch, filter: &Filter, after: Seq) -> Bytes {
         let skip = usize::try_from((after.0 + 1).saturating_sub(self.first().0)).unwrap_or(usize::MAX);
         if skip >= self.records.len() {
@@ -211,7 +213,7 @@ impl Block {
     }
 }
 
-/// Adds to `out` what a subscriber gets of records that nobody else wants now.
+/// Appends the records that match `filter` to `out`, without caching. It serves catch-up reads, which subscribers do not share.
 pub fn write_wanted(records: &[Record], format: Format, epoch: &Epoch, filter: &Filter, out: &mut Vec<u8>) {
     for record in records.iter().filter(|record| filter.wants(record)) {
         format.write(epoch, record, out);

@@ -1,4 +1,4 @@
-//! Which records a subscriber wants.
+//! Parses the query of a `/feed` request, and filters records by store, item and kind.
 
 use axum::extract::Query;
 use axum::http::Uri;
@@ -9,35 +9,35 @@ use holdfast_model::{ItemId, StoreId};
 
 use super::record::{self, Record};
 
-/// The most values of one filter: a subscriber that wants more wants everything.
+/// The maximum number of values for one parameter. A subscriber that needs more should subscribe without that filter.
 const MAX_VALUES: usize = 1000;
 
-/// The stores, items and kinds that a subscriber wants; an empty list stands for all.
+/// Selects records by store, item and kind. A record must match all three lists, and an empty list matches everything.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// Stores.
+    /// The stores to match.
     pub stores: Vec<StoreId>,
-    /// Items.
+    /// The items to match.
     pub items: Vec<ItemId>,
-    /// Kinds of records, as the contract names them.
+    /// The record kinds to match, as the API names them.
     pub kinds: Vec<&'static str>,
 }
 
-/// The parameters of a subscription.
+/// The query parameters of a `/feed` request.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Asked {
-    /// The text of a cursor.
+    /// The unparsed cursor to resume after.
     pub after: Option<String>,
-    /// What it wants.
+    /// The records to send.
     pub filter: Filter,
 }
 
 impl Asked {
-    /// Reads a query. `storeId`, `itemId` and `kind` may come again and again; kinds may also be separated by commas, which
-    /// ids may contain.
+    /// Parses the query string. `storeId`, `itemId` and `kind` may be repeated. Only kinds may also be separated by commas,
+    /// because IDs can contain commas.
     ///
     /// # Errors
-    /// When a parameter is not known, not what it should be, or comes too often.
+    /// Fails if a parameter is unknown, invalid or repeated too often.
     pub fn of(uri: &Uri) -> Result<Self, Problem> {
         let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri)
             .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
@@ -78,12 +78,12 @@ fn add<T: PartialEq>(values: &mut Vec<T>, value: T, name: &str) -> Result<(), Pr
 }
 
 impl Filter {
-    /// Whether it wants everything.
+    /// Whether the filter matches every record.
     pub fn is_open(&self) -> bool {
         self.stores.is_empty() && self.items.is_empty() && self.kinds.is_empty()
     }
 
-    /// Whether it wants a record.
+    /// Whether the filter matches `record`.
     pub fn wants(&self, record: &Record) -> bool {
         let among = |wanted: bool, is_any: bool| is_any || wanted;
         among(self.kinds.contains(&record::kind(record)), self.kinds.is_empty())

@@ -1,5 +1,5 @@
-//! The feed of one node: one task that publishes what was applied, for as long as anybody subscribes, and what its
-//! subscribers share.
+//! The state that a node's subscribers share, and the task that publishes applied records to them. The task runs only while
+//! there are subscribers. Route handlers admit subscribers here, and `reader` takes their blocks.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -16,32 +16,32 @@ use super::block::Block;
 use super::filter::Filter;
 use super::ring::{Ring, Taken};
 
-/// Records in one block: about 100 kB as a subscriber gets them.
+/// The maximum number of records in one block, which is about 100 kB when encoded.
 const BLOCK_RECORDS: usize = 256;
 
-/// Reads of the ledger, or of a snapshot, that go on at the same time for subscribers: those that catch up take turns.
+/// Limits concurrent ledger and snapshot reads, so subscribers that are catching up take turns.
 const MAX_CONCURRENT_READS: usize = 2;
 
-/// Snapshots that are streamed at the same time: each keeps a state of its own alive as the live one moves on.
+/// Limits concurrent snapshot streams, because each keeps its own version of the state in memory while the live state changes.
 const MAX_SNAPSHOTS: usize = 4;
 
-/// What waking a subscriber costs, about: that much time is left to others after it, so that many subscribers of a busy
-/// ledger get more at a time instead of taking the node from those who write.
+/// The approximate cost of waking one subscriber. The publisher pauses this long for each one it woke, so that on a busy ledger
+/// many subscribers receive larger batches instead of starving writes.
 const WAKE_COST: Duration = Duration::from_micros(20);
 
-/// A pause shorter than the timer's step is not worth one.
+/// Pauses shorter than the timer's resolution are skipped.
 const MIN_PAUSE: Duration = Duration::from_millis(1);
 
 /// Limits of a feed.
 #[derive(Debug, Clone, Copy)]
 pub struct FeedOptions {
-    /// Subscribers at the same time.
+    /// The maximum number of concurrent subscribers.
     pub max_readers: usize,
-    /// How long a reader may take nothing while something waits for it.
+    /// How long a subscriber may leave pending data unread before its stream is ended.
     pub stall: Duration,
 }
 
-/// The feed of one node. Cheap to clone: a handle.
+/// The change feed of one node. Cheap to clone.
 pub struct Feed<H: Host = ProductionHost>(Arc<Inner<H>>);
 
 impl<H: Host> Clone for Feed<H> {
@@ -63,12 +63,12 @@ struct Inner<H: Host> {
 #[derive(Default)]
 struct RingState {
     ring: Ring,
-    /// Whether the task that publishes runs. While it does not, nobody stands idle.
+    /// Whether the publisher task is running. While it is not, no subscriber is idle, because nothing would wake it.
     is_publishing: bool,
 }
 
 impl<H: Host> Feed<H> {
-    /// The feed of `replica`.
+    /// Creates the feed of `replica`.
     pub fn new(replica: Replica<H>, options: FeedOptions) -> Self {
         let readers = options.max_readers.min(Semaphore::MAX_PERMITS);
         Self(Arc::new(Inner {
@@ -82,37 +82,37 @@ impl<H: Host> Feed<H> {
         }))
     }
 
-    /// The replica whose feed it is.
+    /// The replica whose ledger this feed streams.
     pub fn replica(&self) -> &Replica<H> {
         &self.0.replica
     }
 
-    /// Its limits.
+    /// The feed's limits.
     pub fn options(&self) -> &FeedOptions {
         &self.0.options
     }
 
-    /// The epoch of its cursors.
+    /// The cluster's epoch, which is part of every cursor.
     ///
     /// # Errors
-    /// While this node has no cluster.
+    /// Fails if this node is not yet a member of a cluster.
     pub fn epoch(&self) -> Result<Epoch, Problem> {
         let epoch = self.0.replica.epoch().and_then(|epoch| epoch.parse().ok());
         epoch.ok_or_else(|| Problem::new(ErrorCode::NoLeader, "this node has no cluster yet"))
     }
 
-    /// Room for a subscriber.
+    /// Acquires a permit for one subscriber.
     ///
     /// # Errors
-    /// When there is none, or the feed has ended.
+    /// Fails if the subscriber limit is reached or the feed has ended.
     pub fn admit(&self) -> Result<OwnedSemaphorePermit, Problem> {
         self.try_admit(&self.0.readers, self.0.options.max_readers, "feeds")
     }
 
-    /// Room for a snapshot.
+    /// Acquires a permit for one snapshot stream.
     ///
     /// # Errors
-    /// When there is none, or the feed has ended.
+    /// Fails if the snapshot limit is reached or the feed has ended.
     pub fn admit_snapshot(&self) -> Result<OwnedSemaphorePermit, Problem> {
         self.try_admit(&self.0.snapshots, MAX_SNAPSHOTS, "snapshots")
     }
@@ -132,36 +132,36 @@ impl<H: Host> Feed<H> {
         })
     }
 
-    /// Waits for a turn at reading the ledger.
+    /// Waits for a permit to read one batch from the ledger or a snapshot.
     pub async fn read_permit(&self) -> tokio::sync::SemaphorePermit<'_> {
         self.0.reads.acquire().await.expect("nobody closes it")
     }
 
-    /// Ends all streams with `problem`, now and for good.
+    /// Ends all streams with `problem`, and rejects new ones from now on.
     pub fn end(&self, problem: Problem) {
-        // The first reason stays.
+        // If the feed has already ended, keep the first reason.
         let _ = self.0.end.set(problem);
         self.0.ring.lock().ring.ring_all();
     }
 
-    /// Why all streams end, when they do.
+    /// The reason that the feed has ended, if it has.
     pub fn ended(&self) -> Option<&Problem> {
         self.0.end.get()
     }
 
-    /// How many subscribers there are, and the last record that the slowest of them has taken.
+    /// The number of subscribers, and the last sequence number that the slowest one has consumed.
     pub fn subscribers(&self) -> (usize, Option<Seq>) {
         self.0.ring.lock().ring.slowest()
     }
 
-    /// A subscriber's place.
+    /// Registers a subscriber that resumes after the sequence number `after`.
     pub fn join(&self, filter: Arc<Filter>, after: Seq) -> Seat<H> {
         let notify = Arc::new(Notify::new());
         let key = self.with_ring(|ring| ring.join(filter, notify.clone(), after));
         Seat { feed: self.clone(), key, notify }
     }
 
-    /// Does something with the ring while it is fed.
+    /// Runs `work` on the locked ring, first starting the publisher task if it is not running.
     fn with_ring<T>(&self, work: impl FnOnce(&mut Ring) -> T) -> T {
         let mut state = self.0.ring.lock();
         if !state.is_publishing {
@@ -172,7 +172,7 @@ impl<H: Host> Feed<H> {
         work(&mut state.ring)
     }
 
-    /// Publishes what is applied until nobody subscribes.
+    /// Publishes applied records until no subscriber is left or the ledger cannot be read.
     async fn publish(self) {
         loop {
             let after = self.0.ring.lock().ring.published();
@@ -182,7 +182,7 @@ impl<H: Host> Feed<H> {
                 Ok(woken) => self.pause_for(woken).await,
                 Err(LedgerError::Rebuilding { .. }) => continue,
                 Err(_) => {
-                    // Each finds out in the ledger how that concerns it.
+                    // Each subscriber reads the ledger itself, and so finds out whether the error affects it.
                     let mut state = self.0.ring.lock();
                     state.ring.fall_back_to_ledger();
                     state.is_publishing = false;
@@ -197,10 +197,10 @@ impl<H: Host> Feed<H> {
         }
     }
 
-    /// Publishes all that follows; returns how many subscribers it woke.
+    /// Publishes all applied records after `after`. Returns the number of subscribers woken.
     async fn publish_from(&self, mut after: Seq) -> Result<usize, LedgerError> {
         let mut woken = 0;
-        // Read where it lies, in memory, since it was written a moment ago.
+        // These records were just written and are still in memory, so the read needs no blocking thread.
         while let Some(block) = Block::new(self.0.replica.tail(after, BLOCK_RECORDS)?) {
             after = block.last();
             let is_full = block.records().len() == BLOCK_RECORDS;
@@ -221,7 +221,7 @@ impl<H: Host> Feed<H> {
     }
 }
 
-/// A subscriber's place in the ring, until it is dropped.
+/// A subscriber's registration in the ring. Dropping it unsubscribes.
 pub struct Seat<H: Host = ProductionHost> {
     feed: Feed<H>,
     key: u64,
@@ -229,22 +229,22 @@ pub struct Seat<H: Host = ProductionHost> {
 }
 
 impl<H: Host> Seat<H> {
-    /// The feed that it is in.
+    /// The feed that the subscriber is registered with.
     pub fn feed(&self) -> &Feed<H> {
         &self.feed
     }
 
-    /// What there is for it.
+    /// Takes the subscriber's next block, or reports why there is none.
     pub fn take(&self) -> Taken {
         self.feed.0.ring.lock().ring.take(self.key)
     }
 
-    /// It has read the ledger up to `after`.
+    /// Records that the subscriber has read the ledger up to `after`.
     pub fn move_to(&self, after: Seq) {
         self.feed.with_ring(|ring| ring.move_to(self.key, after));
     }
 
-    /// Waits until there may be something for it.
+    /// Waits until the subscriber is woken. There may still be no new block for it.
     pub async fn notified(&self) {
         self.notify.notified().await;
     }

@@ -1,8 +1,8 @@
-//! The feed: this node's ledger as a stream, to as many as want it.
+//! The change feed: streams this node's ledger to many subscribers. The `/feed` and `/snapshot` handlers call it.
 //!
-//! A record is encoded once for all live subscribers (`block`); the newest blocks are kept in a ring, from which those
-//! read who keep up (`ring`); all others read the ledger (`reader`). Nothing here is in the way of a commit: the feed
-//! follows what was applied (`hub`), and a subscriber is asked for nothing. `stock` streams a state to start from.
+//! Each record is encoded once for all live subscribers (`block`). Subscribers that keep up read the newest blocks from a ring
+//! buffer (`ring`), and the others catch up from the ledger (`reader`). The feed never delays a commit: it follows the applied
+//! records (`hub`), and subscribers exert no backpressure on it. `snapshot` streams a state from which a subscriber can start.
 
 mod block;
 mod filter;

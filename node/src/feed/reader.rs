@@ -1,5 +1,5 @@
-//! One subscriber's stream: from the ledger until it has caught up, then from the ring, with bookmarks while there is
-//! nothing for it.
+//! One subscriber's stream, which the `/feed` handler returns. It reads the ledger until it has caught up and then reads the
+//! ring. While no record matches, it sends bookmarks: cursors without a record.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -21,31 +21,31 @@ use super::ring::Taken;
 use super::slow_consumer::Patience;
 use crate::errors::of_ledger_error;
 
-/// A stream that has nothing to give for so long gives a bookmark.
+/// A stream that has been idle for this long sends a bookmark.
 const BOOKMARK_AFTER: Duration = Duration::from_secs(3);
 
-/// Records read from the ledger at once.
+/// The number of records in one ledger read.
 const READ_RECORDS: usize = 256;
-/// A turn at the ledger ends when there are so many bytes for the subscriber,
+/// A catch-up batch ends when it has this many bytes for the subscriber.
 const BATCH_BYTES: usize = 64 << 10;
-/// or when so many records were looked through.
+/// A catch-up batch also ends when this many records have been scanned.
 const BATCH_RECORDS: usize = 4096;
 
-/// What a subscriber wants, and how.
+/// Which records a subscriber receives, and how they are encoded.
 pub struct Wish {
-    /// Which records.
+    /// Selects the records.
     pub filter: Arc<Filter>,
-    /// As what.
+    /// The wire format.
     pub format: Format,
-    /// The epoch of its cursors.
+    /// The epoch to put in cursors.
     pub epoch: Epoch,
 }
 
-/// One subscriber.
+/// Produces one subscriber's stream.
 pub struct Reader<H: Host = ProductionHost> {
     wish: Arc<Wish>,
     seat: Seat<H>,
-    /// The last record that it has had, or that is nothing for it.
+    /// The last sequence number that was sent or filtered out.
     after: Seq,
     patience: Patience<H>,
     is_greeted: bool,
@@ -54,13 +54,13 @@ pub struct Reader<H: Host = ProductionHost> {
 }
 
 impl<H: Host> Reader<H> {
-    /// A subscriber that has had all up to `after`.
+    /// Creates a stream that starts after the sequence number `after`.
     pub fn new(wish: Wish, seat: Seat<H>, after: Seq, room: OwnedSemaphorePermit) -> Self {
         let patience = Patience::new(seat.feed().options().stall);
         Self { wish: Arc::new(wish), seat, after, patience, is_greeted: false, is_over: false, _room: room }
     }
 
-    /// Its stream.
+    /// Converts the stream into a response body.
     pub fn into_body(self) -> Body {
         Body::from_stream(stream::unfold(self, |mut reader| async move {
             let chunk = reader.next().await?;
@@ -68,7 +68,7 @@ impl<H: Host> Reader<H> {
         }))
     }
 
-    /// The next piece of its stream, as soon as there is one; none after the last.
+    /// Waits for the next chunk. Returns `None` after the final one.
     pub async fn next(&mut self) -> Option<Bytes> {
         if self.is_over {
             return None;
@@ -84,7 +84,7 @@ impl<H: Host> Reader<H> {
         }))
     }
 
-    /// Waits for something to give.
+    /// Waits for matching records, or returns a bookmark if none arrive in time.
     async fn wait(&mut self) -> Result<Bytes, Problem> {
         let Wish { format, epoch, filter } = &*self.wish;
         if !self.is_greeted {
@@ -108,7 +108,7 @@ impl<H: Host> Reader<H> {
                 }
                 Taken::Nothing { upto } => {
                     self.after = self.after.max(upto);
-                    // Whether something has come is seen in the next turn.
+                    // The next iteration finds out whether this was a wake-up or a timeout.
                     self.seat.feed().replica().at_most(left, self.seat.notified()).await;
                     continue;
                 }
@@ -125,8 +125,8 @@ impl<H: Host> Reader<H> {
         }
     }
 
-    /// Takes a turn at the ledger; returns what it has for the subscriber, and how far it came. Waits for so long at most
-    /// for what the ledger does not have yet.
+    /// Reads one batch from the ledger. Returns the encoded matching records and the last sequence number scanned. If the ledger
+    /// is being rebuilt, waits up to `patience` for it and returns an empty chunk.
     async fn catch_up(&self, patience: Duration) -> Result<(Bytes, Seq), Problem> {
         let feed = self.seat.feed();
         let replica = feed.replica();
@@ -155,7 +155,7 @@ impl<H: Host> Reader<H> {
     }
 }
 
-/// Reads on from `after` until there is enough for the subscriber, or enough was looked through.
+/// Scans the ledger after `after` until a batch limit or the end of the ledger is reached.
 fn read_batch<H: Host>(
     replica: &Replica<H>,
     wish: &Wish,
@@ -165,7 +165,7 @@ fn read_batch<H: Host>(
     while chunk.len() < BATCH_BYTES && looked_through < BATCH_RECORDS {
         let records = match replica.tail(after, READ_RECORDS) {
             Ok(records) => records,
-            // What was found before is given first.
+            // Return the records read so far. The next batch reports the error if it persists.
             Err(_) if looked_through > 0 => break,
             Err(error) => return Err(error),
         };

@@ -1,31 +1,31 @@
-//! What the feed needs to know of a record. Only this file looks into one.
+//! Accessors for ledger records. The rest of the feed inspects a record only through these.
 
 use holdfast_api::{kind_name, order_event_name, record_kind_name};
 use holdfast_model::{ItemId, MovementKind, OrderEventKind, Seq, StoreId};
 
 pub use holdfast_model::Record;
 
-/// Its number.
+/// The record's sequence number.
 pub fn seq(record: &Record) -> Seq {
     record.seq()
 }
 
-/// What it tells of.
+/// The record's kind, as the API names it.
 pub fn kind(record: &Record) -> &'static str {
     record_kind_name(record)
 }
 
-/// The store that it is about; none for an order, which may be over several.
+/// The record's store, or `None` for an order event, because an order may span several stores.
 pub fn store(record: &Record) -> Option<&StoreId> {
     record.store()
 }
 
-/// The item that it is about.
+/// The record's item, if it has one.
 pub fn item(record: &Record) -> Option<&ItemId> {
     record.item()
 }
 
-/// Its JSON, as `/movements` gives it.
+/// Appends the record's JSON to `out`, in the same form as `/movements`.
 pub fn json(record: &Record, out: &mut Vec<u8>) {
     serde_json::to_writer(out, &holdfast_api::Record::from(record))
         .expect("a record has plain keys, and memory takes it");

@@ -1,7 +1,8 @@
-//! The newest blocks, and where each subscriber stands towards them. It reads nothing and waits for nothing.
+//! A ring buffer of the newest blocks, with each subscriber's position in it. It does no I/O and never waits; `hub` owns it
+//! behind a lock.
 //!
-//! A subscriber that has had all that it wants stands idle: it is not looked at again until a block has something for
-//! it, which is found by store or item, so a thousand that wait cost nothing when others' stores move.
+//! A subscriber that has caught up is idle, and is not visited again until a block may match its filter. Subscribers are indexed
+//! by store or item, so idle ones cost nothing when other stores change.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::hash::Hash;
@@ -14,17 +15,16 @@ use super::block::Block;
 use super::filter::Filter;
 use super::record;
 
-/// How many of the newest records are kept: with their bytes about 10 MB. Who is further behind reads the ledger.
+/// The number of records to retain, about 10 MB including their encodings. A subscriber that lags further reads the ledger.
 const MAX_RECORDS: usize = 8192;
 
-/// Where a subscriber stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Position {
-    /// It has had all that it wants of what was published.
+    /// The subscriber has consumed every published record that matches its filter.
     Idle,
-    /// The next block with something for it has this number; it has had all up to `after`.
+    /// The subscriber has consumed everything up to `after`, and reads the block `number` next.
     From { number: u64, after: Seq },
-    /// It has had all up to `after`, and the blocks do not reach back that far.
+    /// The subscriber has consumed everything up to `after`, and the ring does not reach back that far.
     Behind { after: Seq },
 }
 
@@ -34,23 +34,23 @@ struct Subscriber {
     place: Position,
 }
 
-/// What there is for a subscriber.
+/// The result of asking the ring for a subscriber's next block.
 pub enum Taken {
-    /// A block, in which it finds what it has not had; then it asks again.
+    /// The next block. The subscriber skips the records that it already has, and then asks again.
     Block(Arc<Block>),
-    /// Nothing now: its bell will ring. It has had all up to here.
+    /// The subscriber has caught up, and will be notified when a matching block is published.
     Nothing {
-        /// The last record that it has had, or does not want.
+        /// The last sequence number that the subscriber has consumed or that its filter excludes.
         upto: Seq,
     },
-    /// It must read the ledger from here on, and then say how far it came.
+    /// The subscriber must catch up from the ledger, and then report its position with `move_to`.
     Behind {
-        /// The last record that it has had.
+        /// The last sequence number that the subscriber has consumed.
         after: Seq,
     },
 }
 
-/// The newest blocks and the subscribers.
+/// The newest blocks and the subscribers' positions in them.
 #[derive(Default)]
 pub struct Ring {
     blocks: VecDeque<Arc<Block>>,
@@ -58,27 +58,28 @@ pub struct Ring {
     first_number: u64,
     records: usize,
     published: Seq,
-    /// In the order in which they came: those that one block wakes are woken in it.
+    /// Keyed in join order, so that the subscribers that one block wakes are woken in a deterministic order.
     subscribers: BTreeMap<u64, Subscriber>,
     next_key: u64,
-    /// Each subscriber is in one of these: by what it wants to know of stores, else of items.
+    /// Each subscriber is in exactly one index: by store if it filters on stores, else by item if it filters on items, else in
+    /// `others`.
     by_store: HashMap<StoreId, BTreeSet<u64>>,
     by_item: HashMap<ItemId, BTreeSet<u64>>,
     others: BTreeSet<u64>,
 }
 
 impl Ring {
-    /// The last record that was published.
+    /// The sequence number of the last published record.
     pub fn published(&self) -> Seq {
         self.published
     }
 
-    /// Whether nobody subscribes.
+    /// Whether the ring has no subscribers.
     pub fn is_deserted(&self) -> bool {
         self.subscribers.is_empty()
     }
 
-    /// How many subscribers there are, and the last record that the slowest of them has taken.
+    /// The number of subscribers, and the last sequence number that the slowest one has consumed.
     pub fn slowest(&self) -> (usize, Option<Seq>) {
         let taken = self.subscribers.values().map(|subscriber| match subscriber.place {
             Position::Idle => self.published,
@@ -87,13 +88,13 @@ impl Ring {
         (self.subscribers.len(), taken.min())
     }
 
-    /// Begins anew after `published`, without blocks. Nobody may stand idle.
+    /// Drops all blocks and continues after `published`. No subscriber may be idle, or it would miss the skipped records.
     pub fn restart(&mut self, published: Seq) {
         self.evict(self.blocks.len());
         self.published = published;
     }
 
-    /// A new subscriber, which has had all up to `after`; returns its key.
+    /// Adds a subscriber that has consumed everything up to `after`. Returns its key.
     pub fn join(&mut self, filter: Arc<Filter>, notify: Arc<Notify>, after: Seq) -> u64 {
         let key = self.next_key;
         self.next_key += 1;
@@ -110,7 +111,7 @@ impl Ring {
         key
     }
 
-    /// A subscriber has gone.
+    /// Removes a subscriber.
     pub fn leave(&mut self, key: u64) {
         let Some(subscriber) = self.subscribers.remove(&key) else { return };
         for store in &subscriber.filter.stores {
@@ -122,7 +123,7 @@ impl Ring {
         self.others.remove(&key);
     }
 
-    /// A subscriber that was behind has read the ledger up to `after`.
+    /// Records that a lagging subscriber has read the ledger up to `after`.
     pub fn move_to(&mut self, key: u64, after: Seq) {
         let place = self.position_after(after);
         if let Some(subscriber) = self.subscribers.get_mut(&key) {
@@ -143,7 +144,7 @@ impl Ring {
         }
     }
 
-    /// Adds the block that follows what was published; returns how many subscribers it wakes.
+    /// Appends a block, which must directly follow the last published record. Returns the number of subscribers woken.
     pub fn publish(&mut self, block: Arc<Block>) -> usize {
         let number = self.first_number + self.blocks.len() as u64;
         let place = Position::From { number, after: self.published };
@@ -165,7 +166,7 @@ impl Ring {
         woken
     }
 
-    /// Those that a block may have something for.
+    /// The keys of the subscribers whose filters may match a record in `block`.
     fn candidates(&self, block: &Block) -> Vec<u64> {
         let mut keys: Vec<u64> = self.others.iter().copied().collect();
         if !self.by_store.is_empty() {
@@ -177,7 +178,7 @@ impl Ring {
         keys
     }
 
-    /// What there is for a subscriber.
+    /// Takes a subscriber's next block and advances its position, or reports why there is none.
     pub fn take(&mut self, key: u64) -> Taken {
         let end = self.first_number + self.blocks.len() as u64;
         let nothing = Taken::Nothing { upto: self.published };
@@ -203,7 +204,7 @@ impl Ring {
         }
     }
 
-    /// Sends everybody to the ledger: what comes next cannot be published.
+    /// Makes every subscriber catch up from the ledger. Called when the next records cannot be published.
     pub fn fall_back_to_ledger(&mut self) {
         for subscriber in self.subscribers.values_mut() {
             let after = match subscriber.place {
@@ -216,7 +217,7 @@ impl Ring {
         self.ring_all();
     }
 
-    /// Wakes everybody.
+    /// Wakes all subscribers.
     pub fn ring_all(&self) {
         self.subscribers.values().for_each(|subscriber| subscriber.notify.notify_one());
     }
@@ -228,7 +229,7 @@ impl Ring {
     }
 }
 
-/// A subscriber that wants certain stores is found by these alone.
+/// The items under which a subscriber is indexed. One that filters on stores is indexed by store only.
 fn indexed_items(filter: &Filter) -> &[ItemId] {
     if filter.stores.is_empty() { &filter.items } else { &[] }
 }

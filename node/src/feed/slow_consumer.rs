@@ -1,7 +1,7 @@
-//! Notices a reader that takes nothing.
+//! Detects a client that has stopped reading a stream. The feed, snapshot and backup streams use it.
 //!
-//! A stream is asked for more only when there is room in the connection's buffers. So one that gave something, and is not
-//! asked for more for long, has a reader that does not read; the stream itself holds no more than what it gave.
+//! A stream is polled only when the connection's buffers have space. A long gap between yielding a chunk and the next poll
+//! therefore means that the client is not reading. The stream itself buffers nothing beyond that chunk.
 
 use std::time::Duration;
 
@@ -9,22 +9,22 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_replica::Host;
 use holdfast_replica::{Moment, ProductionHost};
 
-/// Watches one stream.
+/// Measures the time between one stream's yielding a chunk and its next poll.
 pub struct Patience<H: Host = ProductionHost> {
     limit: Duration,
     given_at: Option<Moment<H>>,
 }
 
 impl<H: Host> Patience<H> {
-    /// A stream that has not given anything yet.
+    /// Creates a detector for a stream that has not yielded anything yet.
     pub const fn new(limit: Duration) -> Self {
         Self { limit, given_at: None }
     }
 
-    /// The stream is asked for more.
+    /// Checks the gap since the last chunk. Call it when the stream is polled.
     ///
     /// # Errors
-    /// When that took too long.
+    /// Fails if the gap exceeds the limit.
     pub fn check(&self) -> Result<(), Problem> {
         if self.given_at.as_ref().is_none_or(|given| given.elapsed() <= self.limit) {
             return Ok(());
@@ -35,7 +35,7 @@ impl<H: Host> Patience<H> {
         Err(Problem::new(ErrorCode::SlowReader, detail).with("limitMs", limit_ms))
     }
 
-    /// The stream gives something.
+    /// Records that the stream has yielded a chunk.
     pub fn give(&mut self) {
         self.given_at = Some(Moment::now());
     }

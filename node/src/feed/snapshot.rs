@@ -1,5 +1,5 @@
-//! A snapshot of the stock, or of the open holds, as a stream: frozen at once, written bit by bit, so that nothing waits for its
-//! reader.
+//! Streams a snapshot of the stock rows or the open holds, for the `/snapshot` handler. The state is frozen once and then
+//! encoded in batches, so a slow client does not block the state machine.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -15,23 +15,23 @@ use super::hub::Feed;
 use super::slow_consumer::Patience;
 use crate::blocking::blocking;
 
-/// Places looked at before the bytes so far are counted: a page of the state.
+/// The number of table slots scanned between checks of the batch size: one page of the state.
 const STEP_SLOTS: u32 = 256;
-/// A turn ends when it has so many bytes,
+/// A batch ends when it has this many bytes.
 const BATCH_BYTES: usize = 64 << 10;
-/// or has looked at so many places.
+/// A batch also ends when this many slots have been scanned.
 const BATCH_SLOTS: u32 = 64 * STEP_SLOTS;
 
-/// What a snapshot is of.
+/// The contents of a snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum What {
-    /// Stock rows.
+    /// The stock rows.
     Rows,
     /// Open holds.
     Holds,
 }
 
-/// A snapshot on its way to one reader.
+/// Streams one snapshot to one client.
 pub struct Stock {
     feed: Feed,
     frozen: Arc<Frozen>,
@@ -46,14 +46,14 @@ pub struct Stock {
 
 enum Stage {
     Head,
-    /// What is from this place on.
+    /// The rows or holds from this slot on.
     Slots(u32),
     End,
     Finished,
 }
 
 impl Stock {
-    /// What there is of a store, or of all, in `frozen`.
+    /// Creates a stream of the rows or holds in `frozen`, for one store or for all.
     pub fn new(
         feed: Feed,
         frozen: Frozen,
@@ -75,7 +75,7 @@ impl Stock {
         }
     }
 
-    /// Its stream.
+    /// Converts the stream into a response body.
     pub fn into_body(self) -> Body {
         Body::from_stream(stream::unfold(self, |mut stock| async move {
             let chunk = stock.next().await?;
@@ -167,7 +167,7 @@ fn write_slots(frozen: &Frozen, what: What, store: Option<&StoreId>, from: u32) 
     Batch { bytes, count, next }
 }
 
-/// What there is in the next places, and where to go on.
+/// Returns the lines for one step of slots, and the slot to continue from, or `None` at the end.
 fn lines(
     frozen: &Frozen,
     what: What,

@@ -1,4 +1,4 @@
-//! Where a subscriber goes on: its cursor held against what this node has.
+//! Validates a subscriber's cursor against this node's ledger. The `/feed` handler calls it before it starts a stream.
 
 use std::time::Duration;
 
@@ -10,12 +10,12 @@ use super::hub::Feed;
 use crate::errors::of_read_error;
 
 impl<H: Host> Feed<H> {
-    /// The sequence to go on from: now, when no cursor is given. Waits for up to `patience` until this node has what another
-    /// has told the subscriber.
+    /// Returns the sequence number to resume after: the cursor's, or the latest if there is no cursor. Waits up to `patience`
+    /// for this node to catch up, because the cursor may come from a node that is further ahead.
     ///
     /// # Errors
-    /// When the cursor is of another history, ahead of what is committed, or before what the ledger has; or when nobody can
-    /// say in time what is committed.
+    /// Fails if the cursor is from another epoch, ahead of the last committed record or before the start of the ledger, or if
+    /// the linearizable read fails.
     pub async fn start(
         &self,
         cursor: Option<Cursor>,

@@ -1,4 +1,4 @@
-//! Which tokens are good, and why others are not.
+//! Tests which JWTs are accepted, and the reasons given for rejecting the others.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
