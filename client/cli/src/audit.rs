@@ -28,7 +28,7 @@ const LEDGER: u8 = 4;
 /// Checks the invariants on every node, and compares the nodes' digests.
 #[derive(Debug, Args)]
 pub struct AuditArgs {
-    /// Seconds to wait at most for the nodes to apply the same entries; while changes go on, they may not
+    /// Maximum seconds to wait for all nodes to reach the same applied index, which may not happen while writes continue
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     within: u64,
 }
@@ -93,7 +93,7 @@ pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreeme
         if Instant::now() >= deadline {
             let answering = statuses.len();
             return Err(Failure::Check(format!(
-                "after {within} s {answering} of {nodes} nodes answer, having applied up to {applied:?}"
+                "the nodes did not converge within {within} s: {answering} of {nodes} responded, with applied indexes {applied:?}"
             )));
         }
         tokio::time::sleep(LOOK_AGAIN).await;
@@ -131,11 +131,7 @@ pub fn check(audited: &[Asked<Audit>], at_least: usize) -> Done {
         let told = violations.iter().take(VIOLATIONS_TOLD);
         let told: Vec<String> =
             told.map(|it| format!("\n  invariant {}: {}", it.invariant, it.detail)).collect();
-        return Err(Failure::Check(format!(
-            "{} violations of the invariants:{}",
-            violations.len(),
-            told.concat()
-        )));
+        return Err(Failure::Check(format!("{} invariant violations:{}", violations.len(), told.concat())));
     }
     let same_seq =
         |one: &&Audit, other: &&Audit| one.seq == other.seq && one.digest.stock != other.digest.stock;

@@ -29,21 +29,21 @@ const SECRET_DIR_MODE: u32 = 0o700;
 /// What can be done about certificates.
 #[derive(Debug, Subcommand)]
 pub enum CertCommand {
-    /// Make authorities and certificates for a development cluster
+    /// Generate CAs and certificates for a development cluster
     ///
-    /// DIR/server is for clients of nodes and services (--tls), and DIR/server/ca.crt for those clients (--ca); DIR/peer
-    /// is for nodes among themselves (--peer-tls), by an authority of its own: who has a certificate of it is a node. The
-    /// keys of the authorities are not kept.
+    /// DIR/server holds the certificate that nodes and services present to clients (--tls); clients trust it with
+    /// DIR/server/ca.crt (--ca). DIR/peer holds the certificate for traffic between nodes (--peer-tls). It has a separate CA,
+    /// because anyone with a certificate from that CA is accepted as a node. The CAs' private keys are discarded.
     Dev(Dev),
 }
 
 /// How to make them.
 #[derive(Debug, Args)]
 pub struct Dev {
-    /// Directory to make them in; there must be no certificates in it
+    /// Output directory. It must not contain certificates yet
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Further names and addresses of the machines that they are for; localhost, 127.0.0.1 and ::1 always are
+    /// Additional host names or IP addresses for the certificates. localhost, 127.0.0.1 and ::1 are always included
     #[arg(long, value_name = "HOST", value_delimiter = ',')]
     host: Vec<String>,
 }
@@ -78,7 +78,7 @@ impl Dev {
 
 /// Makes an authority and one certificate of it in `dir`.
 fn make(dir: &Path, name: &str, hosts: &[String]) -> Done {
-    let fails = |error: rcgen::Error| Failure::Usage(format!("no certificate: {error}"));
+    let fails = |error: rcgen::Error| Failure::Usage(format!("cannot generate a certificate: {error}"));
     let authority = authority(name).map_err(fails)?;
     let key = KeyPair::generate().map_err(fails)?;
     let certificate = end_entity(name, hosts).and_then(|params| params.signed_by(&key, &authority));

@@ -16,57 +16,57 @@ use crate::tables::{numbers, one_row, table};
 /// Members, leadership, snapshots, settings.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
-    /// Who is in the cluster
+    /// List the cluster's members
     Members,
-    /// Admit a node that waits with an empty directory
+    /// Add a node that was started with an empty data directory
     Add {
-        /// Its number, never used before
+        /// Node ID, which must never have been used in this cluster
         id: u64,
-        /// Its address for peers, host:port
+        /// The node's address for peers, as host:port
         #[arg(long)]
         peer: String,
-        /// Its address for clients, host:port
+        /// The node's address for clients, as host:port
         #[arg(long)]
         http: String,
-        /// Leave it without a vote
+        /// Add the node as a non-voting learner
         #[arg(long)]
         learner: bool,
     },
-    /// Give a learner a vote
+    /// Promote a learner to a voter
     Promote {
-        /// Its number
+        /// Node ID of the learner
         id: u64,
     },
-    /// Take a member out for good
+    /// Remove a member permanently
     Remove {
-        /// Its number
+        /// Node ID of the member
         id: u64,
     },
-    /// Hand leadership to a member, or to the most up-to-date one
+    /// Transfer leadership to another member
     TransferLeader {
-        /// Its number
+        /// Node ID of the new leader. Defaults to the most up-to-date member
         to: Option<u64>,
     },
-    /// Let the cluster follow newer rules, once every node runs a release that knows them
+    /// Raise the state machine's version, once every node runs a release that supports it
     RaiseModelVersion {
-        /// Their version; the highest that the leader knows when absent
+        /// Target model version. Defaults to the highest that the leader supports
         to: Option<u32>,
     },
-    /// Take a snapshot now, on every node or on some
+    /// Take a snapshot now, on all nodes or the given ones
     Snapshot {
-        /// Nodes, host:port; all endpoints when absent
+        /// Node addresses, as host:port. Defaults to all endpoints
         nodes: Vec<String>,
     },
-    /// Wait until this many nodes have applied the same entries, with equal digests
+    /// Wait until the nodes have applied the same log entries and have equal digests
     Wait {
-        /// How many nodes
+        /// Minimum number of nodes that must respond
         #[arg(long, default_value_t = 3)]
         nodes: usize,
-        /// Seconds to wait at most
+        /// Maximum seconds to wait
         #[arg(long, default_value_t = 60, value_name = "SECONDS")]
         within: u64,
     },
-    /// Replicated settings
+    /// Show or change replicated settings
     #[command(subcommand)]
     Config(ConfigCommand),
 }
@@ -74,14 +74,14 @@ pub enum ClusterCommand {
 /// Replicated settings.
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
-    /// Show all settings, or some
+    /// Show all settings or the given ones
     Get {
-        /// Names of settings
+        /// Names of the settings to show
         names: Vec<String>,
     },
-    /// Change settings, together or not at all
+    /// Change one or more settings atomically
     Set {
-        /// NAME=VALUE
+        /// Settings to change, each as NAME=VALUE
         #[arg(required = true, value_parser = change)]
         changes: Vec<(String, u64)>,
     },
@@ -126,7 +126,7 @@ impl ConfigCommand {
             Self::Set { changes } => {
                 let wanted: Settings = changes.iter().cloned().collect();
                 if wanted.len() < changes.len() {
-                    return Err(Failure::Usage("a setting is named twice".to_owned()));
+                    return Err(Failure::Usage("a setting is given more than once".to_owned()));
                 }
                 client.configure(&wanted).await?
             }
@@ -145,7 +145,7 @@ fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
         let known: Vec<&str> = all.keys().map(String::as_str).collect();
         return Err(Failure::Usage(format!(
-            "there is no setting {unknown:?}; there are {}",
+            "unknown setting {unknown:?}; the settings are {}",
             known.join(", ")
         )));
     }

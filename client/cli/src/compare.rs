@@ -24,7 +24,7 @@ const ROWS_TOLD: usize = 20;
 /// since is not compared. It ends with 1 when one differs.
 #[derive(Debug, Args)]
 pub struct Compare {
-    /// The sync service
+    /// Address of the sync service
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:8083")]
     sync: String,
 }
@@ -74,7 +74,7 @@ impl Compare {
 }
 
 fn id<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, Failure> {
-    text.parse().map_err(|error| Failure::Check(format!("{text:?} is no id: {error}")))
+    text.parse().map_err(|error| Failure::Check(format!("{text:?} is not a valid ID: {error}")))
 }
 
 /// A store's rows in a view that has come as far as `seq`.
@@ -105,7 +105,10 @@ async fn page_at(
             return Ok(page);
         }
         if Instant::now() > deadline {
-            return Err(Failure::Check(format!("the view stands at {}, the cluster at {seq}", page.seq)));
+            return Err(Failure::Check(format!(
+                "the view did not catch up: it is at sequence {}, the cluster at {seq}",
+                page.seq
+            )));
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }

@@ -62,7 +62,7 @@ impl Failure {
             Self::Sdk(Error::Refused(problem)) => refused(problem),
             Self::Sdk(error) => error.to_string(),
             Self::Check(text) | Self::Usage(text) => text.clone(),
-            Self::Program(code) => format!("the program ended with {code}"),
+            Self::Program(code) => format!("the child process exited with code {code}"),
         }
     }
 
@@ -92,7 +92,7 @@ fn refused(problem: &Problem) -> String {
     for line in lines.iter().take(LINES_TOLD) {
         let name = |field: &str| line[field].as_str().unwrap_or("?").to_owned();
         text.push_str(&format!(
-            "\n  {}/{}: {} asked, {} to be had",
+            "\n  {}/{}: {} requested, {} available",
             name("storeId"),
             name("itemId"),
             line["requested"],
@@ -100,7 +100,7 @@ fn refused(problem: &Problem) -> String {
         ));
     }
     if lines.len() > LINES_TOLD {
-        text.push_str(&format!("\n  and {} lines more", lines.len() - LINES_TOLD));
+        text.push_str(&format!("\n  and {} more lines", lines.len() - LINES_TOLD));
     }
     text
 }
@@ -134,7 +134,7 @@ mod tests {
         let line = json!({"storeId": "S1", "itemId": "A", "requested": 5, "available": 2});
         let problem = Problem::new(ErrorCode::InsufficientStock, "short of: S1/A").with("lines", vec![line]);
         let failure = Failure::Sdk(Error::Refused(Box::new(problem)));
-        assert_eq!(failure.text(), "insufficient_stock: short of: S1/A\n  S1/A: 5 asked, 2 to be had");
+        assert_eq!(failure.text(), "insufficient_stock: short of: S1/A\n  S1/A: 5 requested, 2 available");
         assert_eq!(failure.value()["problem"]["code"], "insufficient_stock");
     }
 }

@@ -13,19 +13,19 @@ use crate::{Done, tables};
 /// Hold stock.
 #[derive(Debug, Args)]
 pub struct Reserve {
-    /// STORE/ITEM=QTY
+    /// Lines to reserve, each as STORE/ITEM=QTY
     #[arg(required = true, value_parser = line)]
     lines: Vec<LineBody>,
-    /// Seconds that the hold lasts; no end when absent
+    /// Seconds until the hold expires. Without it, the hold never expires
     #[arg(long)]
     ttl: Option<u64>,
-    /// Take what there is of each line instead of refusing
+    /// Reserve as much of each line as is in stock, instead of refusing the whole hold
     #[arg(long)]
     allow_partial: bool,
-    /// Whom it is for
+    /// Owner of the hold, such as a customer or a basket
     #[arg(long)]
     owner: Option<Owner>,
-    /// The hold's id; made when absent
+    /// Hold ID, generated if omitted. Reuse it to retry safely
     #[arg(long)]
     id: Option<HoldId>,
 }
@@ -33,12 +33,12 @@ pub struct Reserve {
 /// Sell a hold.
 #[derive(Debug, Args)]
 pub struct Confirm {
-    /// The hold
+    /// Hold ID
     hold: HoldId,
-    /// STORE/ITEM=QTY; everything that is reserved when absent
+    /// Lines to confirm, each as STORE/ITEM=QTY. Defaults to everything that is still reserved
     #[arg(value_parser = line)]
     lines: Vec<LineBody>,
-    /// When the hold has expired, take the stock again
+    /// If the hold has expired, try to take the stock again
     #[arg(long)]
     reacquire: bool,
 }
@@ -46,12 +46,12 @@ pub struct Confirm {
 /// Give back a hold.
 #[derive(Debug, Args)]
 pub struct Release {
-    /// The hold
+    /// Hold ID
     hold: HoldId,
-    /// STORE/ITEM=QTY; everything that is reserved when absent
+    /// Lines to release, each as STORE/ITEM=QTY. Defaults to everything that is still reserved
     #[arg(value_parser = line)]
     lines: Vec<LineBody>,
-    /// Why
+    /// Reason to record in the ledger
     #[arg(long)]
     reason: Option<Reason>,
 }
@@ -59,18 +59,18 @@ pub struct Release {
 /// Let a hold last longer.
 #[derive(Debug, Args)]
 pub struct Extend {
-    /// The hold
+    /// Hold ID
     hold: HoldId,
-    /// Seconds from now
+    /// New expiry, in seconds from now. A hold is never shortened
     ttl: u64,
 }
 
 /// Look at holds.
 #[derive(Debug, Subcommand)]
 pub enum HoldCommand {
-    /// Look at a hold
+    /// Show a hold
     Get {
-        /// The hold
+        /// Hold ID
         hold: HoldId,
     },
 }
@@ -89,7 +89,7 @@ fn print(out: &Output, hold: &Hold) -> Done {
     out.print(hold, tables::hold)?;
     let left = match (hold.status.as_str(), hold.expires_in_ms) {
         ("HELD", Some(ms)) => format!(", {ms} ms left"),
-        ("HELD", None) => ", without end".to_owned(),
+        ("HELD", None) => ", no expiry".to_owned(),
         _ => String::new(),
     };
     out.line(&format!("{} {}{left}", hold.hold_id, hold.status))
@@ -101,8 +101,7 @@ impl Reserve {
         let Self { lines, ttl, allow_partial, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
         let body = NewHold { lines, ttl_seconds: ttl, hold_id: Some(id), owner, allow_partial };
-        let held =
-            client.hold(body).await.map_err(|error| error.about(&format!("repeat it with --id {id}")))?;
+        let held = client.hold(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?;
         print(out, &held)
     }
 }

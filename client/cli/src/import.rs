@@ -21,9 +21,9 @@ pub const BATCH: usize = 1000;
 /// Many rows from a file.
 #[derive(Debug, Args)]
 pub struct Import {
-    /// CSV with the columns storeId,itemId,available, or a JSON object with these in each line; plain or gzipped
+    /// CSV file with the columns storeId,itemId,available, or JSON Lines file with these fields. May be gzipped
     file: PathBuf,
-    /// Where lines that cannot be used are told, with number and reason [default: beside the file, ending in .rejects.csv]
+    /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]
     #[arg(long)]
     reject_file: Option<PathBuf>,
 }
@@ -49,7 +49,7 @@ impl Import {
     pub async fn run(self, client: &Client, out: &Output) -> Done {
         let reject_path = self.reject_file.unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         if reject_path == self.file {
-            return Err(Failure::Usage("the reject file must be another file".to_owned()));
+            return Err(Failure::Usage("--reject-file must be different from the input file".to_owned()));
         }
         let bar = out.byte_progress(0, "import");
         let mut sheet = Sheet::open(&self.file, ["storeId", "itemId", "available"], &bar)?;
@@ -69,7 +69,7 @@ async fn import(client: &Client, sheet: &mut Sheet<3>, rejects: &mut Rejects) ->
         let number = line.number;
         let text = line.text.clone();
         let parsed = parse(line).and_then(|row| match lines.get(&(row.store.clone(), row.item.clone())) {
-            Some(earlier) => Err(format!("line {earlier} makes the same row")),
+            Some(earlier) => Err(format!("duplicate of the row on line {earlier}")),
             None => Ok(row),
         });
         match parsed {
@@ -134,7 +134,7 @@ fn parse(line: SheetLine<3>) -> Result<NewRow, String> {
     let item = ItemId::new(item).map_err(|error| error.to_string())?;
     let available = available
         .parse()
-        .map_err(|_| format!("available must be a whole number from 0, got {available:?}"))?;
+        .map_err(|_| format!("available must be a non-negative integer, got {available:?}"))?;
     Ok(NewRow { number, text, store, item, available })
 }
 

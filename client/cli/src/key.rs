@@ -24,28 +24,30 @@ const MIN_SECRET_BYTES: usize = 32;
 /// API keys.
 #[derive(Debug, Subcommand)]
 pub enum KeyCommand {
-    /// Make a key and print its secret, which is made here and kept nowhere: the cluster knows its hash alone
+    /// Create an API key and print its secret
+    ///
+    /// The secret is generated locally and cannot be shown again: the cluster stores only its hash.
     Create {
-        /// The key's name, which is the actor in every movement that it makes
+        /// Name of the key, recorded as the actor of every movement made with it
         name: Actor,
-        /// What it may do: read, sell (holds, orders), stock (rows, deliveries, transfers) or admin; once or more
+        /// Role to grant: read, sell (holds, orders), stock (rows, deliveries, transfers) or admin. May be repeated
         #[arg(long, required = true, value_delimiter = ',')]
         role: Vec<Role>,
-        /// A store that it may do it in; once or more. In all when absent
+        /// Restrict the key to this store. May be repeated. Defaults to all stores
         #[arg(long, value_name = "STORE")]
         store: Vec<StoreId>,
-        /// File with the secret, where it was made before; it is not printed, and the same again changes nothing
+        /// Use the secret in this file instead of generating one. The secret is not printed, and the command becomes idempotent
         #[arg(long, value_name = "FILE")]
         secret_file: Option<PathBuf>,
     },
-    /// All keys, without their secrets
+    /// List all API keys, without their secrets
     List,
-    /// Take a key away: it is good for nothing from here on
+    /// Revoke an API key, so that it can no longer authenticate requests
     Revoke {
-        /// The key's name
+        /// Name of the key
         name: Actor,
     },
-    /// Who the key of this command is
+    /// Show the name, roles and stores of the API key in use
     Whoami,
 }
 
@@ -62,7 +64,7 @@ impl KeyCommand {
                 match (out.is_json(), is_known) {
                     (true, true) => out.json(&json!({"name": name})),
                     (true, false) => out.json(&json!({"name": name, "secret": secret})),
-                    (false, true) => out.line(&format!("{name} is known by its secret")),
+                    (false, true) => out.line(&format!("API key {name} is registered with the given secret")),
                     (false, false) => out.line(&secret),
                 }
             }
@@ -72,7 +74,7 @@ impl KeyCommand {
                 if out.is_json() {
                     out.json(&json!({"name": name}))
                 } else {
-                    out.line(&format!("{name} is revoked"))
+                    out.line(&format!("API key {name} is revoked"))
                 }
             }
             Self::Whoami => {

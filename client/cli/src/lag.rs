@@ -34,13 +34,13 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// (0 when it has it sooner): the feed of the leader and of a follower, and with --sync the store's feed and a webhook.
 #[derive(Debug, Args)]
 pub struct Lag {
-    /// Movements a second
+    /// Movements to generate per second
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(100..=1_000_000))]
     rate: u32,
-    /// How long to measure
+    /// Duration of the measurement in seconds
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=3600))]
     seconds: u64,
-    /// The sync service
+    /// Address of the sync service, to also measure its store feed and webhooks
     #[arg(long, value_name = "HOST:PORT")]
     sync: Option<String>,
 }
@@ -69,7 +69,9 @@ impl Lag {
         self.print(out, &lags, &failed)?;
         match failed.first() {
             None => Ok(()),
-            Some(why) => Err(Failure::Check(format!("{} batches failed, the first: {why}", failed.len()))),
+            Some(why) => {
+                Err(Failure::Check(format!("{} batches failed; the first error was: {why}", failed.len())))
+            }
         }
     }
 
@@ -85,7 +87,7 @@ impl Lag {
         for (name, seen) in &consumers {
             until(|| seen.lock().keys().next_back() >= Some(&last))
                 .await
-                .map_err(|()| Failure::Check(format!("{name} did not get everything in a minute")))?;
+                .map_err(|()| Failure::Check(format!("{name} did not catch up within a minute")))?;
         }
         let lags = consumers.iter().map(|(name, seen)| (*name, lag(&seqs, &seen.lock())));
         Ok((lags.collect(), failed))
@@ -118,7 +120,7 @@ impl Lag {
     ) -> Result<Vec<(&'static str, Seen)>, Failure> {
         let status = client.status_of(&client.endpoints()[0]).await?;
         let leader = status.leader.map(|leader| leader.http);
-        let leader = leader.ok_or_else(|| Failure::Check("nobody leads".to_owned()))?;
+        let leader = leader.ok_or_else(|| Failure::Check("the cluster has no leader".to_owned()))?;
         let follower = status.members.into_iter().map(|member| member.http).find(|http| *http != leader);
         let mut consumers = vec![("feed, leader", reader(&leader, "/feed", readers).await?)];
         if let Some(follower) = follower {
@@ -134,7 +136,7 @@ impl Lag {
         for (name, seen) in &consumers {
             until(|| !seen.lock().is_empty())
                 .await
-                .map_err(|()| Failure::Check(format!("{name}: nothing came in a minute")))?;
+                .map_err(|()| Failure::Check(format!("{name}: no message arrived within a minute")))?;
         }
         Ok(consumers)
     }

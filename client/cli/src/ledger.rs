@@ -10,9 +10,9 @@ use crate::tables::one_row;
 /// How far back the ledger reaches.
 #[derive(Debug, Subcommand)]
 pub enum LedgerCommand {
-    /// Drop movements before a sequence, on every node alike. They cannot be brought back
+    /// Permanently delete the ledger records before a sequence number, on all nodes
     Trim {
-        /// The oldest sequence to keep
+        /// Oldest sequence number to keep
         before: u64,
     },
 }

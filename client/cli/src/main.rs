@@ -44,17 +44,17 @@ use crate::output::{Format, Output};
 
 /// What every `--help` of the top ends with.
 const EXIT_CODES: &str = "Exit codes:
-  0  done
-  1  the cluster refused it, or a check failed
-  2  wrong usage, or a file that cannot be used
-  3  the cluster is not available; nothing was changed
-  4  it is not known whether it was done: look, or repeat it under the same id or key";
+  0  success
+  1  the cluster refused the request, or a check failed
+  2  invalid arguments, or a file that cannot be used
+  3  the cluster is unavailable; nothing was changed
+  4  the outcome is unknown: check the state, or retry with the same ID or idempotency key";
 
-/// Talks to a Holdfast cluster: a distributed inventory store.
+/// Command-line client for Holdfast, a distributed inventory store.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast", version = holdfast_sdk::api::VERSION, after_help = EXIT_CODES, max_term_width = 110)]
 struct Cli {
-    /// Nodes of the cluster, host:port, separated by commas
+    /// Comma-separated client addresses of the cluster's nodes, as host:port
     #[arg(
         long,
         global = true,
@@ -63,13 +63,14 @@ struct Cli {
         value_delimiter = ','
     )]
     endpoints: Vec<String>,
-    /// File with the authorities of the cluster's certificates, in PEM form: everything goes over TLS
+    /// PEM file of the CA certificates to trust. Setting it turns on TLS for all connections
     #[arg(long, global = true, env = "HOLDFAST_CA", value_name = "FILE")]
     ca: Option<PathBuf>,
-    /// API key that the cluster is asked with; better given in the environment or in a file, which others do not see
+    /// API key to authenticate with. Prefer the environment variable or --api-key-file: other users can see command-line
+    /// arguments
     #[arg(long, global = true, env = "HOLDFAST_API_KEY", hide_env_values = true, value_name = "KEY")]
     api_key: Option<String>,
-    /// File with the API key
+    /// File containing the API key
     #[arg(
         long,
         global = true,
@@ -78,13 +79,14 @@ struct Cli {
         conflicts_with = "api_key"
     )]
     api_key_file: Option<PathBuf>,
-    /// How to print: for people, or as JSON for programs (errors too, on standard error)
+    /// Output format. With json, errors are also JSON, on standard error
     #[arg(short, long, global = true, value_enum, default_value = "table")]
     output: Format,
-    /// Seconds after which a call is given up, with all its attempts
+    /// Timeout for each request in seconds, including all retries
     #[arg(long, global = true, default_value_t = 15, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     timeout: u64,
-    /// Key that makes a repeat of the same change have one effect, for a day unless configured otherwise
+    /// Idempotency key for this write: a retry with the same key takes effect only once. Keys expire after a day unless
+    /// configured otherwise
     #[arg(long, global = true, value_name = "KEY")]
     idempotency_key: Option<String>,
     #[command(subcommand)]
@@ -93,84 +95,98 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// How each node stands: role, term, what it has applied, how far it lags, sizes
+    /// Show each node's role, term, applied index, replication lag and storage sizes
     Status,
-    /// The cluster, live: nodes, holds about to expire, what is refused, stores, dead letters, movements
+    /// Show a live view of nodes, expiring holds, refusals, stores, dead letters and movements
     ///
-    /// Until it is interrupted. When the output is no terminal it looks once.
+    /// Refreshes until interrupted. If standard output is not a terminal, prints once and exits.
     Top(top::Top),
-    /// Stock rows: make, look at, correct, count, sell from, receive into, retire
+    /// Manage stock rows (one per store and item) and record sales, receipts and counts
     #[command(subcommand)]
     Sku(sku::Sku),
-    /// Hold stock: STORE/ITEM=QTY, once or more; all of it or nothing
+    /// Reserve stock by creating a hold on one or more rows, atomically
     Reserve(holds::Reserve),
-    /// Sell what a hold has reserved, or lines of it
+    /// Confirm a hold, or part of it, turning reserved stock into a sale
     Confirm(holds::Confirm),
-    /// Give back what a hold has reserved, or lines of it
+    /// Release a hold, or part of it, making the stock available again
     Release(holds::Release),
-    /// Let a hold last longer
+    /// Extend a hold's expiry time
     Extend(holds::Extend),
-    /// Look at holds
+    /// Inspect holds
     #[command(subcommand)]
     Hold(holds::HoldCommand),
-    /// Orders: placed, changed, paid, taken back, given their money back
+    /// Place, change, pay, cancel and refund orders
     #[command(subcommand)]
     Order(orders::OrderCommand),
-    /// Goods on their way between stores
+    /// Move stock between stores
     #[command(subcommand)]
     Transfer(transfers::TransferCommand),
-    /// The ledger: all records, one item's history, or an item as it was
+    /// List ledger records, show a row's history, or show a row at a past sequence number
     ///
-    /// Records come oldest first; with --store and --item, the history of that row, newest first.
+    /// Records are listed oldest first. With both --store and --item, and without --after, lists that row's history, newest
+    /// first.
     Movements(movements::Movements),
-    /// The feed: every change as it happens, through the death of nodes, until it is interrupted
+    /// Stream the change feed, reconnecting if a node fails
     ///
-    /// With -o json a line for each record, with its cursor, and bookmarks: lines with a cursor alone.
+    /// Runs until interrupted. With -o json, prints one line per record with its cursor, and bookmark lines that contain only a
+    /// cursor.
     Watch(watch::Watch),
-    /// Make rows from a file, CSV or JSON lines, with storeId, itemId and available
+    /// Create rows from a CSV or JSON Lines file with storeId, itemId and available
     ///
-    /// Running it again goes on where it stopped: rows that exist are left as they are. It ends with 1 when a line could
-    /// not be used; the reject file says which, and why.
+    /// Existing rows are left unchanged, so an interrupted import can be resumed by running it again. Exits with 1 if any line
+    /// was rejected; the reject file lists those lines with the reasons.
     Import(import::Import),
-    /// Write rows, movements or open holds into a file, as CSV, JSON lines or Parquet
+    /// Export rows, movements or open holds as CSV, JSON Lines or Parquet
     ///
-    /// Rows and holds are all as they are at one sequence.
+    /// Rows and holds come from a consistent snapshot at one sequence number.
     Export(export::Export),
-    /// Sell real baskets: derive opening stock, import it, play every basket, account for every unit
+    /// Replay shopping baskets from a file and verify that every unit is accounted for
     ///
-    /// The cluster must not have the rows yet. Every basket is one hold of all its lines or nothing. At the end each row
-    /// must have sold what the buyers confirmed, and the invariants must hold on every node that answers, at least on a
-    /// majority; otherwise it ends with 1.
+    /// Derives the opening stock from the baskets, creates the rows, and reserves each basket as one all-or-nothing hold. The
+    /// rows must not exist yet.
+    ///
+    /// Exits with 1 unless every row sold exactly what the buyers confirmed, a majority of the nodes respond, and the invariants
+    /// hold on every node that responds.
     Replay(replay::ReplayArgs),
-    /// Check the invariants on every node, and compare their digests
+    /// Check the invariants on every node and compare the nodes' state digests
     Audit(audit::AuditArgs),
-    /// Members, leadership, snapshots, settings
+    /// Manage membership, leadership, snapshots and replicated settings
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
-    /// How far back the ledger reaches
+    /// Manage ledger retention
     #[command(subcommand)]
     Ledger(ledger::LedgerCommand),
     /// Measure throughput and latency
     ///
-    /// It makes rows in the store BENCH and leaves them, with its holds, which expire within an hour.
+    /// Creates rows in the store BENCH (and BENCH-1, BENCH-2 and so on, beyond 10,000 rows) and does not remove them. The holds
+    /// that it creates expire after an hour.
     Bench(bench::Bench),
-    /// The sync service's view against the cluster, row by row
-    Compare(compare::Compare),
-    /// Make movements in rows of its own, and measure how far behind those are who follow the feed
-    Lag(lag::Lag),
-    /// Write a backup of the running cluster into a file, or check backups
-    Backup(backup::Backup),
-    /// Make data directories of a new cluster of backups, as it was at their end or before
+    /// Compare the sync service's view with the cluster, row by row
     ///
-    /// The cluster gets a new id and a new epoch, so that whoever follows the feed starts again from a snapshot.
+    /// Takes a snapshot of the cluster, waits for the view to catch up with it, and compares all rows. Rows that changed after
+    /// the snapshot are skipped. Exits with 1 if any row differs.
+    Compare(compare::Compare),
+    /// Measure how far change feed consumers lag behind acknowledged writes
+    ///
+    /// Reserves stock in the store BENCH at a fixed rate and measures the time from each acknowledgement until a consumer
+    /// receives the movement (0 if it arrives earlier). The consumers are the feeds of the leader and of one follower and, with
+    /// --sync, the store's feed and a webhook of the sync service.
+    Lag(lag::Lag),
+    /// Back up the running cluster to a file, schedule backups, or verify them
+    Backup(backup::Backup),
+    /// Create the data directories of a new cluster from backups, optionally at a point in time
+    ///
+    /// The restored cluster gets a new ID and a new epoch, so feed consumers start again from a snapshot.
     Restore(restore::Restore),
-    /// API keys: who may ask for what
+    /// Manage API keys and their roles
     #[command(subcommand)]
     Key(key::KeyCommand),
-    /// Certificates for TLS
+    /// Generate TLS certificates
     #[command(subcommand)]
     Cert(cert::CertCommand),
-    /// Go on with one node after a majority is lost for good
+    /// Recover from permanent quorum loss by turning one surviving node into a new cluster
+    ///
+    /// Without --id and --dir, prints the recovery procedure.
     Recover(recover::Recover),
     #[command(flatten)]
     Manual(Manual),
@@ -194,7 +210,7 @@ fn main() -> ExitCode {
     };
     let done = match runtime.worker_threads(2).enable_all().build() {
         Ok(runtime) => runtime.block_on(run(cli, &out)),
-        Err(error) => Err(Failure::Usage(format!("no runtime: {error}"))),
+        Err(error) => Err(Failure::Usage(format!("cannot start the async runtime: {error}"))),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -221,7 +237,8 @@ async fn run(cli: Cli, out: &Output) -> Done {
     let client = match cli.idempotency_key {
         Some(_) if makes_many_changes => {
             return Err(Failure::Usage(
-                "--idempotency-key is for one change, and this makes many".to_owned(),
+                "--idempotency-key applies to a single write, but this command makes many; omit it"
+                    .to_owned(),
             ));
         }
         Some(key) => client.with_key(&key)?,
@@ -256,7 +273,9 @@ async fn run(cli: Cli, out: &Output) -> Done {
         Command::Recover(command) => command.run(out).await,
         Command::Manual(manual) => {
             let written = manual.write(Cli::command());
-            written.map_err(|error| Failure::Usage(format!("the manual cannot be written: {error}")))
+            written.map_err(|error| {
+                Failure::Usage(format!("cannot write the manual pages or completions: {error}"))
+            })
         }
     }
 }

@@ -14,19 +14,19 @@ use crate::tables::{self, numbers, table};
 /// The ledger.
 #[derive(Debug, Args)]
 pub struct Movements {
-    /// Only this store's
+    /// Show only records of this store
     #[arg(long)]
     store: Option<StoreId>,
-    /// Only this item's
+    /// Show only records of this item
     #[arg(long)]
     item: Option<ItemId>,
-    /// Only records after this sequence; not for a row's history
+    /// Show only records after this sequence number, oldest first
     #[arg(long)]
     after: Option<u64>,
-    /// How many at most
+    /// Maximum number of records to show
     #[arg(long, default_value_t = 100)]
     limit: usize,
-    /// With --store and --item: the row as it was right after this sequence, instead of records
+    /// Show the row's state right after this sequence number instead of records. Requires --store and --item
     #[arg(long, requires = "store", requires = "item", conflicts_with = "after")]
     at_seq: Option<u64>,
 }

@@ -18,81 +18,81 @@ use crate::tables::{hold_lines, numbers, table};
 /// Orders.
 #[derive(Debug, Subcommand)]
 pub enum OrderCommand {
-    /// Place an order: all of it or nothing
+    /// Place an order, reserving all its lines or none
     Place {
-        /// STORE/ITEM=QTY
+        /// Lines to order, each as STORE/ITEM=QTY
         #[arg(required = true, value_parser = line)]
         lines: Vec<LineBody>,
-        /// Seconds that the buyer has to pay; no end when absent
+        /// Seconds until the order expires if it is not paid. Without it, the order never expires
         #[arg(long)]
         ttl: Option<u64>,
-        /// Whom it is for
+        /// Owner of the order
         #[arg(long)]
         owner: Option<Owner>,
-        /// What it belongs to, such as a customer
+        /// External reference, such as a customer number
         #[arg(long)]
         reference: Option<Reference>,
-        /// The order's id; made when absent
+        /// Order ID, generated if omitted. Reuse it to retry safely
         #[arg(long)]
         id: Option<OrderId>,
     },
-    /// Look at an order
+    /// Show an order
     Get {
-        /// The order
+        /// Order ID
         order: OrderId,
     },
-    /// List orders as they were placed
+    /// List orders, oldest first
     List {
-        /// Only those that stand there; refund-due: those for which money is owed
+        /// List only orders with this status. refund-due selects orders that are owed a refund
         #[arg(long, value_enum)]
         status: Option<Status>,
-        /// How many at most
+        /// Maximum number of orders to list
         #[arg(long, default_value_t = 100)]
         limit: usize,
     },
-    /// Give a placed order other lines, all of them or none
+    /// Replace the lines of a placed order atomically
     Lines {
-        /// The order
+        /// Order ID
         order: OrderId,
-        /// STORE/ITEM=QTY
+        /// New lines, each as STORE/ITEM=QTY
         #[arg(required = true, value_parser = line)]
         lines: Vec<LineBody>,
-        /// The id of its new hold; made when absent
+        /// ID of the order's new hold, generated if omitted. Reuse it to retry safely
         #[arg(long)]
         hold: Option<HoldId>,
     },
-    /// Say how a payment of an order went
+    /// Record the outcome of a payment for an order
     Pay {
-        /// The order
+        /// Order ID
         order: OrderId,
-        /// The provider's id of the payment
+        /// Payment ID assigned by the payment provider
         payment: PaymentId,
-        /// It failed; the buyer may try again
+        /// Record a failed payment. The buyer can try again
         #[arg(long)]
         failed: bool,
-        /// How much it was, in the currency's minor units
+        /// Amount in the currency's minor unit, such as cents
         #[arg(long, requires = "currency")]
         amount_minor: Option<u64>,
-        /// The currency, such as EUR
+        /// Currency code, such as EUR
         #[arg(long, requires = "amount_minor")]
         currency: Option<Currency>,
-        /// When the order has expired, take the stock again
+        /// If the order has expired, try to take the stock again
         #[arg(long)]
         reacquire: bool,
     },
-    /// Take an order back before it is paid
+    /// Cancel an unpaid order
     Cancel {
-        /// The order
+        /// Order ID
         order: OrderId,
-        /// Why
+        /// Reason to record in the ledger
         #[arg(long)]
         reason: Option<Reason>,
     },
-    /// Say that a payment which was owed to the buyer was given back
+    /// Record that a payment due for a refund has been refunded
     Refund {
-        /// The order
+        /// Order ID
         order: OrderId,
-        /// The provider's id of the payment
+        /// Payment ID assigned by the payment provider
         payment: PaymentId,
     },
 }
@@ -100,15 +100,15 @@ pub enum OrderCommand {
 /// Where orders stand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Status {
-    /// To be paid.
+    /// Awaiting payment.
     Placed,
     /// Paid.
     Paid,
-    /// Taken back.
+    /// Cancelled before payment.
     Cancelled,
     /// Not paid in time.
     Expired,
-    /// Money is owed.
+    /// A payment must be refunded.
     RefundDue,
 }
 
@@ -144,14 +144,14 @@ impl OrderCommand {
                     reference,
                 };
                 let placed = client.place_order(body).await;
-                placed.map_err(|error| error.about(&format!("repeat it with --id {id}")))?
+                placed.map_err(|error| error.about(&format!("retry with --id {id}")))?
             }
             Self::Get { order } => client.get_order(order).await?,
             Self::Lines { order, lines, hold } => {
                 let hold = hold.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
                 let body = ReplaceOrderLines { lines, hold_id: Some(hold) };
                 let replaced = client.replace_order_lines(order, body).await;
-                replaced.map_err(|error| error.about(&format!("repeat it with --hold {hold}")))?
+                replaced.map_err(|error| error.about(&format!("retry with --hold {hold}")))?
             }
             Self::Pay { order, payment, failed, amount_minor, currency, reacquire } => {
                 let outcome = if failed { "FAILED" } else { "SUCCEEDED" }.to_owned();
@@ -171,7 +171,7 @@ fn print(out: &Output, order: &Order) -> Done {
     out.print(order, |order| hold_lines(&order.lines))?;
     let left = match (order.status.as_str(), order.expires_in_ms) {
         ("PLACED", Some(ms)) => format!(", {ms} ms left"),
-        ("PLACED", None) => ", without end".to_owned(),
+        ("PLACED", None) => ", no expiry".to_owned(),
         _ => String::new(),
     };
     let payments = order.payments.iter().map(|payment| {

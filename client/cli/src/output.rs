@@ -13,9 +13,9 @@ use crate::failure::Failure;
 /// How to print.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable tables.
     Table,
-    /// For programs.
+    /// Machine-readable JSON.
     Json,
 }
 
@@ -43,7 +43,7 @@ impl Output {
 
     /// Prints a value as JSON.
     pub fn json<T: Serialize + ?Sized>(&self, value: &T) -> Done {
-        let mut text = serde_json::to_vec_pretty(value).expect("what this program prints has plain keys");
+        let mut text = serde_json::to_vec_pretty(value).expect("printed values have string keys");
         text.push(b'\n');
         self.raw(&text)
     }
@@ -64,7 +64,7 @@ impl Output {
         match stdout.write_all(text.as_ref()).and_then(|()| stdout.flush()) {
             Ok(()) => Ok(true),
             Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
-            Err(error) => Err(Failure::Usage(format!("the output cannot be written: {error}"))),
+            Err(error) => Err(Failure::Usage(format!("cannot write to standard output: {error}"))),
         }
     }
 

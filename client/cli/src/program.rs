@@ -35,11 +35,11 @@ fn node(args: Vec<OsString>) -> Command {
 }
 
 fn cannot_run(error: &std::io::Error) -> Failure {
-    Failure::Usage(format!("{} cannot be run: {error}", node_program().display()))
+    Failure::Usage(format!("cannot run {}: {error}", node_program().display()))
 }
 
 fn exit_code(status: ExitStatus) -> Result<u8, Failure> {
-    let ended = || Failure::Check(format!("{} was ended by a signal", node_program().display()));
+    let ended = || Failure::Check(format!("{} was terminated by a signal", node_program().display()));
     status.code().map(|code| u8::try_from(code).unwrap_or(1)).ok_or_else(ended)
 }
 

@@ -11,32 +11,32 @@ use crate::output::Output;
 use crate::program::run_node;
 
 const EXPLANATION: &str = "\
-A cluster goes on by itself while a majority of its voters can be reached. When a majority is lost for good, going on
-is a person's decision: what the lost nodes acknowledged and the survivor never heard of is gone.
+A cluster stays available while a quorum (a majority of its voters) is reachable. If the quorum is lost permanently,
+an operator must decide whether to recover: acknowledged writes that never reached the surviving node will be lost.
 
-  1. Make sure that the lost nodes will never start again with their old directories.
-  2. Choose the survivor that has applied most (holdfast status), and stop it.
+  1. Make sure that the lost nodes will never start again with their old data directories.
+  2. Choose the survivor with the highest applied index (holdfast status), and stop it.
   3. On its machine:  holdfast recover --id ID --dir DIR --peer HOST:PORT --http HOST:PORT
-     It says what will happen. It does it when --accept-data-loss is added: the survivor becomes the only member of a
-     new cluster, with a new id and a new epoch.
-  4. Start it, and add new nodes with empty directories: holdfast cluster add.";
+     This prints what would happen. Add --accept-data-loss to proceed: the survivor becomes the only member of a
+     new cluster, with a new ID and a new epoch.
+  4. Start the survivor, and add new nodes with empty data directories: holdfast cluster add.";
 
 /// Make the only survivor of a lost majority a cluster of its own. Without --id and --dir it explains how.
 #[derive(Debug, Args)]
 pub struct Recover {
-    /// The survivor's number
+    /// Node ID of the surviving node
     #[arg(long, requires = "dir")]
     id: Option<u64>,
-    /// Its data directory; its node must not run
+    /// The node's data directory. The node must be stopped
     #[arg(long, requires = "id")]
     dir: Option<PathBuf>,
-    /// Its address for peers from now on, host:port
+    /// The node's address for peers in the new cluster, as host:port
     #[arg(long, requires = "id")]
     peer: Option<String>,
-    /// Its address for clients from now on, host:port
+    /// The node's address for clients in the new cluster, as host:port
     #[arg(long, requires = "id")]
     http: Option<String>,
-    /// Do it
+    /// Perform the recovery, losing any writes that this node never received. Without it, only prints what would happen
     #[arg(long, requires = "id")]
     accept_data_loss: bool,
 }

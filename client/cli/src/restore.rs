@@ -15,19 +15,19 @@ use crate::program::run_node;
 /// Make data directories of a new cluster of backups.
 #[derive(Debug, Args)]
 pub struct Restore {
-    /// A full backup and those that go on from it, in any order; or the directory or s3://BUCKET/PREFIX of scheduled ones
+    /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Members of the new cluster: ID=PEER/HTTP, separated by commas
+    /// Comma-separated members of the new cluster, each as ID=PEER/HTTP
     #[arg(long, value_name = "MEMBERS")]
     cluster: String,
-    /// Directory in which node-1, node-2 and so on are made
+    /// Directory in which to create the data directories node-1, node-2 and so on
     #[arg(long, value_name = "DIR")]
     into: PathBuf,
-    /// Restore what was so right after this sequence, not the end of the backups
+    /// Restore the state right after this sequence number instead of the latest state
     #[arg(long, value_name = "SEQ", conflicts_with = "time")]
     seq: Option<u64>,
-    /// Restore what was so at this time in UTC, such as 2026-11-24T13:05:00Z
+    /// Restore the state at this UTC time, such as 2026-11-24T13:05:00Z
     #[arg(long, value_name = "TIME")]
     time: Option<String>,
 }

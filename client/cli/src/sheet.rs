@@ -63,7 +63,7 @@ impl<const N: usize> Sheet<N> {
         let mut places = [0; N];
         for (name, place) in names.iter().zip(&mut places) {
             let found = header.iter().position(|column| column == *name);
-            *place = found.ok_or_else(|| Failure::file(path, &format!("there is no column {name}")))?;
+            *place = found.ok_or_else(|| Failure::file(path, &format!("the header has no column {name}")))?;
         }
         sheet.form = Form::Csv(places);
         Ok(sheet)
@@ -117,14 +117,14 @@ impl<const N: usize> Sheet<N> {
                 places.map(|place| record.get(place).map(str::to_owned))
             }
             Form::Json(_) => {
-                let object: BTreeMap<String, &RawValue> =
-                    serde_json::from_str(text).map_err(|error| format!("it is no JSON object: {error}"))?;
+                let object: BTreeMap<String, &RawValue> = serde_json::from_str(text)
+                    .map_err(|error| format!("the line is not a JSON object: {error}"))?;
                 self.names.map(|name| object.get(name).and_then(|value| plain(value.get())))
             }
         };
         let mut fields = [const { String::new() }; N];
         for ((name, found), field) in self.names.iter().zip(found).zip(&mut fields) {
-            *field = found.ok_or_else(|| format!("there is no {name}"))?;
+            *field = found.ok_or_else(|| format!("{name} is missing"))?;
         }
         Ok(fields)
     }
@@ -142,7 +142,7 @@ fn split(text: &str) -> Result<StringRecord, String> {
         return Ok(text.split(',').map(str::trim).collect());
     }
     if text.matches('"').count() % 2 == 1 {
-        return Err("a quote is left open".to_owned());
+        return Err("a quote is not closed".to_owned());
     }
     let mut csv = csv::ReaderBuilder::new()
         .has_headers(false)
@@ -245,9 +245,9 @@ mod tests {
             let told = |b: &str, a: &str| Ok([b.to_owned(), a.to_owned()]);
             let expected = [
                 (2, told("2", "1")),
-                (4, Err("there is no b".to_owned())),
+                (4, Err("b is missing".to_owned())),
                 (5, told("5", "x,y")),
-                (6, Err("a quote is left open".to_owned())),
+                (6, Err("a quote is not closed".to_owned())),
                 (7, told("\"1\"", "9")),
             ];
             assert_eq!(found, expected);
@@ -260,10 +260,10 @@ mod tests {
             "\u{feff}{\"a\": \"x\", \"b\": 1, \"c\": []}\n\n{\"b\": 2}\n[3]\na,b\n{\"b\": \" y\", \"a\": 3}";
         let found = lines(sheet(text.as_bytes()).ok().unwrap());
         let told = |b: &str, a: &str| Ok([b.to_owned(), a.to_owned()]);
-        assert_eq!(found[..2], [(1, told("1", "x")), (3, Err("there is no a".to_owned()))]);
+        assert_eq!(found[..2], [(1, told("1", "x")), (3, Err("a is missing".to_owned()))]);
         for (line, (number, fields)) in [(4, &found[2]), (5, &found[3])] {
             assert_eq!(*number, line);
-            assert!(fields.as_ref().unwrap_err().contains("no JSON object"));
+            assert!(fields.as_ref().unwrap_err().contains("not a JSON object"));
         }
         assert_eq!(found[4..], [(6, told(" y", "3"))]);
     }
@@ -308,7 +308,7 @@ mod tests {
 
     #[test]
     fn a_column_that_is_missing_is_named() {
-        assert!(sheet(b"a,c\n1,2\n").err().unwrap().text().contains("there is no column b"));
+        assert!(sheet(b"a,c\n1,2\n").err().unwrap().text().contains("the header has no column b"));
         assert!(sheet(b"").err().unwrap().text().contains("the file is empty"));
     }
 

@@ -12,124 +12,124 @@ use crate::{Done, tables};
 /// Stock rows.
 #[derive(Debug, Subcommand)]
 pub enum Sku {
-    /// Make a row
+    /// Create a row
     Create {
         #[command(flatten)]
         row: RowArgs,
-        /// On hand at the start
+        /// Opening stock
         available: u64,
     },
-    /// Look at a row
+    /// Show a row
     Get(RowArgs),
-    /// List a store's rows, or an item's in all stores
+    /// List a store's rows, or an item's rows in all stores
     List {
-        /// The store
+        /// List the rows of this store
         #[arg(long, required_unless_present = "item", conflicts_with = "item")]
         store: Option<StoreId>,
-        /// The item
+        /// List the rows of this item
         #[arg(long)]
         item: Option<ItemId>,
     },
-    /// Correct what is available
+    /// Adjust a row's available quantity
     Adjust {
         #[command(flatten)]
         row: RowArgs,
-        /// By how much, up or down
+        /// Units to add, or to subtract if negative
         #[arg(allow_negative_numbers = true)]
         delta: i64,
-        /// Why
+        /// Reason to record in the ledger
         #[arg(long)]
         reason: Reason,
-        /// What it belongs to
+        /// External reference to record in the ledger
         #[arg(long)]
         reference: Option<Reference>,
-        /// Refuse unless the row is at this version
+        /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
     },
-    /// Book a stocktake
+    /// Record a physical stock count
     Count {
         #[command(flatten)]
         row: RowArgs,
-        /// What was physically there
+        /// Units counted
         counted: u64,
-        /// The last movement booked at the centre that the count had seen
+        /// Sequence number of the last movement that the count already reflects
         #[arg(long)]
         as_of_seq: Option<u64>,
         #[command(flatten)]
         about: About,
     },
-    /// Book a sale that has happened
+    /// Record a sale that has already happened, without a hold
     Sale {
         #[command(flatten)]
         row: RowArgs,
-        /// How many
+        /// Units sold
         #[arg(value_parser = quantity)]
         qty: Quantity,
         #[command(flatten)]
         about: About,
     },
-    /// Book goods that have arrived
+    /// Record a delivery or a customer return
     Receive {
         #[command(flatten)]
         row: RowArgs,
-        /// How many
+        /// Units received
         #[arg(value_parser = quantity)]
         qty: Quantity,
-        /// They came back from a customer
+        /// Record a customer return instead of a delivery
         #[arg(long)]
         r#return: bool,
         #[command(flatten)]
         about: About,
     },
-    /// Set safety stock and backorder limit
+    /// Set a row's safety stock and backorder limit
     Policy {
         #[command(flatten)]
         row: RowArgs,
-        /// Units that are never sold to holds; unchanged when absent
+        /// Units that holds and transfers cannot take. Unchanged if omitted
         #[arg(long, required_unless_present = "backorder_limit")]
         safety_stock: Option<u64>,
-        /// Units that may be sold before they are there; unchanged when absent
+        /// Units that holds can reserve beyond the stock on hand. Unchanged if omitted
         #[arg(long)]
         backorder_limit: Option<u64>,
-        /// Refuse unless the row is at this version
+        /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
     },
-    /// Stop new holds on a row, or take an empty row away
+    /// Retire a row so that it accepts no new holds, or remove an empty row
     Retire {
         #[command(flatten)]
         row: RowArgs,
-        /// Take the row away
+        /// Remove the row, which must be empty
         #[arg(long)]
         remove: bool,
     },
-    /// Let a retired row take holds again
+    /// Reactivate a retired row so that it accepts holds again
     Reactivate(RowArgs),
 }
 
 /// Which row.
 #[derive(Debug, Args)]
 pub struct RowArgs {
-    /// The store
+    /// Store ID
     pub store: StoreId,
-    /// The item
+    /// Item ID
     pub item: ItemId,
 }
 
 /// What a booking is about.
 #[derive(Debug, Args)]
 pub struct About {
-    /// Why
+    /// Reason to record in the ledger
     #[arg(long)]
     reason: Option<Reason>,
-    /// What it belongs to
+    /// External reference to record in the ledger
     #[arg(long)]
     reference: Option<Reference>,
-    /// The store's own id of the event, so that repeating it has one effect
+    /// The store's own ID for this event, which makes retries idempotent. Requires --occurred-at
     #[arg(long, requires = "occurred_at")]
     event_id: Option<EventId>,
-    /// When it happened, in RFC 3339, such as 2026-11-24T14:05:00+01:00; now when absent
+    /// Time of the event in RFC 3339 format, such as 2026-11-24T14:05:00+01:00. Defaults to now
     #[arg(long)]
     occurred_at: Option<String>,
 }

@@ -71,7 +71,7 @@ fn check(nodes: Vec<Asked<Status>>) -> Done {
             }
             Ok(_) => {}
             Err(error) if answered == 0 => return Err(error.into()),
-            Err(_) => faults.push(format!("{endpoint} does not answer")),
+            Err(_) => faults.push(format!("{endpoint} does not respond")),
         }
     }
     if !has_leader {

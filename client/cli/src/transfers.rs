@@ -13,56 +13,56 @@ use crate::{Done, tables};
 /// Goods between stores.
 #[derive(Debug, Subcommand)]
 pub enum TransferCommand {
-    /// Send goods
+    /// Ship stock from one store to another
     Ship {
-        /// The item
+        /// Item ID
         item: ItemId,
-        /// The store that gives
+        /// Source store
         from: StoreId,
-        /// The store that gets
+        /// Destination store
         to: StoreId,
-        /// How many
+        /// Units to ship
         #[arg(value_parser = quantity)]
         qty: Quantity,
-        /// Book the arrival in the same step
+        /// Record the receipt at the destination in the same step
         #[arg(long)]
         at_once: bool,
-        /// The transfer's id; made when absent
+        /// Transfer ID, generated if omitted. Reuse it to retry safely
         #[arg(long)]
         id: Option<TransferId>,
-        /// Why
+        /// Reason to record in the ledger
         #[arg(long)]
         reason: Option<Reason>,
-        /// What it belongs to
+        /// External reference to record in the ledger
         #[arg(long)]
         reference: Option<Reference>,
     },
-    /// Look at a transfer
+    /// Show a transfer
     Get {
-        /// The transfer
+        /// Transfer ID
         transfer: TransferId,
     },
-    /// Book an arrival, of all that is under way or of a part
+    /// Record the receipt of all or part of a transfer
     Receive {
-        /// The transfer
+        /// Transfer ID
         transfer: TransferId,
-        /// How many
+        /// Units received. Defaults to everything still in transit
         #[arg(value_parser = quantity)]
         qty: Option<Quantity>,
     },
-    /// End a transfer whose rest will not arrive
+    /// Close a transfer whose remaining units will not arrive
     Close {
-        /// The transfer
+        /// Transfer ID
         transfer: TransferId,
-        /// Why it fell short
+        /// Reason for the shortfall
         #[arg(long)]
         reason: Reason,
     },
-    /// Take back a transfer of which nothing has arrived
+    /// Cancel a transfer of which nothing has been received
     Cancel {
-        /// The transfer
+        /// Transfer ID
         transfer: TransferId,
-        /// Why
+        /// Reason to record in the ledger
         #[arg(long)]
         reason: Option<Reason>,
     },
@@ -84,10 +84,7 @@ impl TransferCommand {
                     reason,
                     reference,
                 };
-                client
-                    .transfer(body)
-                    .await
-                    .map_err(|error| error.about(&format!("repeat it with --id {id}")))?
+                client.transfer(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?
             }
             Self::Get { transfer } => client.get_transfer(transfer).await?,
             Self::Receive { transfer, qty } => {

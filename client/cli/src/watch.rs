@@ -13,19 +13,19 @@ use crate::output::Output;
 /// The feed.
 #[derive(Debug, Args)]
 pub struct Watch {
-    /// Only this store's; may be given again
+    /// Show only records of this store. May be repeated
     #[arg(long, value_name = "STORE")]
     store: Vec<StoreId>,
-    /// Only this item's; may be given again
+    /// Show only records of this item. May be repeated
     #[arg(long, value_name = "ITEM")]
     item: Vec<ItemId>,
-    /// Only this kind, such as SOLD; may be given again
+    /// Show only records of this kind, such as SOLD. May be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<String>,
-    /// Only what comes after this cursor or sequence, 0 for everything that is kept [default: from now on]
+    /// Start after this cursor or sequence number, or at the oldest retained record with 0 [default: from now on]
     #[arg(long, value_name = "CURSOR")]
     after: Option<Cursor>,
-    /// End after so many records
+    /// Exit after this many records
     #[arg(long, value_name = "RECORDS", value_parser = clap::value_parser!(u64).range(1..))]
     count: Option<u64>,
 }
@@ -65,7 +65,7 @@ fn text(event: FeedEvent, is_json: bool) -> String {
                 FeedEvent::Bookmark { cursor } => (cursor, None),
             };
             let line = FeedLine { cursor: Some(cursor), record, error: None };
-            serde_json::to_string(&line).expect("a line has plain keys") + "\n"
+            serde_json::to_string(&line).expect("a feed line has string keys") + "\n"
         }
         FeedEvent::Record { cursor, record } => line(&cursor, &record),
         FeedEvent::Bookmark { .. } => String::new(),

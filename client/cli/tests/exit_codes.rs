@@ -67,7 +67,7 @@ fn a_refusal_is_1_and_names_its_lines() {
     assert_eq!(code(&output), 1);
     assert!(output.stdout.is_empty());
     let told = String::from_utf8(output.stderr).unwrap();
-    assert_eq!(told, "holdfast: insufficient_stock: short of: S1/A\n  S1/A: 5 asked, 2 to be had\n");
+    assert_eq!(told, "holdfast: insufficient_stock: short of: S1/A\n  S1/A: 5 requested, 2 available\n");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn an_outcome_that_is_not_known_is_4_and_says_how_to_repeat() {
     let output = run(&node, &["reserve", "S1/A=5"]);
     assert_eq!(code(&output), 4);
     let told = String::from_utf8(output.stderr).unwrap();
-    assert!(told.contains("repeat it with --id H-"), "{told}");
+    assert!(told.contains("retry with --id H-"), "{told}");
     assert_eq!(code(&run(&node, &["sku", "get", "S1", "A"])), 3, "a look has no outcome");
     assert_eq!(code(&run(&node, &["bench"])), 4, "it does not try for ever to make its rows");
 }

@@ -45,7 +45,7 @@ impl Others {
                 _ => self.0.insert((seen, Instant::now())),
             };
             if since.elapsed() < LEFT_BEHIND {
-                return Err(place.failed(&"another process writes backups there"));
+                return Err(place.failed(&"another process is writing backups to this destination"));
             }
         }
         let sign = || Some(fastrand::u64(..).to_string());
@@ -81,7 +81,7 @@ fn lock(dir: &Path) -> Result<File, Failure> {
     match file.try_lock() {
         Ok(()) => {}
         Err(TryLockError::WouldBlock) => {
-            return Err(Failure::file(dir, &"another process writes backups there"));
+            return Err(Failure::file(dir, &"another process is writing backups to this destination"));
         }
         Err(TryLockError::Error(error)) => return Err(failed(error)),
     }

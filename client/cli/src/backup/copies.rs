@@ -43,7 +43,8 @@ impl Copies {
     /// Removes it also when the process is interrupted or asked to stop, which would drop nothing, and ends the process then:
     /// for a command that does not listen for signals itself.
     pub fn remove_on_signal(&mut self) -> Done {
-        let unheard = |error: std::io::Error| Failure::Usage(format!("signals cannot be heard: {error}"));
+        let unheard =
+            |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
         let mut interrupt = signal(SignalKind::interrupt()).map_err(unheard)?;
         let mut terminate = signal(SignalKind::terminate()).map_err(unheard)?;
         let dir = self.path().to_owned();

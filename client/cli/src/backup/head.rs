@@ -28,7 +28,7 @@ impl Head {
         let mut start = Vec::new();
         let read = File::open(path).and_then(|file| file.take(MAX_HEAD_BYTES).read_to_end(&mut start));
         read.map_err(|error| Failure::file(path, &error))?;
-        Self::of(&start).ok_or_else(|| Failure::file(path, &"it is no backup"))
+        Self::of(&start).ok_or_else(|| Failure::file(path, &"the file is not a Holdfast backup"))
     }
 
     /// The whole line, without its end.

@@ -39,13 +39,13 @@ use crate::tables::one_row;
 pub struct Backup {
     #[command(subcommand)]
     command: Option<BackupCommand>,
-    /// Where to write it; must not be there yet
+    /// File to write the backup to. It must not exist yet
     #[arg(required = true)]
     file: Option<PathBuf>,
-    /// The backup to go on from: then it has only what has happened since
+    /// Take an incremental backup that contains only the changes since this earlier backup
     #[arg(long, value_name = "FILE")]
     since: Option<PathBuf>,
-    /// The node to take it from, host:port; the first that gives one when absent, one that does not lead before the leader
+    /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
     #[arg(long, value_name = "NODE")]
     node: Option<String>,
 }
@@ -53,21 +53,22 @@ pub struct Backup {
 /// Other things to do with backups.
 #[derive(Debug, Subcommand)]
 enum BackupCommand {
-    /// Check a full backup and those that go on from it, without a cluster
+    /// Verify a full backup and its incremental backups, without a cluster
     ///
-    /// Every record's checksum, that nothing is missing between them, that the log leads to the state at the end, that the
-    /// ledger has the same records, and the invariants of the state. Ends with 1 when something is wrong, and with 2 when a
-    /// file is damaged.
+    /// Checks every record's checksum, that the chain has no gaps, that replaying the log produces the final state, that the
+    /// ledger contains the same records, and that the state satisfies the invariants. Exits with 1 if a check fails, and with 2
+    /// if a file is corrupt or missing.
     Verify {
-        /// The files, in any order; or the directory or s3://BUCKET/PREFIX of scheduled ones, all of which are checked; or one of
-        /// those, which is checked with what it goes on from
+        /// Backup files in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups, to verify all of them; or one
+        /// scheduled backup, to verify it with the backups that it depends on
         #[arg(required = true)]
         files: Vec<PathBuf>,
     },
-    /// Make backups again and again, until it is interrupted: full ones, and between them those of what has happened since
+    /// Take full and incremental backups on a schedule, until interrupted
     ///
-    /// Each is read back and checked. While the cluster or the place cannot be reached it says so once and tries on. It may be
-    /// stopped, killed and started elsewhere at any time: what it knows lies with the backups.
+    /// Each backup is read back and verified. If the cluster or the destination is unreachable, the error is reported once and
+    /// the backup is retried. All state is kept with the backups, so the process can be stopped, killed or moved to another
+    /// machine at any time.
     Schedule(Schedule),
 }
 
@@ -81,7 +82,7 @@ impl Backup {
         }
         let Some(file) = self.file else { return Err(Failure::Usage("FILE is missing".to_owned())) };
         if file.exists() {
-            return Err(Failure::file(&file, &"it is there already, and is not overwritten"));
+            return Err(Failure::file(&file, &"the file already exists; choose another name"));
         }
         let since = self.since.as_deref().map(Head::of_file).transpose()?;
         let begun = Instant::now();
@@ -104,7 +105,7 @@ async fn verify(files: Vec<PathBuf>, out: &Output) -> Done {
         (chains(&names), check_whole(&place, &names))
     };
     if chains.is_empty() {
-        return whole.and(Err(place.failed(&"there is no backup")));
+        return whole.and(Err(place.failed(&"no backups found")));
     }
     let mut done = Ok(());
     for chain in &chains {
@@ -149,7 +150,7 @@ async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64,
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = path.with_file_name(match path.file_name() {
         Some(name) => format!("{}.partial", name.display()),
-        None => return Err(Failure::file(path, &"it is no name of a file")),
+        None => return Err(Failure::file(path, &"the path does not end in a file name")),
     });
     let mut options = OpenOptions::new();
     let opened = options.write(true).create(true).truncate(true).mode(SECRET_MODE).open(&partial);

@@ -24,7 +24,7 @@ impl Partial {
     /// Begins the file `path`, for those whom `mode` allows.
     pub fn create(path: &Path, mode: u32) -> Result<Self, Failure> {
         let Some(name) = path.file_name() else {
-            return Err(Failure::file(path, &"it is no name of a file"));
+            return Err(Failure::file(path, &"the path does not end in a file name"));
         };
         let mut prefix = OsString::from(name);
         prefix.push("#");

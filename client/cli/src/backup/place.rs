@@ -103,7 +103,7 @@ impl Place {
         names.sort_by_key(|name| name.number);
         if let Some(last) = &self.last {
             if !names.contains(last) {
-                return Err(self.failed(&format!("there is no {last}")));
+                return Err(self.failed(&format!("cannot find backup {last}")));
             }
             names.retain(|name| name.number < last.number || name == last);
         }
@@ -125,7 +125,7 @@ impl Place {
             return Err(self.several(&clusters));
         }
         let mut all = chains(&names);
-        let mut found = all.pop().ok_or_else(|| self.failed(&"there is no backup"))?;
+        let mut found = all.pop().ok_or_else(|| self.failed(&"no backups found"))?;
         let newest = self.end_of(&found).await?;
         if !reaches(&newest) {
             self.check_end(&found, &names)?;
@@ -158,7 +158,7 @@ impl Place {
             Some(format!("{} of cluster {cluster}", self.path_of(chain.last()?)))
         };
         let last: Vec<String> = clusters.iter().filter_map(last).collect();
-        let text = "several clusters have written there; name the last backup of the one that is wanted";
+        let text = "found backups of several clusters; specify the last backup of the cluster to use";
         self.failed(&format!("{text}: {}", last.join(", ")))
     }
 
@@ -168,7 +168,7 @@ impl Place {
         match cut_off(names).into_iter().find(|name| name.number > last.number) {
             None => Ok(()),
             Some(lost) => Err(self.failed(&format!(
-                "a backup is missing before {lost}; to do without what came after it, name the last one that can be used: {}",
+                "a backup is missing before {lost}; to ignore the backups after the gap, specify the last usable one: {}",
                 self.path_of(last)
             ))),
         }
@@ -180,8 +180,8 @@ impl Place {
     }
 
     async fn end_of(&self, chain: &Chain) -> Result<Head, Failure> {
-        let last = chain.last().ok_or_else(|| self.failed(&"there is no backup"))?;
-        self.head(last).await?.ok_or_else(|| self.failed(&format!("{last} is no backup")))
+        let last = chain.last().ok_or_else(|| self.failed(&"no backups found"))?;
+        self.head(last).await?.ok_or_else(|| self.failed(&format!("{last} is not a Holdfast backup")))
     }
 
     /// Writes a backup of its parts. It is there when all of them are, and not before. Returns its size in bytes.
@@ -332,7 +332,7 @@ mod tests {
         let files = place.files(&[name(1)]).await.ok().unwrap();
         assert_eq!(std::fs::read_to_string(&files.paths[0]).unwrap(), HEAD.repeat(1000 * count));
         place.remove(&name(1)).await.ok().unwrap();
-        assert!(place.chain(|_| true).await.err().unwrap().text().contains("no backup"));
+        assert!(place.chain(|_| true).await.err().unwrap().text().contains("no backups found"));
     }
 
     #[tokio::test]
@@ -419,7 +419,7 @@ mod tests {
         let then = of(name(2).to_string()).unwrap();
         assert_eq!(then.names().await.ok().unwrap(), [name(1), name(2)]);
         let absent = of(name(9).to_string()).unwrap();
-        assert!(absent.names().await.err().unwrap().text().contains("there is no 000009"));
+        assert!(absent.names().await.err().unwrap().text().contains("cannot find backup 000009"));
         assert!(of("monday".to_owned()).is_none());
         let bucket = PathBuf::from(format!("s3://backups/of/the-shop/{}", name(2)));
         assert_eq!(dir_of(&bucket), Path::new("s3://backups/of/the-shop"));

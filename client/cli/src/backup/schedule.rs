@@ -35,32 +35,34 @@ const DAMAGED: u8 = 2;
 /// When to make backups, and where.
 #[derive(Debug, Args)]
 pub struct Schedule {
-    /// Where to: a directory, or s3://BUCKET/PREFIX. Address and credentials of a bucket are taken from the variables AWS_…
+    /// Destination: an existing directory or s3://BUCKET/PREFIX. A bucket's endpoint and credentials come from the AWS_*
+    /// environment variables
     #[arg(long, value_name = "PLACE")]
     to: String,
-    /// Time between backups, such as 15m
+    /// Interval between backups, such as 15m
     #[arg(long, value_name = "TIME", default_value = "15m", value_parser = duration)]
     every: Duration,
-    /// Time between full ones; those between them have only what has happened since
+    /// Interval between full backups. The backups in between are incremental
     #[arg(long, value_name = "TIME", default_value = "24h", value_parser = duration)]
     full_every: Duration,
-    /// For so long any moment can be restored: what none of them needs is removed
+    /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
     #[arg(long, value_name = "TIME", default_value = "14d", value_parser = duration)]
     keep: Duration,
-    /// The node to take them from, host:port; the first that gives one when absent, one that does not lead before the leader
+    /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
     #[arg(long, value_name = "NODE")]
     node: Option<String>,
 }
 
 fn duration(text: &str) -> Result<Duration, String> {
     let duration = humantime::parse_duration(text).map_err(|error| error.to_string())?;
-    if duration.is_zero() { Err("it must be longer than nothing".to_owned()) } else { Ok(duration) }
+    if duration.is_zero() { Err("must be greater than zero".to_owned()) } else { Ok(duration) }
 }
 
 impl Schedule {
     /// Goes on until it is interrupted or asked to stop.
     pub async fn run(self, client: &Client, out: &Output) -> Done {
-        let unheard = |error: std::io::Error| Failure::Usage(format!("signals cannot be heard: {error}"));
+        let unheard =
+            |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
         let mut interrupt = signal(SignalKind::interrupt()).map_err(unheard)?;
         let mut terminate = signal(SignalKind::terminate()).map_err(unheard)?;
         let mut stop = pin!(async {
@@ -77,7 +79,7 @@ impl Schedule {
                 Err(failure) => {
                     let text = failure.text();
                     if trouble.is_new(&text) {
-                        let text = format!("no backup is made, which is tried again: {text}");
+                        let text = format!("the backup failed and will be tried again: {text}");
                         out.failure(&Failure::Check(text));
                     }
                     trouble.next_pause().min(self.every)
@@ -184,7 +186,8 @@ impl Writer<'_> {
             Err(Failure::Sdk(Error::Refused(problem)))
                 if matches!(problem.code, ErrorCode::BackupBase | ErrorCode::CursorCompacted) =>
             {
-                let text = format!("nothing goes on from {last}, a full one is made: {}", problem.detail);
+                let text =
+                    format!("cannot continue from {last}, taking a full backup instead: {}", problem.detail);
                 self.tell(&text, &json!({"ended": last.to_string(), "detail": problem.detail}))?;
                 Ok(None)
             }
@@ -206,10 +209,10 @@ impl Writer<'_> {
         let options = if since.is_some() { &["--each"][..] } else { &[] };
         if !self.check(std::slice::from_ref(&name), options).await? {
             self.place.remove(&name).await?;
-            return Err(Failure::Check(format!("{name} could not be restored, and is removed")));
+            return Err(Failure::Check(format!("{name} failed verification and was removed")));
         }
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
-        let text = format!("{name} is made, up to record {seq}: {size} bytes in {seconds:.1} s");
+        let text = format!("created {name}, up to record {seq}: {size} bytes in {seconds:.1} s");
         self.tell(
             &text,
             &json!({"made": name.to_string(), "seq": seq, "sizeBytes": size, "seconds": seconds}),
@@ -237,7 +240,7 @@ impl Writer<'_> {
         let newest = self.place.newest(&names).await?;
         for name in outdated(&names, since, newest.into_values()) {
             self.place.remove(&name).await?;
-            self.tell(&format!("{name} is removed"), &json!({"removed": name.to_string()}))?;
+            self.tell(&format!("removed {name}"), &json!({"removed": name.to_string()}))?;
         }
         Ok(())
     }
@@ -264,7 +267,7 @@ async fn begin(download: &mut Download) -> Result<(BytesMut, Head), Failure> {
 }
 
 fn nothing(download: &Download) -> Failure {
-    Failure::Check(format!("what {} gives is no backup", download.node()))
+    Failure::Check(format!("the response from {} is not a valid backup", download.node()))
 }
 
 #[cfg(test)]

@@ -43,44 +43,44 @@ const REPEATS: u32 = 3;
 /// What is measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Work {
-    /// One reservation a request
+    /// One reservation per request
     Reserve,
-    /// Many reservations a request
+    /// A batch of reservations per request
     Batch,
-    /// An up-to-date look at a row
+    /// One linearizable read of a row per request
     Read,
 }
 
 /// Throughput and latency.
 #[derive(Debug, Args)]
 pub struct Bench {
-    /// What to measure
+    /// Workload to measure
     #[arg(value_enum, default_value = "reserve")]
     work: Work,
-    /// Requests under way at the same time, at most
+    /// Maximum number of concurrent requests
     #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     connections: u32,
-    /// How long to measure
+    /// Duration of the measurement in seconds
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     seconds: u64,
-    /// Rows that the work spreads over evenly
+    /// Number of rows to spread the load over uniformly
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     rows: u64,
-    /// All work on one row
+    /// Send all requests to a single row
     #[arg(long, conflicts_with = "rows")]
     hot: bool,
-    /// Commands in a batch
+    /// Number of commands per batch
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     size: u32,
-    /// Every second command of a batch sells what the one before it has reserved, so that no hold stays open
+    /// Make every second command of a batch confirm the preceding reservation, so that no holds stay open
     #[arg(long)]
     sell: bool,
-    /// Open loop: so many requests a second, at fixed times, and latency counted from the time at which a request should
-    /// have started. Without it, a closed loop: each connection sends its next request when the last one is answered
+    /// Run an open loop at this many requests per second, measuring latency from each request's scheduled start. Without it the
+    /// loop is closed: each connection sends its next request when the previous response arrives
     #[arg(long, value_name = "PER_SECOND", value_parser = rate)]
     rate: Option<f64>,
-    /// Through the sdk, as programs have it, with its retries. Batches always go through it, and so does everything where
-    /// the cluster has certificates or keys
+    /// Send requests through the SDK, with its retries, as an application would. The SDK is always used for batches, with TLS,
+    /// and with an API key
     #[arg(long)]
     sdk: bool,
 }
@@ -113,7 +113,7 @@ impl Bench {
         make_rows(client, rows).await?;
         let (seconds, connections) = (self.seconds, self.connections);
         let bar = out.progress(seconds, "seconds");
-        let body = serde_json::to_string(&reservation()).expect("a reservation has plain keys");
+        let body = serde_json::to_string(&reservation()).expect("a reservation has string keys");
         let (client, nodes) = (client.clone(), leader_first(client).await?);
         let rate = self.rate;
         let run = Arc::new(Run { client, nodes, bench: self, rows, body });
@@ -132,7 +132,7 @@ impl Bench {
         loop {
             tokio::select! {
                 done = tasks.join_next() => match done {
-                    Some(done) => seen.add(done.map_err(|error| Failure::Check(format!("a task ended early: {error}")))?),
+                    Some(done) => seen.add(done.map_err(|error| Failure::Check(format!("a connection task failed: {error}")))?),
                     None => break,
                 },
                 _ = each_second.tick() => bar.set_position(pace.elapsed().as_secs().min(seconds)),
@@ -304,7 +304,7 @@ async fn make_some(client: &Client, numbers: Range<u64>) -> Done {
     let refused = replies.into_iter().filter_map(|reply| reply.result.err());
     match refused.into_iter().find(|refusal| !matches!(refusal, Refusal::SkuExists { .. })) {
         Some(refusal) => {
-            Err(Failure::Check(format!("a row was refused: {}", Problem::from(&refusal).detail)))
+            Err(Failure::Check(format!("cannot create a benchmark row: {}", Problem::from(&refusal).detail)))
         }
         None => Ok(()),
     }

@@ -14,11 +14,11 @@ use crate::failure::Failure;
 /// How lines are written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Form {
-    /// Comma-separated, with a line of names first; what is absent is empty
+    /// CSV with a header line. Missing values are empty
     Csv,
-    /// A JSON object in each line; what is absent is left out
+    /// One JSON object per line. Missing values are omitted
     Jsonl,
-    /// Apache Parquet, by columns and packed; what is absent is null
+    /// Compressed Apache Parquet. Missing values are null
     Parquet,
 }
 
@@ -40,7 +40,7 @@ enum FileOf {
 
 /// An export that cannot be written.
 pub fn unwritten(error: impl std::fmt::Display) -> Failure {
-    Failure::Usage(format!("the export cannot be written: {error}"))
+    Failure::Usage(format!("cannot write the export: {error}"))
 }
 
 impl Lines {

@@ -110,30 +110,30 @@ const HOLD: &[Column] = &[
 /// What is exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum What {
-    /// All stock rows, as they are at one sequence
+    /// All stock rows, from a consistent snapshot
     Rows,
     /// The ledger, oldest record first
     Movements,
-    /// What open holds reserve, line by line, as it is at one sequence
+    /// The lines of all open holds, from a consistent snapshot
     Holds,
 }
 
 /// Rows, movements and open holds into a file.
 #[derive(Debug, Args)]
 pub struct Export {
-    /// What to export
+    /// Data to export
     #[arg(value_enum)]
     what: What,
-    /// Where to; standard output when absent
+    /// Output file. Defaults to standard output
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// How it is written
+    /// File format
     #[arg(long, value_enum, default_value = "csv")]
     form: Form,
-    /// Only this store's
+    /// Export only this store
     #[arg(long)]
     store: Option<StoreId>,
-    /// Only records after this sequence
+    /// Export only records after this sequence number (movements only)
     #[arg(long, value_name = "SEQ", default_value_t = 0)]
     after: u64,
 }
@@ -142,7 +142,7 @@ impl Export {
     /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> Done {
         if self.what != What::Movements && self.after > 0 {
-            return Err(Failure::Usage("--after is for movements".to_owned()));
+            return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
         }
         let (target, partial) = match &self.to {
             None => (Box::new(std::io::stdout()) as Target, None),

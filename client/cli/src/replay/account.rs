@@ -59,7 +59,7 @@ impl Account {
             account.rows += 1;
             account.opened = account.opened.saturating_add(units);
             match rows.get(name) {
-                None => account.wrong.push(format!("{}/{}: the row is gone", name.0, name.1)),
+                None => account.wrong.push(format!("{}/{}: the row is missing", name.0, name.1)),
                 Some(row) => account.add(row, units, sold),
             }
         }

@@ -80,7 +80,7 @@ impl Market {
         }
         let mut tally = Tally::new();
         while let Some(done) = tasks.join_next().await {
-            tally.add(done.map_err(|error| Failure::Check(format!("a buyer ended early: {error}")))??);
+            tally.add(done.map_err(|error| Failure::Check(format!("a buyer task failed: {error}")))??);
         }
         Ok(tally)
     }
@@ -170,7 +170,8 @@ impl Market {
     async fn half_time(&self) -> Done {
         let Some(program) = &self.at_half else { return Ok(()) };
         let ran = Command::new("sh").arg("-c").arg(program).stdin(Stdio::null()).output().await;
-        let output = ran.map_err(|error| Failure::Usage(format!("--at-half cannot be run: {error}")))?;
+        let output =
+            ran.map_err(|error| Failure::Usage(format!("cannot run the --at-half command: {error}")))?;
         for line in [&output.stdout, &output.stderr].iter().flat_map(|text| text.split(|&byte| byte == b'\n'))
         {
             if !line.is_empty() {
@@ -180,7 +181,7 @@ impl Market {
         if output.status.success() {
             Ok(())
         } else {
-            Err(Failure::Check(format!("the program for half-time failed: {}", output.status)))
+            Err(Failure::Check(format!("the --at-half command failed: {}", output.status)))
         }
     }
 }
@@ -204,7 +205,7 @@ async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), E
     if paid.status == order_status_name(OrderStatus::Paid) {
         Ok(())
     } else {
-        Err(Error::Protocol(format!("{order} was paid, and is {}", paid.status)))
+        Err(Error::Protocol(format!("{order} was paid, but its status is {}", paid.status)))
     }
 }
 
@@ -226,7 +227,7 @@ fn of_basket(basket: &Basket, error: Error) -> Failure {
         Error::Refused(problem) => {
             Failure::Check(format!("basket {}: {}: {}", basket.id, problem.code.as_str(), problem.detail))
         }
-        other => Failure::Sdk(other.about(&format!("it was about basket {}", basket.id))),
+        other => Failure::Sdk(other.about(&format!("the request was for basket {}", basket.id))),
     }
 }
 

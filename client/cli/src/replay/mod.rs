@@ -33,34 +33,34 @@ const AGREE_WITHIN: u64 = 60;
 /// Sells real baskets.
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
-    /// CSV with the columns basket_id,store_id,product_id,quantity, in order of sale; plain or gzipped
+    /// CSV file with the columns basket_id,store_id,product_id,quantity, in order of sale. May be gzipped
     file: PathBuf,
-    /// Opening stock of each row as a share of what the baskets ask for, rounded up
+    /// Opening stock of each row as a fraction of the baskets' demand for it, rounded up
     #[arg(long, default_value = "0.9")]
     share: Share,
-    /// Buyers at the same time
+    /// Number of concurrent buyers
     #[arg(long, default_value_t = 16, value_parser = buyers)]
     buyers: usize,
-    /// Percent of the holds that are released instead of confirmed
+    /// Percentage of holds to release instead of confirming
     #[arg(long, default_value_t = 5.0, value_name = "PERCENT", value_parser = percent)]
     release_percent: f64,
-    /// Decides which holds are released
+    /// Random seed that selects which holds are released
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Play only the first so many baskets, and open stock for these
+    /// Play only the first COUNT baskets, and derive the opening stock from those
     #[arg(long, value_name = "COUNT")]
     baskets: Option<usize>,
-    /// Play the baskets so many times over, and open stock for all
+    /// Play the baskets COUNT times, with opening stock for all repetitions
     #[arg(long, value_name = "COUNT", default_value_t = 1, value_parser = value_parser!(u16).range(1..=100))]
     times: u16,
-    /// Where lines that cannot be sold are told, with number and reason [default: in the present directory, the
-    /// file's name ending in .rejects.csv]
+    /// CSV file for rejected lines, with line numbers and reasons [default: in the present directory, the file's name ending in
+    /// .rejects.csv]
     #[arg(long, value_name = "FILE")]
     reject_file: Option<PathBuf>,
-    /// Shell command to run once when half of the baskets have been played; the buyers go on meanwhile
+    /// Shell command to run once half of the baskets have been played. The buyers continue while it runs
     #[arg(long, value_name = "COMMAND")]
     at_half: Option<String>,
-    /// Order service to play the baskets through, each as an order that is paid or cancelled
+    /// Play the baskets through the order service at this address, as orders that are paid or cancelled
     #[arg(long, value_name = "HOST:PORT")]
     orders: Option<String>,
 }
@@ -119,14 +119,14 @@ impl ReplayArgs {
     fn read(&self, out: &Output) -> Result<(Baskets, Rejects), Failure> {
         let path = self.reject_file.clone().unwrap_or_else(|| default_reject_file(&self.file));
         if path == self.file {
-            return Err(Failure::Usage("the reject file must be another file".to_owned()));
+            return Err(Failure::Usage("--reject-file must be different from the input file".to_owned()));
         }
         let bar = out.byte_progress(0, "reading");
         let mut rejects = Rejects::create(&path)?;
         let found = Baskets::read(&self.file, &bar, &mut rejects)?;
         bar.finish_and_clear();
         if rejects.count() > 0 {
-            out.line(&format!("{} lines cannot be sold, see {}", rejects.count(), path.display()))?;
+            out.line(&format!("{} lines were rejected, see {}", rejects.count(), path.display()))?;
         }
         Ok((found, rejects))
     }

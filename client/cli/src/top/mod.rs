@@ -22,17 +22,17 @@ const END: &str = "\u{1b}[?25h\u{1b}[?1049l";
 /// The cluster, live.
 #[derive(Debug, Args)]
 pub struct Top {
-    /// Seconds between two looks
+    /// Seconds between refreshes
     #[arg(long, value_name = "SECONDS", default_value_t = 1.0, value_parser = interval)]
     interval: f64,
-    /// Look once and end, as when the output is no terminal
+    /// Print once and exit, as when standard output is not a terminal
     #[arg(long)]
     once: bool,
 }
 
 fn interval(text: &str) -> Result<f64, String> {
     let seconds = text.parse().ok().filter(|seconds: &f64| (0.1..=3600.0).contains(seconds));
-    seconds.ok_or_else(|| "seconds must be 0.1 to 3600".to_owned())
+    seconds.ok_or_else(|| "must be between 0.1 and 3600 seconds".to_owned())
 }
 
 impl Top {
