@@ -9,16 +9,16 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::Audit;
 use serde_json::{Value, json};
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::status::{Asked, ask_all, short};
+use crate::status::{NodeResponse, fetch_statuses, short_digest};
 use crate::tables::{numbers, table};
 
 /// Between two looks at whether the nodes agree.
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How many violations are told one by one.
-const VIOLATIONS_TOLD: usize = 20;
+const MAX_LISTED_VIOLATIONS: usize = 20;
 /// What each invariant is about, by its number.
 const INVARIANTS: [(u8, &str); 6] =
     [(1, "1 sums"), (2, "2 reserved"), (3, "3 holds"), (4, "4 ledger"), (5, "5 keys"), (6, "6 orders")];
@@ -45,7 +45,7 @@ pub struct Agreement {
 
 impl AuditArgs {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let nodes = client.endpoints().len();
         let agreed = agree(client, nodes, self.within).await;
         let audited = audit_all(client).await;
@@ -60,7 +60,7 @@ impl AuditArgs {
 }
 
 /// Runs the audit on every node.
-pub async fn audit_all(client: &Client) -> Vec<Asked<Audit>> {
+pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
     let audit = |endpoint: &String| {
         let endpoint = endpoint.clone();
         async move {
@@ -79,7 +79,7 @@ pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreeme
     let deadline = Instant::now() + Duration::from_secs(within);
     loop {
         let statuses: Vec<_> =
-            ask_all(client).await.into_iter().filter_map(|(_, status)| status.ok()).collect();
+            fetch_statuses(client).await.into_iter().filter_map(|(_, status)| status.ok()).collect();
         let applied: Vec<u64> = statuses.iter().map(|status| status.applied_index).collect();
         let are_even = applied.windows(2).all(|pair| pair[0] == pair[1]);
         if statuses.len() >= nodes.max(1) && are_even {
@@ -96,12 +96,12 @@ pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreeme
                 "the nodes did not converge within {within} s: {answering} of {nodes} responded, with applied indexes {applied:?}"
             )));
         }
-        tokio::time::sleep(LOOK_AGAIN).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// What audits found, for programs.
-pub fn value(audited: &[Asked<Audit>], agreed: Option<&Agreement>) -> Value {
+pub fn value(audited: &[NodeResponse<Audit>], agreed: Option<&Agreement>) -> Value {
     let nodes = audited.iter().map(|(endpoint, audit)| match audit {
         Ok(audit) => json!({"endpoint": endpoint, "audit": audit}),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
@@ -113,7 +113,7 @@ pub fn value(audited: &[Asked<Audit>], agreed: Option<&Agreement>) -> Value {
 }
 
 /// Prints what audits found, for people.
-pub fn show(out: &Output, audited: &[Asked<Audit>], agreed: Option<&Agreement>) -> Done {
+pub fn show(out: &Output, audited: &[NodeResponse<Audit>], agreed: Option<&Agreement>) -> CliResult {
     out.line(&audit_table(audited).to_string())?;
     match agreed {
         Some(Agreement { nodes, applied_index, digest }) => {
@@ -124,11 +124,11 @@ pub fn show(out: &Output, audited: &[Asked<Audit>], agreed: Option<&Agreement>) 
 }
 
 /// Whether enough nodes were audited and every invariant holds on each.
-pub fn check(audited: &[Asked<Audit>], at_least: usize) -> Done {
+pub fn check(audited: &[NodeResponse<Audit>], at_least: usize) -> CliResult {
     let found: Vec<&Audit> = audited.iter().filter_map(|(_, audit)| audit.as_ref().ok()).collect();
     let violations: Vec<_> = found.iter().flat_map(|audit| &audit.violations).collect();
     if !violations.is_empty() {
-        let told = violations.iter().take(VIOLATIONS_TOLD);
+        let told = violations.iter().take(MAX_LISTED_VIOLATIONS);
         let told: Vec<String> =
             told.map(|it| format!("\n  invariant {}: {}", it.invariant, it.detail)).collect();
         return Err(Failure::Check(format!("{} invariant violations:{}", violations.len(), told.concat())));
@@ -147,7 +147,7 @@ pub fn check(audited: &[Asked<Audit>], at_least: usize) -> Done {
     Ok(())
 }
 
-fn audit_table(audited: &[Asked<Audit>]) -> Table {
+fn audit_table(audited: &[NodeResponse<Audit>]) -> Table {
     let mut header = vec!["node", "seq", "rows", "holds", "orders", "records"];
     header.extend(INVARIANTS.iter().map(|(_, name)| *name));
     header.push("digest");
@@ -161,7 +161,7 @@ fn audit_table(audited: &[Asked<Audit>]) -> Table {
                         .map(|count| count.to_string()),
                 );
                 cells.extend(INVARIANTS.iter().map(|(number, _)| verdict(audit, *number)));
-                cells.push(short(&audit.digest.total));
+                cells.push(short_digest(&audit.digest.total));
             }
             Err(_) => cells.push("not audited".to_owned()),
         }
@@ -205,11 +205,11 @@ mod tests {
         Audit { seq, rows: 1, holds: 0, orders: 0, movements: seq, digest, violations }
     }
 
-    fn dead() -> Asked<Audit> {
+    fn dead() -> NodeResponse<Audit> {
         ("b:2".to_owned(), Err(Error::Unavailable { detail: "refused".to_owned(), problem: None }))
     }
 
-    fn checked(audited: &[Asked<Audit>], at_least: usize) -> Result<(), String> {
+    fn checked(audited: &[NodeResponse<Audit>], at_least: usize) -> Result<(), String> {
         check(audited, at_least).map_err(|failure| failure.text())
     }
 

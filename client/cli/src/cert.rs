@@ -12,7 +12,7 @@ use rcgen::{
 };
 use serde_json::json;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 
@@ -50,7 +50,7 @@ pub struct Dev {
 
 impl CertCommand {
     /// Does it.
-    pub fn run(self, out: &Output) -> Done {
+    pub fn run(self, out: &Output) -> CliResult {
         match self {
             Self::Dev(dev) => dev.run(out),
         }
@@ -58,7 +58,7 @@ impl CertCommand {
 }
 
 impl Dev {
-    fn run(self, out: &Output) -> Done {
+    fn run(self, out: &Output) -> CliResult {
         let mut hosts = vec!["localhost".to_owned(), "127.0.0.1".to_owned(), "::1".to_owned()];
         hosts.extend(self.host.iter().filter(|host| !hosts.contains(host)).cloned().collect::<Vec<_>>());
         for (name, what) in [("server", "Holdfast development"), ("peer", "Holdfast development, peers")] {
@@ -77,7 +77,7 @@ impl Dev {
 }
 
 /// Makes an authority and one certificate of it in `dir`.
-fn make(dir: &Path, name: &str, hosts: &[String]) -> Done {
+fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
     let fails = |error: rcgen::Error| Failure::Usage(format!("cannot generate a certificate: {error}"));
     let authority = authority(name).map_err(fails)?;
     let key = KeyPair::generate().map_err(fails)?;
@@ -109,7 +109,7 @@ fn end_entity(name: &str, hosts: &[String]) -> Result<CertificateParams, rcgen::
 }
 
 /// Writes a file that must not be there, for its owner alone.
-fn write(path: &Path, text: &str) -> Done {
+fn write(path: &Path, text: &str) -> CliResult {
     let file = OpenOptions::new().write(true).create_new(true).mode(SECRET_MODE).open(path);
     let written = file.and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| Failure::file(path, &error))

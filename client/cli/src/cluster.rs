@@ -6,11 +6,11 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::{AddMember, Settings, Status};
 use serde_json::{Value, json};
 
-use crate::Done;
+use crate::CliResult;
 use crate::audit::{Agreement, agree};
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::status::of_any;
+use crate::status::status_with_leader;
 use crate::tables::{numbers, one_row, table};
 
 /// Members, leadership, snapshots, settings.
@@ -95,9 +95,9 @@ fn change(text: &str) -> Result<(String, u64), String> {
 
 impl ClusterCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let status = match self {
-            Self::Members => of_any(client).await?,
+            Self::Members => status_with_leader(client).await?,
             Self::Add { id, peer, http, learner } => {
                 client.add_member(&AddMember { id, peer, http, voter: !learner }).await?
             }
@@ -120,7 +120,7 @@ impl ClusterCommand {
 
 impl ConfigCommand {
     /// Does it.
-    async fn run(self, client: &Client, out: &Output) -> Done {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
         let settings = match self {
             Self::Get { names } => chosen(client.settings().await?, &names)?,
             Self::Set { changes } => {
@@ -152,7 +152,7 @@ fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     Ok(all.into_iter().filter(|(name, _)| names.is_empty() || names.contains(name)).collect())
 }
 
-async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> Done {
+async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> CliResult {
     let nodes = if nodes.is_empty() { client.endpoints().to_vec() } else { nodes };
     let mut taken: Vec<Value> = Vec::new();
     for node in &nodes {
@@ -168,7 +168,7 @@ async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> Done {
     })
 }
 
-async fn wait(client: &Client, out: &Output, nodes: usize, within: u64) -> Done {
+async fn wait(client: &Client, out: &Output, nodes: usize, within: u64) -> CliResult {
     let Agreement { nodes, applied_index, digest } = agree(client, nodes, within).await?;
     let value = json!({"nodes": nodes, "appliedIndex": applied_index, "digest": digest});
     out.print(&value, |_| {

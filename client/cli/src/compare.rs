@@ -10,15 +10,15 @@ use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, SyncService, ViewPage, ViewRow};
 use serde_json::json;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{numbers, one_row};
 
 /// How long the view may take to reach the sequence that the cluster stood at.
-const PATIENCE: Duration = Duration::from_secs(60);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 /// How many rows that differ are told.
-const ROWS_TOLD: usize = 20;
+const MAX_LISTED_ROWS: usize = 20;
 
 /// Takes a snapshot of the cluster, waits until the view has come as far, and compares all rows; a row that has changed
 /// since is not compared. It ends with 1 when one differs.
@@ -31,7 +31,7 @@ pub struct Compare {
 
 /// What came of it.
 #[derive(Default)]
-struct Found {
+struct Comparison {
     same: u64,
     newer: u64,
     different: Vec<String>,
@@ -41,7 +41,7 @@ type Rows<T> = BTreeMap<ItemId, T>;
 
 impl Compare {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let service = SyncService::new(&self.sync, client)?;
         let snapshot = client.snapshot(None).await?;
         let seq = snapshot.head.seq;
@@ -50,21 +50,21 @@ impl Compare {
         while let Some(row) = rows.try_next().await? {
             stores.entry(id(&row.store_id)?).or_default().insert(id(&row.item_id)?, row);
         }
-        let mut found = Found::default();
+        let mut found = Comparison::default();
         for (store, rows) in &stores {
             found.compare(store, seq, rows, &view_of(&service, store, seq).await?);
         }
         let (stores, different) = (stores.len(), found.different.len());
         let value = json!({
             "seq": seq, "stores": stores, "same": found.same, "changedSince": found.newer, "different": different,
-            "rows": found.different.iter().take(ROWS_TOLD).collect::<Vec<_>>(),
+            "rows": found.different.iter().take(MAX_LISTED_ROWS).collect::<Vec<_>>(),
         });
         out.print(&value, |_| {
             let cells = [seq, stores as u64, found.same, found.newer, different as u64];
             let header = ["seq", "stores", "rows equal", "changed since", "rows different"];
             numbers(one_row(&header, cells.map(|cell| cell.to_string()).to_vec()), 0)
         })?;
-        let told = found.different.iter().take(ROWS_TOLD).cloned().collect::<Vec<_>>();
+        let told = found.different.iter().take(MAX_LISTED_ROWS).cloned().collect::<Vec<_>>();
         if told.is_empty() {
             Ok(())
         } else {
@@ -98,7 +98,7 @@ async fn page_at(
     after: Option<&ItemId>,
     seq: u64,
 ) -> Result<ViewPage, Failure> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + CATCH_UP_TIMEOUT;
     loop {
         let page = service.rows(store, after).await?;
         if page.seq >= seq {
@@ -114,7 +114,7 @@ async fn page_at(
     }
 }
 
-impl Found {
+impl Comparison {
     fn compare(&mut self, store: &StoreId, seq: u64, rows: &Rows<Row>, view: &Rows<ViewRow>) {
         for (item, row) in rows {
             match view.get(item) {

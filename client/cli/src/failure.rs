@@ -17,7 +17,7 @@ const UNAVAILABLE: u8 = 3;
 const UNKNOWN: u8 = 4;
 
 /// How many lines of a refusal are told one by one.
-const LINES_TOLD: usize = 20;
+const MAX_LISTED_LINES: usize = 20;
 
 /// Why a command did not succeed.
 #[derive(Debug)]
@@ -89,7 +89,7 @@ impl Failure {
 fn refused(problem: &Problem) -> String {
     let mut text = format!("{}: {}", problem.code.as_str(), problem.detail);
     let lines = problem.more.get("lines").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-    for line in lines.iter().take(LINES_TOLD) {
+    for line in lines.iter().take(MAX_LISTED_LINES) {
         let name = |field: &str| line[field].as_str().unwrap_or("?").to_owned();
         text.push_str(&format!(
             "\n  {}/{}: {} requested, {} available",
@@ -99,8 +99,8 @@ fn refused(problem: &Problem) -> String {
             line["available"]
         ));
     }
-    if lines.len() > LINES_TOLD {
-        text.push_str(&format!("\n  and {} more lines", lines.len() - LINES_TOLD));
+    if lines.len() > MAX_LISTED_LINES {
+        text.push_str(&format!("\n  and {} more lines", lines.len() - MAX_LISTED_LINES));
     }
     text
 }

@@ -6,7 +6,7 @@ use holdfast_fuzz::{anything, cases, damaged, edits, peak_bytes};
 use indicatif::ProgressBar;
 use proptest::prelude::*;
 
-use crate::sheet::Sheet;
+use crate::input::InputReader;
 
 /// Reading takes buffers and a few copies of the longest line, in bytes.
 const MEMORY_BYTES: u64 = 8 << 20;
@@ -28,7 +28,7 @@ fn lines_of(bytes: &[u8]) -> Option<u64> {
     let path = dir.path().join("sheet");
     std::fs::write(&path, bytes).unwrap();
     let (lines, taken) = peak_bytes(|| {
-        let mut sheet = Sheet::open(&path, ["qty", "store"], &ProgressBar::hidden()).ok()?;
+        let mut sheet = InputReader::open(&path, ["qty", "store"], &ProgressBar::hidden()).ok()?;
         let (mut lines, mut last) = (0, 0);
         while let Some(line) = sheet.next_line().ok()? {
             assert!(line.number > last, "lines are numbered in order");

@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use crate::output::Output;
 use crate::sku::quantity;
-use crate::{Done, tables};
+use crate::{CliResult, tables};
 
 /// Hold stock.
 #[derive(Debug, Args)]
@@ -85,7 +85,7 @@ pub fn line(text: &str) -> Result<LineBody, String> {
     Ok(LineBody { store_id, item_id, qty: quantity(qty)? })
 }
 
-fn print(out: &Output, hold: &Hold) -> Done {
+fn print(out: &Output, hold: &Hold) -> CliResult {
     out.print(hold, tables::hold)?;
     let left = match (hold.status.as_str(), hold.expires_in_ms) {
         ("HELD", Some(ms)) => format!(", {ms} ms left"),
@@ -97,7 +97,7 @@ fn print(out: &Output, hold: &Hold) -> Done {
 
 impl Reserve {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self { lines, ttl, allow_partial, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
         let body = NewHold { lines, ttl_seconds: ttl, hold_id: Some(id), owner, allow_partial };
@@ -108,7 +108,7 @@ impl Reserve {
 
 impl Confirm {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let lines = (!self.lines.is_empty()).then_some(self.lines);
         let body = ConfirmHold { lines, reacquire: self.reacquire };
         print(out, &client.confirm(self.hold, &body).await?)
@@ -117,7 +117,7 @@ impl Confirm {
 
 impl Release {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let lines = (!self.lines.is_empty()).then_some(self.lines);
         let body = ReleaseHold { lines, reason: self.reason };
         print(out, &client.release(self.hold, &body).await?)
@@ -126,14 +126,14 @@ impl Release {
 
 impl Extend {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         print(out, &client.extend(self.hold, self.ttl).await?)
     }
 }
 
 impl HoldCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self::Get { hold } = self;
         print(out, &client.get_hold(hold).await?)
     }

@@ -9,10 +9,10 @@ use holdfast_sdk::api::{BatchCommand, Problem};
 use holdfast_sdk::model::{Command, ItemId, Refusal, StoreId};
 use serde_json::json;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
+use crate::input::{InputLine, InputReader, Rejects};
 use crate::output::Output;
-use crate::sheet::{Rejects, Sheet, SheetLine};
 use crate::tables::one_row;
 
 /// Rows in one request.
@@ -46,13 +46,13 @@ struct Counts {
 
 impl Import {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let reject_path = self.reject_file.unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         if reject_path == self.file {
             return Err(Failure::Usage("--reject-file must be different from the input file".to_owned()));
         }
         let bar = out.byte_progress(0, "import");
-        let mut sheet = Sheet::open(&self.file, ["storeId", "itemId", "available"], &bar)?;
+        let mut sheet = InputReader::open(&self.file, ["storeId", "itemId", "available"], &bar)?;
         let mut rejects = Rejects::create(&reject_path)?;
         let done = import(client, &mut sheet, &mut rejects).await;
         rejects.flush()?;
@@ -61,7 +61,11 @@ impl Import {
     }
 }
 
-async fn import(client: &Client, sheet: &mut Sheet<3>, rejects: &mut Rejects) -> Result<Counts, Failure> {
+async fn import(
+    client: &Client,
+    sheet: &mut InputReader<3>,
+    rejects: &mut Rejects,
+) -> Result<Counts, Failure> {
     let mut counts = Counts::default();
     let mut part = Vec::with_capacity(BATCH);
     let mut lines: HashMap<(StoreId, ItemId), u64> = HashMap::new();
@@ -87,7 +91,7 @@ async fn import(client: &Client, sheet: &mut Sheet<3>, rejects: &mut Rejects) ->
     Ok(counts)
 }
 
-async fn send(client: &Client, part: Vec<NewRow>, counts: &mut Counts, rejects: &mut Rejects) -> Done {
+async fn send(client: &Client, part: Vec<NewRow>, counts: &mut Counts, rejects: &mut Rejects) -> CliResult {
     if part.is_empty() {
         return Ok(());
     }
@@ -102,7 +106,7 @@ async fn send(client: &Client, part: Vec<NewRow>, counts: &mut Counts, rejects: 
     rejects.flush()
 }
 
-fn report(out: &Output, counts: &Counts, rejects: &Rejects) -> Done {
+fn report(out: &Output, counts: &Counts, rejects: &Rejects) -> CliResult {
     let Counts { created, existed } = counts;
     let (rejected, path) = (rejects.count(), rejects.path().display());
     let value = json!({
@@ -127,8 +131,8 @@ pub fn create(store: &StoreId, item: &ItemId, available: u64) -> BatchCommand {
     BatchCommand { command, idempotency_key: None }
 }
 
-fn parse(line: SheetLine<3>) -> Result<NewRow, String> {
-    let SheetLine { number, fields, text } = line;
+fn parse(line: InputLine<3>) -> Result<NewRow, String> {
+    let InputLine { number, fields, text } = line;
     let [store, item, available] = fields?;
     let store = StoreId::new(store).map_err(|error| error.to_string())?;
     let item = ItemId::new(item).map_err(|error| error.to_string())?;
@@ -143,7 +147,7 @@ mod tests {
     use super::*;
 
     fn parsed(fields: [&str; 3]) -> Result<u64, String> {
-        let line = SheetLine { number: 2, fields: Ok(fields.map(str::to_owned)), text: String::new() };
+        let line = InputLine { number: 2, fields: Ok(fields.map(str::to_owned)), text: String::new() };
         parse(line).map(|row| row.available)
     }
 

@@ -10,7 +10,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::table;
@@ -53,7 +53,7 @@ pub enum KeyCommand {
 
 impl KeyCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self {
             Self::Create { name, role, store, secret_file } => {
                 let (secret, is_known) = match secret_file {
@@ -90,7 +90,13 @@ impl KeyCommand {
     }
 }
 
-async fn create(client: &Client, name: &Actor, roles: Vec<Role>, stores: Vec<StoreId>, secret: &str) -> Done {
+async fn create(
+    client: &Client,
+    name: &Actor,
+    roles: Vec<Role>,
+    stores: Vec<StoreId>,
+    secret: &str,
+) -> CliResult {
     let hash = SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex();
     let stores = (!stores.is_empty()).then_some(stores);
     let key = NewApiKey { name: name.clone(), roles, stores, secret_hash: Some(hash) };

@@ -17,8 +17,8 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 
-use crate::Done;
-use crate::bench::{STORE, make_rows, reserve_command, row, why};
+use crate::CliResult;
+use crate::bench::{STORE, create_rows, failure_reason, reserve_command, row};
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{histogram, latency, millis, numbers, record, table};
@@ -28,7 +28,7 @@ const BATCHES_PER_SECOND: u32 = 100;
 /// Rows that the work spreads over.
 const ROWS: u64 = 1000;
 /// How long consumers may take at the start and at the end.
-const PATIENCE: Duration = Duration::from_secs(60);
+const CONSUMER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Reserves at a fixed rate, and measures for each consumer the time from the acknowledgement of a movement until it has it
 /// (0 when it has it sooner): the feed of the leader and of a follower, and with --sync the store's feed and a webhook.
@@ -46,7 +46,7 @@ pub struct Lag {
 }
 
 /// When a consumer had everything up to a sequence.
-type Seen = Arc<Mutex<BTreeMap<u64, Instant>>>;
+type ArrivalTimes = Arc<Mutex<BTreeMap<u64, Instant>>>;
 
 /// Movements that were acknowledged together.
 struct Acknowledged {
@@ -56,8 +56,8 @@ struct Acknowledged {
 
 impl Lag {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
-        make_rows(client, ROWS).await?;
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        create_rows(client, ROWS).await?;
         let (mut readers, mut hook) = (JoinSet::new(), None);
         let measured = self.measure(client, &mut readers, &mut hook).await;
         // Nobody receives there any more.
@@ -93,7 +93,7 @@ impl Lag {
         Ok((lags.collect(), failed))
     }
 
-    fn print(&self, out: &Output, lags: &[(&str, Histogram<u64>)], failed: &[String]) -> Done {
+    fn print(&self, out: &Output, lags: &[(&str, Histogram<u64>)], failed: &[String]) -> CliResult {
         let consumers = lags.iter().map(
             |(name, micros)| json!({"consumer": name, "movements": micros.len(), "lagMs": latency(micros)}),
         );
@@ -117,7 +117,7 @@ impl Lag {
         client: &Client,
         readers: &mut JoinSet<()>,
         hook: &mut Option<SubscriptionId>,
-    ) -> Result<Vec<(&'static str, Seen)>, Failure> {
+    ) -> Result<Vec<(&'static str, ArrivalTimes)>, Failure> {
         let status = client.status_of(&client.endpoints()[0]).await?;
         let leader = status.leader.map(|leader| leader.http);
         let leader = leader.ok_or_else(|| Failure::Check("the cluster has no leader".to_owned()))?;
@@ -151,7 +151,7 @@ impl Lag {
             let commands = (0..size).map(|_| reserve_command(row(fastrand::u64(0..ROWS)))).collect();
             let client = client.clone();
             batches.spawn(async move {
-                let replies = client.batch(commands).await.map_err(why)?;
+                let replies = client.batch(commands).await.map_err(failure_reason)?;
                 let at = Instant::now();
                 let done = replies.iter().filter(|reply| reply.result.is_ok());
                 Ok::<_, String>(Acknowledged { seqs: done.map(|reply| reply.seq.0).collect(), at })
@@ -181,7 +181,7 @@ fn lag(acknowledged: &[Acknowledged], seen: &BTreeMap<u64, Instant>) -> Histogra
 }
 
 async fn until(condition: impl Fn() -> bool) -> Result<(), ()> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + CONSUMER_TIMEOUT;
     while !condition() {
         if Instant::now() > deadline {
             return Err(());
@@ -196,11 +196,11 @@ fn unreachable(address: &str) -> impl Fn(std::io::Error) -> Failure {
 }
 
 /// Reads server-sent events, whose ids are cursors.
-async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<Seen, Failure> {
+async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<ArrivalTimes, Failure> {
     let mut stream = TcpStream::connect(address).await.map_err(unreachable(address))?;
     let request = format!("GET {path} HTTP/1.1\r\nhost: {address}\r\naccept: text/event-stream\r\n\r\n");
     stream.write_all(request.as_bytes()).await.map_err(unreachable(address))?;
-    let seen = Seen::default();
+    let seen = ArrivalTimes::default();
     let mine = seen.clone();
     readers.spawn(async move {
         let mut lines = BufReader::with_capacity(256 << 10, stream).lines();
@@ -215,7 +215,7 @@ async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<
 }
 
 /// Subscribes to the store's messages, and receives them.
-async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(Seen, SubscriptionId), Failure> {
+async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(ArrivalTimes, SubscriptionId), Failure> {
     let listener = TcpListener::bind("127.0.0.1:0").await.map_err(unreachable("127.0.0.1"))?;
     let url = format!("http://{}/", listener.local_addr().map_err(unreachable("127.0.0.1"))?);
     let body = json!({"url": url}).to_string();
@@ -231,7 +231,7 @@ async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(Seen, Subscri
     let body = answer.split_once("\r\n\r\n").and_then(|(_, body)| serde_json::from_str::<Value>(body).ok());
     let subscription = body.and_then(|body| body["subscriptionId"].as_str()?.parse().ok());
     let subscription = subscription.ok_or_else(|| Failure::Check(format!("{sync}: {answer}")))?;
-    let seen = Seen::default();
+    let seen = ArrivalTimes::default();
     let mine = seen.clone();
     readers.spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
@@ -242,7 +242,7 @@ async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(Seen, Subscri
     Ok((seen, subscription))
 }
 
-async fn receive(stream: TcpStream, seen: &Seen) -> std::io::Result<()> {
+async fn receive(stream: TcpStream, seen: &ArrivalTimes) -> std::io::Result<()> {
     let mut stream = BufReader::with_capacity(256 << 10, stream);
     loop {
         let mut length = 0;

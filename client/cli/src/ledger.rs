@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use holdfast_sdk::Client;
 
-use crate::Done;
+use crate::CliResult;
 use crate::output::Output;
 use crate::tables::one_row;
 
@@ -19,7 +19,7 @@ pub enum LedgerCommand {
 
 impl LedgerCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self::Trim { before } = self;
         let trimmed = client.trim_ledger(before).await?;
         out.print(&trimmed, |trimmed| one_row(&["oldest sequence"], vec![trimmed["oldestSeq"].to_string()]))

@@ -13,6 +13,7 @@ mod failure;
 mod fuzz;
 mod holds;
 mod import;
+mod input;
 mod key;
 mod lag;
 mod ledger;
@@ -23,7 +24,6 @@ mod program;
 mod recover;
 mod replay;
 mod restore;
-mod sheet;
 mod sku;
 mod status;
 mod tables;
@@ -198,7 +198,7 @@ enum Command {
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// What a command ends with.
-type Done = Result<(), Failure>;
+type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {
     let cli = Cli::parse();
@@ -221,7 +221,7 @@ fn main() -> ExitCode {
     }
 }
 
-async fn run(cli: Cli, out: &Output) -> Done {
+async fn run(cli: Cli, out: &Output) -> CliResult {
     if let Command::Cert(command) = cli.command {
         return command.run(out);
     }

@@ -7,7 +7,7 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::Record;
 use holdfast_sdk::model::{ItemId, StoreId};
 
-use crate::Done;
+use crate::CliResult;
 use crate::output::Output;
 use crate::tables::{self, numbers, table};
 
@@ -33,11 +33,11 @@ pub struct Movements {
 
 impl Movements {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let found: Vec<Record> = match (&self.store, &self.item, self.at_seq, self.after) {
             (Some(store), Some(item), Some(seq), _) => {
                 let then = client.row_at(store, item, seq).await?;
-                return out.print(&then, as_it_was);
+                return out.print(&then, past_row_table);
             }
             (Some(store), Some(item), None, None) => {
                 client.history(store, item).take(self.limit).try_collect().await?
@@ -51,7 +51,7 @@ impl Movements {
     }
 }
 
-fn as_it_was(then: &serde_json::Value) -> Table {
+fn past_row_table(then: &serde_json::Value) -> Table {
     let names = ["storeId", "itemId", "atSeq", "lastSeq", "available", "reserved", "onHand", "version"];
     let mut table =
         table(&["store", "item", "at seq", "last seq", "available", "reserved", "on hand", "version"]);

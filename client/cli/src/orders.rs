@@ -10,7 +10,7 @@ use holdfast_sdk::api::{
 use holdfast_sdk::model::{Currency, HoldId, OrderId, Owner, PaymentId, Reason, Reference};
 use uuid::Uuid;
 
-use crate::Done;
+use crate::CliResult;
 use crate::holds::line;
 use crate::output::Output;
 use crate::tables::{hold_lines, numbers, table};
@@ -126,7 +126,7 @@ impl Status {
 
 impl OrderCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let order = match self {
             Self::List { status, limit } => {
                 let orders = client.orders(status.map(Status::name)).take(limit);
@@ -167,7 +167,7 @@ impl OrderCommand {
     }
 }
 
-fn print(out: &Output, order: &Order) -> Done {
+fn print(out: &Output, order: &Order) -> CliResult {
     out.print(order, |order| hold_lines(&order.lines))?;
     let left = match (order.status.as_str(), order.expires_in_ms) {
         ("PLACED", Some(ms)) => format!(", {ms} ms left"),

@@ -7,7 +7,7 @@ use comfy_table::Table;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// How to print.
@@ -37,24 +37,24 @@ impl Output {
     }
 
     /// Prints a value as JSON, or what `table` makes of it.
-    pub fn print<T: Serialize + ?Sized>(&self, value: &T, table: impl FnOnce(&T) -> Table) -> Done {
+    pub fn print<T: Serialize + ?Sized>(&self, value: &T, table: impl FnOnce(&T) -> Table) -> CliResult {
         if self.is_json() { self.json(value) } else { self.raw(format!("{}\n", table(value)).as_bytes()) }
     }
 
     /// Prints a value as JSON.
-    pub fn json<T: Serialize + ?Sized>(&self, value: &T) -> Done {
+    pub fn json<T: Serialize + ?Sized>(&self, value: &T) -> CliResult {
         let mut text = serde_json::to_vec_pretty(value).expect("printed values have string keys");
         text.push(b'\n');
         self.raw(&text)
     }
 
     /// Prints a line, for people alone.
-    pub fn line(&self, text: &str) -> Done {
+    pub fn line(&self, text: &str) -> CliResult {
         if self.is_json() { Ok(()) } else { self.raw(format!("{text}\n").as_bytes()) }
     }
 
     /// Prints bytes as they are. A reader that has seen enough and gone is no failure.
-    pub fn raw(&self, bytes: &[u8]) -> Done {
+    pub fn raw(&self, bytes: &[u8]) -> CliResult {
         self.stream(bytes).map(drop)
     }
 

@@ -6,14 +6,14 @@ use std::process::{ExitStatus, Stdio};
 
 use tokio::process::Command;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// It is looked for beside this one, then in the search path.
 const NODE_PROGRAM: &str = "holdfast-node";
 
 /// Runs it with `args` and ends as it does; it tells itself what it did.
-pub async fn run_node(args: Vec<OsString>) -> Done {
+pub async fn run_node(args: Vec<OsString>) -> CliResult {
     let status = node(args).status().await.map_err(|error| cannot_run(&error))?;
     match exit_code(status)? {
         0 => Ok(()),
@@ -22,7 +22,7 @@ pub async fn run_node(args: Vec<OsString>) -> Done {
 }
 
 /// Runs it with `args`, and returns its exit code with what it said.
-pub async fn ask_node(args: Vec<OsString>) -> Result<(u8, String), Failure> {
+pub async fn run_node_captured(args: Vec<OsString>) -> Result<(u8, String), Failure> {
     let output = node(args).kill_on_drop(true).output().await.map_err(|error| cannot_run(&error))?;
     let said = [output.stdout, output.stderr].concat();
     Ok((exit_code(output.status)?, String::from_utf8_lossy(&said).trim().to_owned()))

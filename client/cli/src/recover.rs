@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use crate::Done;
+use crate::CliResult;
 use crate::output::Output;
 use crate::program::run_node;
 
@@ -43,7 +43,7 @@ pub struct Recover {
 
 impl Recover {
     /// Does it.
-    pub async fn run(self, out: &Output) -> Done {
+    pub async fn run(self, out: &Output) -> CliResult {
         let (Some(id), Some(dir)) = (self.id, &self.dir) else {
             return if out.is_json() {
                 out.json(&json!({"explanation": EXPLANATION}))

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use clap::Args;
 use holdfast_sdk::api::time;
 
-use crate::Done;
-use crate::backup::{Files, Head, Place};
+use crate::CliResult;
+use crate::backup::{BackupHeader, LocalFiles, Repository};
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::program::run_node;
@@ -34,8 +34,8 @@ pub struct Restore {
 
 impl Restore {
     /// Does it.
-    pub async fn run(self, out: &Output) -> Done {
-        let files = match Place::instead_of(&self.files)? {
+    pub async fn run(self, out: &Output) -> CliResult {
+        let files = match Repository::from_paths(&self.files)? {
             Some(place) => self.find(&place).await?,
             None => self.files.into(),
         };
@@ -52,9 +52,9 @@ impl Restore {
     }
 
     /// The scheduled backups that have the moment.
-    async fn find(&self, place: &Place) -> Result<Files, Failure> {
+    async fn find(&self, place: &Repository) -> Result<LocalFiles, Failure> {
         let at = self.time.as_deref().and_then(time::parse);
-        let reaches = |end: &Head| {
+        let reaches = |end: &BackupHeader| {
             let is_there = |name: &str, wanted: u64| end.number(name).is_some_and(|end| end >= wanted);
             self.seq.is_some_and(|seq| is_there("seq", seq))
                 || at.is_some_and(|at| is_there("at-ms", at.0.unsigned_abs()))

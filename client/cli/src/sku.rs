@@ -7,7 +7,7 @@ use holdfast_sdk::api::{Adjust, Count, NewSku, Policy, Receive, Row, Sale};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId};
 
 use crate::output::Output;
-use crate::{Done, tables};
+use crate::{CliResult, tables};
 
 /// Stock rows.
 #[derive(Debug, Subcommand)]
@@ -142,7 +142,7 @@ pub fn quantity(text: &str) -> Result<Quantity, String> {
 
 impl Sku {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let row = match self {
             Self::List { store, item } => return list(client, out, store, item).await,
             Self::Create { row: RowArgs { store, item }, available } => {
@@ -182,7 +182,7 @@ impl Sku {
     }
 }
 
-async fn list(client: &Client, out: &Output, store: Option<StoreId>, item: Option<ItemId>) -> Done {
+async fn list(client: &Client, out: &Output, store: Option<StoreId>, item: Option<ItemId>) -> CliResult {
     let rows = match (store, item) {
         (Some(store), _) => client.rows_of_store(&store).try_collect().await?,
         (None, Some(item)) => client.rows_of_item(&item).try_collect().await?,

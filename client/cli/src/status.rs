@@ -6,7 +6,7 @@ use holdfast_sdk::api::{MemberState, Status};
 use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::table;
@@ -15,10 +15,10 @@ use crate::tables::table;
 const DIGEST_DIGITS: usize = 12;
 
 /// A node and what it said of itself.
-pub type Asked<T> = (String, Result<T, Error>);
+pub type NodeResponse<T> = (String, Result<T, Error>);
 
 /// Asks every endpoint how it stands.
-pub async fn ask_all(client: &Client) -> Vec<Asked<Status>> {
+pub async fn fetch_statuses(client: &Client) -> Vec<NodeResponse<Status>> {
     let ask = |endpoint: &String| {
         let endpoint = endpoint.clone();
         async move {
@@ -30,9 +30,9 @@ pub async fn ask_all(client: &Client) -> Vec<Asked<Status>> {
 }
 
 /// The status of any node that knows who leads.
-pub async fn of_any(client: &Client) -> Result<Status, Failure> {
+pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
-    for (_, status) in ask_all(client).await {
+    for (_, status) in fetch_statuses(client).await {
         match status {
             Ok(status) if status.leader.is_some() => return Ok(status),
             Ok(_) => {}
@@ -43,8 +43,8 @@ pub async fn of_any(client: &Client) -> Result<Status, Failure> {
 }
 
 /// Prints how each node stands. Fails when a node does not answer or has stopped, or none leads.
-pub async fn status(client: &Client, out: &Output) -> Done {
-    let nodes = ask_all(client).await;
+pub async fn status(client: &Client, out: &Output) -> CliResult {
+    let nodes = fetch_statuses(client).await;
     let values = nodes.iter().map(|(endpoint, status)| match status {
         Ok(status) => json!({"endpoint": endpoint, "status": status}),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
@@ -55,12 +55,12 @@ pub async fn status(client: &Client, out: &Output) -> Done {
 }
 
 /// The leader of the latest term; a node that was cut off may still name an old one.
-fn leader(nodes: &[Asked<Status>]) -> Option<&MemberState> {
+fn leader(nodes: &[NodeResponse<Status>]) -> Option<&MemberState> {
     let named = nodes.iter().filter_map(|(_, status)| status.as_ref().ok());
     named.filter(|status| status.leader.is_some()).max_by_key(|status| status.term)?.leader.as_ref()
 }
 
-fn check(nodes: Vec<Asked<Status>>) -> Done {
+fn check(nodes: Vec<NodeResponse<Status>>) -> CliResult {
     let has_leader = leader(&nodes).is_some();
     let answered = nodes.iter().filter(|(_, status)| status.is_ok()).count();
     let mut faults = Vec::new();
@@ -80,7 +80,7 @@ fn check(nodes: Vec<Asked<Status>>) -> Done {
     if faults.is_empty() { Ok(()) } else { Err(Failure::Check(faults.join("; "))) }
 }
 
-fn status_table(nodes: &[Asked<Status>]) -> Table {
+fn status_table(nodes: &[NodeResponse<Status>]) -> Table {
     let mut table = table(&[
         "node", "address", "role", "term", "applied", "seq", "lag", "log", "snapshot", "ledger", "digest",
     ]);
@@ -101,14 +101,14 @@ fn status_table(nodes: &[Asked<Status>]) -> Table {
             bytes(status.log_size_bytes),
             bytes(status.snapshot_size_bytes),
             bytes(status.ledger_size_bytes),
-            short(&status.digest.total),
+            short_digest(&status.digest.total),
         ]);
     }
     table
 }
 
 /// The beginning of a digest.
-pub fn short(digest: &str) -> String {
+pub fn short_digest(digest: &str) -> String {
     digest.chars().take(DIGEST_DIGITS).collect()
 }
 

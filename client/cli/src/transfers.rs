@@ -8,7 +8,7 @@ use uuid::Uuid;
 
 use crate::output::Output;
 use crate::sku::quantity;
-use crate::{Done, tables};
+use crate::{CliResult, tables};
 
 /// Goods between stores.
 #[derive(Debug, Subcommand)]
@@ -70,7 +70,7 @@ pub enum TransferCommand {
 
 impl TransferCommand {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let transfer = match self {
             Self::Ship { item, from, to, qty, at_once, id, reason, reference } => {
                 let id = id.unwrap_or_else(|| TransferId::from_uuid(Uuid::now_v7()));

@@ -6,7 +6,7 @@ use holdfast_sdk::api::{Cursor, FeedLine, Movement, OrderEvent, Record};
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 
@@ -32,7 +32,7 @@ pub struct Watch {
 
 impl Watch {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let filter = FeedFilter { stores: self.store, items: self.item, kinds: self.kind };
         let mut feed = client.subscribe(self.after, &filter);
         let (mut left, mut has_seen_any) = (self.count.unwrap_or(u64::MAX), false);
@@ -74,9 +74,9 @@ fn text(event: FeedEvent, is_json: bool) -> String {
 
 fn line(cursor: &Cursor, record: &Record) -> String {
     let (at, what, more) = match record {
-        Record::Movement(movement) => (&movement.at, of_movement(movement), after_movement(movement)),
+        Record::Movement(movement) => (&movement.at, movement_summary(movement), movement_details(movement)),
         Record::Order(event) => {
-            (&event.at, of_order(event), [&event.payment_id, &event.reason, &event.reference])
+            (&event.at, order_summary(event), [&event.payment_id, &event.reason, &event.reference])
         }
     };
     let mut line = format!("{cursor:<18} {at} {what}");
@@ -92,7 +92,7 @@ fn line(cursor: &Cursor, record: &Record) -> String {
     line
 }
 
-fn of_movement(movement: &Movement) -> String {
+fn movement_summary(movement: &Movement) -> String {
     let row = format!("{}/{}", movement.store_id, movement.item_id);
     format!(
         "{:<12} {row:<24} {:>6}  available {:>6}  reserved {:>6}",
@@ -101,13 +101,13 @@ fn of_movement(movement: &Movement) -> String {
 }
 
 /// What made a movement happen, and why.
-fn after_movement(movement: &Movement) -> [&Option<String>; 3] {
+fn movement_details(movement: &Movement) -> [&Option<String>; 3] {
     let by = [&movement.order_id, &movement.hold_id, &movement.transfer_id, &movement.event_id];
     let by = by.into_iter().find(|id| id.is_some()).unwrap_or(&None);
     [by, &movement.reason, &movement.reference]
 }
 
-fn of_order(event: &OrderEvent) -> String {
+fn order_summary(event: &OrderEvent) -> String {
     format!("{:<22} {} is {}", event.kind, event.order_id, event.status)
 }
 

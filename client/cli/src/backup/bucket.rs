@@ -15,7 +15,7 @@ use object_store::{ClientConfigKey, ClientOptions, ObjectStore, RetryConfig};
 /// How long a connection may take.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the store may be silent, and so how long a part may take on its way to it.
-const SILENCE: Duration = Duration::from_secs(120);
+const READ_TIMEOUT: Duration = Duration::from_secs(120);
 /// For so long a request is repeated. Whoever writes backups comes again anyway, and a node does not wait for a reader.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_RETRIES: usize = 4;
@@ -39,7 +39,7 @@ impl HttpConnector for Connector {
         let client = reqwest::Client::builder()
             .https_only(!is_plain_allowed)
             .connect_timeout(CONNECT_TIMEOUT)
-            .read_timeout(SILENCE)
+            .read_timeout(READ_TIMEOUT)
             .build();
         let client =
             client.map_err(|error| object_store::Error::Generic { store: "S3", source: error.into() })?;

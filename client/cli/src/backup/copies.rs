@@ -9,7 +9,7 @@ use tokio::select;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinHandle;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// For its owner alone: backups have the secrets of webhooks.
@@ -19,12 +19,12 @@ const SECRET_DIR_MODE: u32 = 0o700;
 const ENDED_BY_SIGNAL: i32 = 128;
 
 /// The directory. It is gone when this is dropped.
-pub struct Copies {
+pub struct TempCopies {
     dir: TempDir,
     removal: Option<JoinHandle<()>>,
 }
 
-impl Copies {
+impl TempCopies {
     /// Makes it.
     pub fn new() -> Result<Self, Failure> {
         let made = Builder::new()
@@ -42,7 +42,7 @@ impl Copies {
 
     /// Removes it also when the process is interrupted or asked to stop, which would drop nothing, and ends the process then:
     /// for a command that does not listen for signals itself.
-    pub fn remove_on_signal(&mut self) -> Done {
+    pub fn remove_on_signal(&mut self) -> CliResult {
         let unheard =
             |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
         let mut interrupt = signal(SignalKind::interrupt()).map_err(unheard)?;
@@ -61,7 +61,7 @@ impl Copies {
     }
 }
 
-impl Drop for Copies {
+impl Drop for TempCopies {
     fn drop(&mut self) {
         if let Some(removal) = &self.removal {
             removal.abort();

@@ -1,14 +1,14 @@
 //! `holdfast backup`: a running cluster into a file, or again and again into a place that is kept in order; and the check
 //! of such files.
 
+mod atomic_file;
 mod bucket;
-mod claim;
 mod copies;
-mod head;
+mod header;
 mod names;
-mod partial;
-mod place;
+mod repository;
 mod schedule;
+mod writer_lock;
 
 use std::ffi::OsString;
 use std::fs::{File, OpenOptions};
@@ -21,13 +21,13 @@ use clap::{Args, Subcommand};
 use holdfast_sdk::{Client, Download};
 use serde_json::json;
 
-pub use self::head::Head;
-use self::names::{Name, chains, cut_off};
-pub use self::partial::Partial;
-use self::partial::{SECRET_MODE, dir_of};
-pub use self::place::{Files, Place};
+pub use self::atomic_file::AtomicFile;
+use self::atomic_file::{SECRET_MODE, dir_of};
+pub use self::header::BackupHeader;
+use self::names::{BackupName, chains, orphans};
+pub use self::repository::{LocalFiles, Repository};
 use self::schedule::Schedule;
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::program::run_node;
@@ -74,7 +74,7 @@ enum BackupCommand {
 
 impl Backup {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self.command {
             Some(BackupCommand::Verify { files }) => return verify(files, out).await,
             Some(BackupCommand::Schedule(schedule)) => return schedule.run(client, out).await,
@@ -84,10 +84,10 @@ impl Backup {
         if file.exists() {
             return Err(Failure::file(&file, &"the file already exists; choose another name"));
         }
-        let since = self.since.as_deref().map(Head::of_file).transpose()?;
+        let since = self.since.as_deref().map(BackupHeader::of_file).transpose()?;
         let begun = Instant::now();
         let nodes = nodes(client, self.node.as_deref()).await;
-        let download = client.backup(&nodes, since.as_ref().map(Head::line)).await?;
+        let download = client.backup(&nodes, since.as_ref().map(BackupHeader::line)).await?;
         let node = download.node().to_owned();
         let size = write(download, &file, out).await?;
         report(out, &file, &node, size, begun.elapsed().as_secs_f64())
@@ -95,14 +95,16 @@ impl Backup {
 }
 
 /// Checks files, or everything at a place, one chain after another.
-async fn verify(files: Vec<PathBuf>, out: &Output) -> Done {
+async fn verify(files: Vec<PathBuf>, out: &Output) -> CliResult {
     let options = if out.is_json() { &["--json"][..] } else { &[] };
-    let Some(place) = Place::instead_of(&files)? else { return run_node(verify_args(&files, options)).await };
+    let Some(place) = Repository::from_paths(&files)? else {
+        return run_node(verify_args(&files, options)).await;
+    };
     let (chains, whole) = if place.is_named() {
         (vec![place.chain(|_| false).await?], Ok(()))
     } else {
         let names = place.names().await?;
-        (chains(&names), check_whole(&place, &names))
+        (chains(&names), check_no_gaps(&place, &names))
     };
     if chains.is_empty() {
         return whole.and(Err(place.failed(&"no backups found")));
@@ -119,8 +121,8 @@ async fn verify(files: Vec<PathBuf>, out: &Output) -> Done {
 }
 
 /// Whether no backup is missing between others.
-fn check_whole(place: &Place, names: &[Name]) -> Done {
-    let lost: Vec<String> = cut_off(names).iter().map(ToString::to_string).collect();
+fn check_no_gaps(place: &Repository, names: &[BackupName]) -> CliResult {
+    let lost: Vec<String> = orphans(names).iter().map(ToString::to_string).collect();
     if lost.is_empty() {
         return Ok(());
     }
@@ -138,7 +140,7 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if let Some(node) = chosen {
         return vec![node.to_owned()];
     }
-    let mut asked = crate::status::ask_all(client).await;
+    let mut asked = crate::status::fetch_statuses(client).await;
     asked.retain(|(_, status)| status.is_ok());
     asked.sort_by_key(|(_, status)| status.as_ref().is_ok_and(|status| status.role == "LEADER"));
     let nodes: Vec<String> = asked.into_iter().map(|(node, _)| node).collect();
@@ -183,8 +185,8 @@ async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64,
     placed.map(|()| size)
 }
 
-fn report(out: &Output, path: &Path, node: &str, size: u64, seconds: f64) -> Done {
-    let head = Head::of_file(path)?;
+fn report(out: &Output, path: &Path, node: &str, size: u64, seconds: f64) -> CliResult {
+    let head = BackupHeader::of_file(path)?;
     let value = json!({
         "file": path, "node": node, "sizeBytes": size, "seconds": seconds, "head": head.value(),
     });

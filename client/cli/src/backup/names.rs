@@ -7,11 +7,11 @@ use std::fmt;
 use holdfast_sdk::api::time;
 use holdfast_sdk::model::UtcMillis;
 
-use super::head::Head;
+use super::header::BackupHeader;
 
 /// A backup at a place.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Name {
+pub struct BackupName {
     /// Which one it is. Backups are in this order, whatever clocks say.
     pub number: u64,
     /// When it was made, by the clock of whoever made it, to the second.
@@ -23,11 +23,11 @@ pub struct Name {
 }
 
 /// A full backup, and those that go on from it one after another.
-pub type Chain = Vec<Name>;
+pub type Chain = Vec<BackupName>;
 
-impl Name {
+impl BackupName {
     /// The name of a backup with this head; none when it lacks something.
-    pub fn new(number: u64, at: UtcMillis, head: &Head) -> Option<Self> {
+    pub fn new(number: u64, at: UtcMillis, head: &BackupHeader) -> Option<Self> {
         let at = UtcMillis(at.0 - at.0.rem_euclid(1000));
         Some(Self { number, at, after: head.number("after-index"), upto: head.number("index")? })
     }
@@ -49,7 +49,7 @@ impl Name {
     }
 }
 
-impl fmt::Display for Name {
+impl fmt::Display for BackupName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { number, at, after, upto } = self;
         let at = time::rfc3339(*at).replace(':', "").replace(".000", "");
@@ -59,7 +59,7 @@ impl fmt::Display for Name {
 }
 
 /// The chains that backups, in their order, make.
-pub fn chains(names: &[Name]) -> Vec<Chain> {
+pub fn chains(names: &[BackupName]) -> Vec<Chain> {
     let mut chains: Vec<Chain> = Vec::new();
     for name in names {
         match name.after {
@@ -77,8 +77,8 @@ pub fn chains(names: &[Name]) -> Vec<Chain> {
 }
 
 /// Those before which a backup is missing. One that a second writer made beside another is none of them.
-pub fn cut_off(names: &[Name]) -> Vec<Name> {
-    let is_there = |name: &Name, after: u64| {
+pub fn orphans(names: &[BackupName]) -> Vec<BackupName> {
+    let is_there = |name: &BackupName, after: u64| {
         names.iter().any(|before| before.number < name.number && before.upto == after)
     };
     names.iter().filter(|name| name.after.is_some_and(|after| !is_there(name, after))).cloned().collect()
@@ -86,11 +86,16 @@ pub fn cut_off(names: &[Name]) -> Vec<Name> {
 
 /// Those without which every moment after `since` can still be had, the newest first: what is left of a chain when removing
 /// is broken off begins with its full one. The chains `kept` are needed however old they are.
-pub fn outdated(names: &[Name], since: UtcMillis, kept: impl IntoIterator<Item = Chain>) -> Vec<Name> {
+pub fn outdated(
+    names: &[BackupName],
+    since: UtcMillis,
+    kept: impl IntoIterator<Item = Chain>,
+) -> Vec<BackupName> {
     let mut needed = chains(names);
     needed.retain(|chain| chain.last().is_some_and(|last| last.at >= since));
     needed.extend(kept);
-    let is_outdated = |name: &&Name| name.at < since && !needed.iter().any(|chain| chain.contains(name));
+    let is_outdated =
+        |name: &&BackupName| name.at < since && !needed.iter().any(|chain| chain.contains(name));
     names.iter().rev().filter(is_outdated).cloned().collect()
 }
 
@@ -98,24 +103,24 @@ pub fn outdated(names: &[Name], since: UtcMillis, kept: impl IntoIterator<Item =
 mod tests {
     use super::*;
 
-    fn name(number: u64, minute: i64, after: Option<u64>, upto: u64) -> Name {
-        Name { number, at: UtcMillis(minute * 60_000), after, upto }
+    fn name(number: u64, minute: i64, after: Option<u64>, upto: u64) -> BackupName {
+        BackupName { number, at: UtcMillis(minute * 60_000), after, upto }
     }
 
     #[test]
     fn a_name_comes_back_as_it_was() {
-        let head = Head::of(b"holdfast-backup 1 after-index=81230 index=81944\n").unwrap();
+        let head = BackupHeader::of(b"holdfast-backup 1 after-index=81230 index=81944\n").unwrap();
         let at = time::parse("2026-11-24T13:05:00.250Z").unwrap();
-        let made = Name::new(42, at, &head).unwrap();
+        let made = BackupName::new(42, at, &head).unwrap();
         assert_eq!(made.to_string(), "000042_2026-11-24T130500Z_81230_81944");
-        assert_eq!(Name::parse(&made.to_string()), Some(made));
+        assert_eq!(BackupName::parse(&made.to_string()), Some(made));
         let full = name(1_000_000, 0, None, 7);
         assert_eq!(full.to_string(), "1000000_1970-01-01T000000Z_full_7");
-        assert_eq!(Name::parse(&full.to_string()), Some(full));
+        assert_eq!(BackupName::parse(&full.to_string()), Some(full));
         for other in
             ["", "in-use", "monday", "42_2026-11-24T130500Z_full_7", "000042_2026-11-24T130500Z_full_7#1"]
         {
-            assert_eq!(Name::parse(other), None, "{other}");
+            assert_eq!(BackupName::parse(other), None, "{other}");
         }
     }
 
@@ -136,7 +141,7 @@ mod tests {
             chains(&all).iter().map(numbers).collect::<Vec<_>>(),
             [vec![100, 110, 120, 120], vec![120, 130]]
         );
-        assert!(cut_off(&all).is_empty());
+        assert!(orphans(&all).is_empty());
     }
 
     #[test]
@@ -148,9 +153,9 @@ mod tests {
             name(4, 3, Some(120), 120),
             name(5, 4, Some(120), 130),
         ];
-        assert_eq!(cut_off(&all), [all[2].clone()]);
-        assert_eq!(cut_off(&all[1..2]), [all[1].clone()], "the full one is missing");
-        assert!(cut_off(&all[..2]).is_empty());
+        assert_eq!(orphans(&all), [all[2].clone()]);
+        assert_eq!(orphans(&all[1..2]), [all[1].clone()], "the full one is missing");
+        assert!(orphans(&all[..2]).is_empty());
     }
 
     #[test]

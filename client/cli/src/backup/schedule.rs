@@ -16,21 +16,21 @@ use tokio::select;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
-use super::claim::Others;
-use super::head::{Head, MAX_HEAD_BYTES};
-use super::names::{Name, chains, outdated};
-use super::place::{Place, now};
+use super::header::{BackupHeader, MAX_HEADER_BYTES};
+use super::names::{BackupName, chains, outdated};
+use super::repository::{Repository, now};
+use super::writer_lock::LeaseObserver;
 use super::{nodes, verify_args};
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::program::ask_node;
+use crate::program::run_node_captured;
 
 /// The pause after the first attempt that failed; each further one is twice as long, up to the time between backups.
-const FIRST_PAUSE: Duration = Duration::from_secs(5);
+const INITIAL_BACKOFF: Duration = Duration::from_secs(5);
 
 /// What `holdfast-node verify-backup` ends with when a file is damaged, and not what is in it.
-const DAMAGED: u8 = 2;
+const EXIT_CORRUPT: u8 = 2;
 
 /// When to make backups, and where.
 #[derive(Debug, Args)]
@@ -60,7 +60,7 @@ fn duration(text: &str) -> Result<Duration, String> {
 
 impl Schedule {
     /// Goes on until it is interrupted or asked to stop.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let unheard =
             |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
         let mut interrupt = signal(SignalKind::interrupt()).map_err(unheard)?;
@@ -68,12 +68,12 @@ impl Schedule {
         let mut stop = pin!(async {
             select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
         });
-        let (mut others, mut trouble) = (Others::default(), Trouble::default());
+        let (mut others, mut trouble) = (LeaseObserver::default(), RetryState::default());
         loop {
-            let pause = match self.turn(client, out, &mut others, stop.as_mut()).await {
+            let pause = match self.run_once(client, out, &mut others, stop.as_mut()).await {
                 Ok(None) => return Ok(()),
                 Ok(Some(pause)) => {
-                    trouble = Trouble::default();
+                    trouble = RetryState::default();
                     pause
                 }
                 Err(failure) => {
@@ -82,7 +82,7 @@ impl Schedule {
                         let text = format!("the backup failed and will be tried again: {text}");
                         out.failure(&Failure::Check(text));
                     }
-                    trouble.next_pause().min(self.every)
+                    trouble.next_backoff().min(self.every)
                 }
             };
             select! { () = sleep(pause) => {}, () = stop.as_mut() => return Ok(()) }
@@ -90,14 +90,14 @@ impl Schedule {
     }
 
     /// Makes what is due, unless somebody else is about to. Returns for how long nothing is; none when it is to stop.
-    async fn turn(
+    async fn run_once(
         &self,
         client: &Client,
         out: &Output,
-        others: &mut Others,
+        others: &mut LeaseObserver,
         stop: Pin<&mut impl Future<Output = ()>>,
     ) -> Result<Option<Duration>, Failure> {
-        let place = Place::open(&self.to)?;
+        let place = Repository::open(&self.to)?;
         if let Some(left) = self.left(&place.names().await?) {
             return Ok(Some(left));
         }
@@ -112,20 +112,20 @@ impl Schedule {
     }
 
     /// How long it is until the next backup is due; none when it is.
-    fn left(&self, names: &[Name]) -> Option<Duration> {
+    fn left(&self, names: &[BackupName]) -> Option<Duration> {
         names.last().and_then(|last| self.every.checked_sub(age(last))).filter(|left| !left.is_zero())
     }
 }
 
 /// What has gone wrong since the last success.
 #[derive(Default)]
-struct Trouble {
+struct RetryState {
     /// The last of it, without numbers.
     told: String,
     pause: Option<Duration>,
 }
 
-impl Trouble {
+impl RetryState {
     /// Whether it is something else than before. Numbers, such as how long it took, do not make it so.
     fn is_new(&mut self, text: &str) -> bool {
         let text = text.replace(|letter: char| letter.is_ascii_digit(), "");
@@ -135,20 +135,20 @@ impl Trouble {
     }
 
     /// How long to wait before the next attempt.
-    fn next_pause(&mut self) -> Duration {
-        *self.pause.insert(self.pause.map_or(FIRST_PAUSE, |pause| pause.saturating_mul(2)))
+    fn next_backoff(&mut self) -> Duration {
+        *self.pause.insert(self.pause.map_or(INITIAL_BACKOFF, |pause| pause.saturating_mul(2)))
     }
 }
 
 /// How long ago a backup was made. One that seems to be made later was made by a clock that was wrong, as wrong as this tells.
-fn age(name: &Name) -> Duration {
+fn age(name: &BackupName) -> Duration {
     Duration::from_millis(now().0.abs_diff(name.at.0))
 }
 
 /// The only one who writes to a place.
 struct Writer<'a> {
     schedule: &'a Schedule,
-    place: &'a Place,
+    place: &'a Repository,
     client: &'a Client,
     out: &'a Output,
 }
@@ -164,7 +164,7 @@ impl Writer<'_> {
         }
         let number = names.last().map_or(1, |last| last.number + 1);
         let mut chain = chains(&names).pop().unwrap_or_default();
-        let next = self.go_on(&chain, number).await?;
+        let next = self.write_incremental(&chain, number).await?;
         let goes_on = next.is_some();
         chain.extend(next);
         if !goes_on || chain.first().is_some_and(|full| age(full) >= self.schedule.full_every) {
@@ -173,12 +173,16 @@ impl Writer<'_> {
             }
             self.write(number + u64::from(goes_on), None).await?;
         }
-        self.clear().await?;
+        self.prune().await?;
         Ok(self.schedule.every)
     }
 
     /// Makes a backup of what has happened since the end of a chain; none when nothing can go on from that.
-    async fn go_on(&self, chain: &[Name], number: u64) -> Result<Option<Name>, Failure> {
+    async fn write_incremental(
+        &self,
+        chain: &[BackupName],
+        number: u64,
+    ) -> Result<Option<BackupName>, Failure> {
         let Some(last) = chain.last() else { return Ok(None) };
         let Some(head) = self.place.head(last).await? else { return Ok(None) };
         match self.write(number, Some(&head)).await {
@@ -188,7 +192,7 @@ impl Writer<'_> {
             {
                 let text =
                     format!("cannot continue from {last}, taking a full backup instead: {}", problem.detail);
-                self.tell(&text, &json!({"ended": last.to_string(), "detail": problem.detail}))?;
+                self.report(&text, &json!({"ended": last.to_string(), "detail": problem.detail}))?;
                 Ok(None)
             }
             written => written.map(Some),
@@ -196,12 +200,12 @@ impl Writer<'_> {
     }
 
     /// Writes a backup and checks what is there then: of a full one everything, of another one that it is whole.
-    async fn write(&self, number: u64, since: Option<&Head>) -> Result<Name, Failure> {
+    async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
-        let mut download = self.client.backup(&nodes, since.map(Head::line)).await?;
-        let (start, head) = begin(&mut download).await?;
-        let name = Name::new(number, now(), &head).ok_or_else(|| nothing(&download))?;
+        let mut download = self.client.backup(&nodes, since.map(BackupHeader::line)).await?;
+        let (start, head) = read_header(&mut download).await?;
+        let name = BackupName::new(number, now(), &head).ok_or_else(|| invalid_backup(&download))?;
         let rest = stream::try_unfold(download, |mut download| async move {
             Ok(download.next().await?.map(|part| (part, download)))
         });
@@ -213,7 +217,7 @@ impl Writer<'_> {
         }
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
         let text = format!("created {name}, up to record {seq}: {size} bytes in {seconds:.1} s");
-        self.tell(
+        self.report(
             &text,
             &json!({"made": name.to_string(), "seq": seq, "sizeBytes": size, "seconds": seconds}),
         )?;
@@ -221,18 +225,18 @@ impl Writer<'_> {
     }
 
     /// Reads backups back and tells what is wrong with them. False when they cannot be restored.
-    async fn check(&self, names: &[Name], options: &[&str]) -> Result<bool, Failure> {
+    async fn check(&self, names: &[BackupName], options: &[&str]) -> Result<bool, Failure> {
         let files = self.place.files(names).await?;
-        let (code, said) = ask_node(verify_args(&files.paths, options)).await?;
+        let (code, said) = run_node_captured(verify_args(&files.paths, options)).await?;
         if code != 0 {
             let names: Vec<String> = names.iter().map(ToString::to_string).collect();
             self.out.failure(&Failure::Check(format!("{}: {said}", names.join(" "))));
         }
-        Ok(code != DAMAGED)
+        Ok(code != EXIT_CORRUPT)
     }
 
     /// Removes what nothing that is kept needs.
-    async fn clear(&self) -> Done {
+    async fn prune(&self) -> CliResult {
         let keep = i64::try_from(self.schedule.keep.as_millis()).unwrap_or(i64::MAX);
         let since = UtcMillis(now().0.saturating_sub(keep));
         let names = self.place.names().await?;
@@ -240,33 +244,33 @@ impl Writer<'_> {
         let newest = self.place.newest(&names).await?;
         for name in outdated(&names, since, newest.into_values()) {
             self.place.remove(&name).await?;
-            self.tell(&format!("removed {name}"), &json!({"removed": name.to_string()}))?;
+            self.report(&format!("removed {name}"), &json!({"removed": name.to_string()}))?;
         }
         Ok(())
     }
 
     /// Tells of something in one line.
-    fn tell(&self, text: &str, value: &Value) -> Done {
+    fn report(&self, text: &str, value: &Value) -> CliResult {
         let line = if self.out.is_json() { format!("{value}\n") } else { format!("{text}\n") };
         self.out.raw(line.as_bytes())
     }
 }
 
 /// The beginning of a backup, with its head.
-async fn begin(download: &mut Download) -> Result<(BytesMut, Head), Failure> {
+async fn read_header(download: &mut Download) -> Result<(BytesMut, BackupHeader), Failure> {
     let mut start = BytesMut::new();
-    while (start.len() as u64) < MAX_HEAD_BYTES
+    while (start.len() as u64) < MAX_HEADER_BYTES
         && let Some(part) = download.next().await?
     {
         start.extend_from_slice(&part);
-        if let Some(head) = Head::of(&start) {
+        if let Some(head) = BackupHeader::of(&start) {
             return Ok((start, head));
         }
     }
-    Err(nothing(download))
+    Err(invalid_backup(download))
 }
 
-fn nothing(download: &Download) -> Failure {
+fn invalid_backup(download: &Download) -> Failure {
     Failure::Check(format!("the response from {} is not a valid backup", download.node()))
 }
 
@@ -276,9 +280,9 @@ mod tests {
 
     #[test]
     fn a_failure_is_told_again_when_it_is_another_one() {
-        let mut trouble = Trouble::default();
+        let mut trouble = RetryState::default();
         let told = ["no answer in 2 s", "no answer in 30 s", "unauthenticated", "no answer in 2 s"];
         assert_eq!(told.map(|text| trouble.is_new(text)), [true, false, true, true]);
-        assert_eq!([trouble.next_pause(), trouble.next_pause()], [FIRST_PAUSE, 2 * FIRST_PAUSE]);
+        assert_eq!([trouble.next_backoff(), trouble.next_backoff()], [INITIAL_BACKOFF, 2 * INITIAL_BACKOFF]);
     }
 }

@@ -1,7 +1,7 @@
 //! `holdfast bench`: throughput and latency of one kind of work.
 
-mod pace;
-mod wire;
+mod raw_http;
+mod schedule;
 
 use std::mem;
 use std::ops::Range;
@@ -18,17 +18,17 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use uuid::Uuid;
 
-use self::pace::{Pace, Requests, Seen};
-use self::wire::Wire;
-use crate::Done;
+use self::raw_http::RawConnection;
+use self::schedule::{LoadSchedule, Measurements, Requests};
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::import::BATCH;
 use crate::output::Output;
-use crate::status::of_any;
+use crate::status::status_with_leader;
 use crate::tables::{latency, millis, one_row};
 
 /// Opening stock of each row: more than any run takes.
-const PLENTY: u64 = 1 << 50;
+const OPENING_STOCK: u64 = 1 << 50;
 /// How long a hold of the bench lasts, in seconds: longer than a run, so that no expiry is measured.
 const TTL_SECONDS: u64 = 3600;
 /// The store whose rows the bench makes and uses; they stay.
@@ -36,9 +36,9 @@ pub(crate) const STORE: &str = "BENCH";
 /// Items of a store. More rows are in further stores, which have the same items, as in a chain.
 const ITEMS: u64 = 10_000;
 /// Batches of rows that are being made at the same time.
-const MAKERS: usize = 4;
+const CREATE_CONCURRENCY: usize = 4;
 /// How often one of them is sent once more when nobody said what became of it.
-const REPEATS: u32 = 3;
+const CREATE_RETRIES: u32 = 3;
 
 /// What is measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -108,9 +108,9 @@ impl Bench {
     }
 
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let rows = if self.hot { 1 } else { self.rows };
-        make_rows(client, rows).await?;
+        create_rows(client, rows).await?;
         let (seconds, connections) = (self.seconds, self.connections);
         let bar = out.progress(seconds, "seconds");
         let body = serde_json::to_string(&reservation()).expect("a reservation has string keys");
@@ -122,12 +122,12 @@ impl Bench {
             senders.push(run.clone().sender().await);
         }
         // What was to start at a time would wait for hundreds of connections.
-        let pace = Arc::new(Pace::new(rate, Duration::from_secs(seconds)));
+        let pace = Arc::new(LoadSchedule::new(rate, Duration::from_secs(seconds)));
         let mut tasks = JoinSet::new();
         for sender in senders {
             tasks.spawn(pace.clone().connection(sender));
         }
-        let mut seen = Seen::default();
+        let mut seen = Measurements::default();
         let mut each_second = tokio::time::interval(Duration::from_secs(1));
         loop {
             tokio::select! {
@@ -145,7 +145,7 @@ impl Bench {
     }
 }
 
-fn check(seen: &Seen) -> Done {
+fn check(seen: &Measurements) -> CliResult {
     if seen.failed.is_empty() {
         return Ok(());
     }
@@ -156,7 +156,7 @@ fn check(seen: &Seen) -> Done {
 
 /// All nodes, the one that leads before the others.
 async fn leader_first(client: &Client) -> Result<Arc<[String]>, Failure> {
-    let leader = of_any(client).await?.leader.map(|leader| leader.http);
+    let leader = status_with_leader(client).await?.leader.map(|leader| leader.http);
     let others = client.endpoints().iter().filter(|node| Some(*node) != leader.as_ref()).cloned();
     Ok(leader.clone().into_iter().chain(others).collect())
 }
@@ -164,7 +164,7 @@ async fn leader_first(client: &Client) -> Result<Arc<[String]>, Failure> {
 /// One connection's requests: by the sdk, or on a connection of their own.
 struct Sender {
     run: Arc<Run>,
-    wire: Option<Wire>,
+    wire: Option<RawConnection>,
     /// What goes next, when batches do.
     batch: Vec<BatchCommand>,
 }
@@ -172,8 +172,8 @@ struct Sender {
 impl Requests for Sender {
     async fn send(&mut self) -> Result<(), String> {
         match &mut self.wire {
-            Some(wire) => self.run.on_wire(wire).await,
-            None => self.run.through_sdk(&mut self.batch).await,
+            Some(wire) => self.run.send_raw(wire).await,
+            None => self.run.send_with_sdk(&mut self.batch).await,
         }
     }
 }
@@ -181,7 +181,7 @@ impl Requests for Sender {
 impl Run {
     async fn sender(self: Arc<Self>) -> Sender {
         let is_plain = !self.bench.sdk && self.bench.work != Work::Batch && self.client.is_open();
-        let mut wire = is_plain.then(|| Wire::new(self.nodes.clone()));
+        let mut wire = is_plain.then(|| RawConnection::new(self.nodes.clone()));
         if let Some(wire) = &mut wire {
             wire.prepare().await;
         }
@@ -194,7 +194,7 @@ impl Run {
     }
 
     /// One request, or why it failed, in words that are the same for like failures.
-    async fn on_wire(&self, wire: &mut Wire) -> Result<(), String> {
+    async fn send_raw(&self, wire: &mut RawConnection) -> Result<(), String> {
         let (store, item) = self.any_row();
         let path = format!("/inventory/{store}/items/{item}");
         match self.bench.work {
@@ -204,11 +204,13 @@ impl Run {
     }
 
     /// The same by the sdk. While a batch is under way the next one is made, as by a program that has many.
-    async fn through_sdk(&self, batch: &mut Vec<BatchCommand>) -> Result<(), String> {
+    async fn send_with_sdk(&self, batch: &mut Vec<BatchCommand>) -> Result<(), String> {
         let (store, item) = self.any_row();
         match self.bench.work {
-            Work::Read => self.client.row(&store, &item).await.map(drop).map_err(why),
-            Work::Reserve => self.client.reserve(&store, &item, reservation()).await.map(drop).map_err(why),
+            Work::Read => self.client.row(&store, &item).await.map(drop).map_err(failure_reason),
+            Work::Reserve => {
+                self.client.reserve(&store, &item, reservation()).await.map(drop).map_err(failure_reason)
+            }
             Work::Batch => {
                 let next = async {
                     tokio::task::yield_now().await;
@@ -216,7 +218,7 @@ impl Run {
                 };
                 let (replies, next) = tokio::join!(self.client.batch(mem::take(batch)), next);
                 *batch = next;
-                let replies = replies.map_err(why)?;
+                let replies = replies.map_err(failure_reason)?;
                 let refusal = replies.iter().find_map(|reply| reply.result.as_ref().err());
                 refusal.map_or(Ok(()), |refusal| Err(Problem::from(refusal).code.as_str().to_owned()))
             }
@@ -243,7 +245,7 @@ impl Run {
         if self.bench.work == Work::Batch { f64::from(self.bench.size) } else { 1.0 }
     }
 
-    fn value(&self, seen: &Seen, elapsed: Duration) -> Value {
+    fn value(&self, seen: &Measurements, elapsed: Duration) -> Value {
         let rate = seen.micros.len() as f64 / elapsed.as_secs_f64();
         json!({
             "work": format!("{:?}", self.bench.work).to_lowercase(), "connections": self.bench.connections,
@@ -253,7 +255,7 @@ impl Run {
         })
     }
 
-    fn table(&self, seen: &Seen, elapsed: Duration) -> Table {
+    fn table(&self, seen: &Measurements, elapsed: Duration) -> Table {
         let rate = seen.micros.len() as f64 / elapsed.as_secs_f64();
         let mut cells = vec![
             seen.micros.len().to_string(),
@@ -269,7 +271,7 @@ impl Run {
     }
 }
 
-pub(crate) fn why(error: Error) -> String {
+pub(crate) fn failure_reason(error: Error) -> String {
     match error {
         Error::Refused(problem) => problem.code.as_str().to_owned(),
         Error::Unavailable { problem: Some(problem), .. } => {
@@ -282,18 +284,20 @@ pub(crate) fn why(error: Error) -> String {
 }
 
 /// Makes the rows that are not there. No key is remembered for each of them, which would take as much memory as they do.
-pub(crate) async fn make_rows(client: &Client, rows: u64) -> Done {
+pub(crate) async fn create_rows(client: &Client, rows: u64) -> CliResult {
     let parts = (0..rows).step_by(BATCH).map(|first| first..rows.min(first + BATCH as u64));
-    stream::iter(parts.map(Ok)).try_for_each_concurrent(MAKERS, |part| make_some(client, part)).await
+    stream::iter(parts.map(Ok))
+        .try_for_each_concurrent(CREATE_CONCURRENCY, |part| create_batch(client, part))
+        .await
 }
 
-async fn make_some(client: &Client, numbers: Range<u64>) -> Done {
+async fn create_batch(client: &Client, numbers: Range<u64>) -> CliResult {
     let create = |number| {
         let (store, item) = row(number);
-        without_key(Command::CreateSku { store, item, opening: PLENTY })
+        without_key(Command::CreateSku { store, item, opening: OPENING_STOCK })
     };
     let commands: Vec<BatchCommand> = numbers.map(create).collect();
-    let mut again = 0..REPEATS;
+    let mut again = 0..CREATE_RETRIES;
     let replies = loop {
         match client.batch_as_is(&commands).await {
             // Those that were made are there now, and are passed over.

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::Column;
 use super::parquet_file::ParquetFile;
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// How lines are written.
@@ -26,61 +26,61 @@ pub enum Form {
 pub type Target = Box<dyn Write + Send>;
 
 /// Lines of one form.
-pub struct Lines {
-    file: FileOf,
+pub struct ExportWriter {
+    file: FormatWriter,
     columns: &'static [Column],
     count: u64,
 }
 
-enum FileOf {
+enum FormatWriter {
     Csv(Box<csv::Writer<Target>>),
     Jsonl(BufWriter<Target>),
     Parquet(Box<ParquetFile>),
 }
 
 /// An export that cannot be written.
-pub fn unwritten(error: impl std::fmt::Display) -> Failure {
+pub fn write_error(error: impl std::fmt::Display) -> Failure {
     Failure::Usage(format!("cannot write the export: {error}"))
 }
 
-impl Lines {
+impl ExportWriter {
     /// Begins.
     pub fn new(target: Target, form: Form, columns: &'static [Column]) -> Result<Self, Failure> {
         let file = match form {
-            Form::Jsonl => FileOf::Jsonl(BufWriter::new(target)),
-            Form::Parquet => FileOf::Parquet(Box::new(ParquetFile::new(target, columns)?)),
+            Form::Jsonl => FormatWriter::Jsonl(BufWriter::new(target)),
+            Form::Parquet => FormatWriter::Parquet(Box::new(ParquetFile::new(target, columns)?)),
             Form::Csv => {
                 let mut writer = csv::Writer::from_writer(target);
-                writer.write_record(columns.iter().map(|(name, _)| name)).map_err(unwritten)?;
-                FileOf::Csv(Box::new(writer))
+                writer.write_record(columns.iter().map(|(name, _)| name)).map_err(write_error)?;
+                FormatWriter::Csv(Box::new(writer))
             }
         };
         Ok(Self { file, columns, count: 0 })
     }
 
     /// Writes a line.
-    pub fn put<T: Serialize>(&mut self, value: &T) -> Done {
+    pub fn put<T: Serialize>(&mut self, value: &T) -> CliResult {
         self.count += 1;
         match &mut self.file {
-            FileOf::Jsonl(writer) => {
-                serde_json::to_writer(&mut *writer, value).map_err(unwritten)?;
-                writer.write_all(b"\n").map_err(unwritten)
+            FormatWriter::Jsonl(writer) => {
+                serde_json::to_writer(&mut *writer, value).map_err(write_error)?;
+                writer.write_all(b"\n").map_err(write_error)
             }
-            FileOf::Csv(writer) => {
-                let value = serde_json::to_value(value).map_err(unwritten)?;
+            FormatWriter::Csv(writer) => {
+                let value = serde_json::to_value(value).map_err(write_error)?;
                 let fields = self.columns.iter().map(|(name, _)| field(&value[*name]));
-                writer.write_record(fields).map_err(unwritten)
+                writer.write_record(fields).map_err(write_error)
             }
-            FileOf::Parquet(file) => file.put(&serde_json::to_value(value).map_err(unwritten)?),
+            FormatWriter::Parquet(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),
         }
     }
 
     /// Writes what is left; returns how many there were.
     pub fn finish(self) -> Result<u64, Failure> {
         match self.file {
-            FileOf::Csv(mut writer) => writer.flush().map_err(unwritten)?,
-            FileOf::Jsonl(mut writer) => writer.flush().map_err(unwritten)?,
-            FileOf::Parquet(file) => file.finish()?,
+            FormatWriter::Csv(mut writer) => writer.flush().map_err(write_error)?,
+            FormatWriter::Jsonl(mut writer) => writer.flush().map_err(write_error)?,
+            FormatWriter::Parquet(file) => file.finish()?,
         }
         Ok(self.count)
     }
@@ -116,7 +116,7 @@ mod tests {
     fn written(form: Form) -> String {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
-        let mut lines = Lines::new(Box::new(File::create(&path).unwrap()), form, RECORD).ok().unwrap();
+        let mut lines = ExportWriter::new(Box::new(File::create(&path).unwrap()), form, RECORD).ok().unwrap();
         lines.put(&sale()).ok().unwrap();
         assert_eq!(lines.finish().ok(), Some(1));
         std::fs::read_to_string(path).unwrap()

@@ -15,9 +15,9 @@ use holdfast_sdk::model::StoreId;
 use serde::Serialize;
 use serde_json::json;
 
-use self::lines::{Form, Lines, Target};
-use crate::Done;
-use crate::backup::Partial;
+use self::lines::{ExportWriter, Form, Target};
+use crate::CliResult;
+use crate::backup::AtomicFile;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::one_row;
@@ -140,7 +140,7 @@ pub struct Export {
 
 impl Export {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         if self.what != What::Movements && self.after > 0 {
             return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
         }
@@ -153,7 +153,7 @@ impl Export {
             What::Movements => RECORD,
             What::Holds => HOLD,
         };
-        let mut lines = Lines::new(target, self.form, columns)?;
+        let mut lines = ExportWriter::new(target, self.form, columns)?;
         match self.what {
             What::Rows => {
                 let mut rows = client.snapshot(self.store.as_ref()).await?.into_rows();
@@ -191,7 +191,7 @@ impl Export {
 
 /// Opens what an export goes to. An earlier one stays until this one is whole. What is no regular file, such as a pipe, is
 /// written as it comes.
-fn open(path: &Path) -> Result<(Target, Option<Partial>), Failure> {
+fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = match path.metadata() {
         Ok(found) if !found.is_file() => {
@@ -199,9 +199,9 @@ fn open(path: &Path) -> Result<(Target, Option<Partial>), Failure> {
         }
         // What a link leads to is replaced, and not the link.
         Ok(found) => {
-            Partial::create(&path.canonicalize().map_err(failed)?, found.permissions().mode() & 0o777)?
+            AtomicFile::create(&path.canonicalize().map_err(failed)?, found.permissions().mode() & 0o777)?
         }
-        Err(_) => Partial::create(path, NEW_FILE_MODE)?,
+        Err(_) => AtomicFile::create(path, NEW_FILE_MODE)?,
     };
     let target = Box::new(partial.file().try_clone().map_err(failed)?) as Target;
     Ok((target, Some(partial)))

@@ -11,9 +11,9 @@ use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
 use parquet::schema::parser::parse_message_type;
 use serde_json::Value;
 
-use super::lines::{Target, unwritten};
+use super::lines::{Target, write_error};
 use super::{Column, Kind};
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// Lines in a group: some tens of megabytes of the largest. Readers skip whole groups by what they have.
@@ -48,24 +48,25 @@ impl ParquetFile {
         let schema = parse_message_type(&format!("message holdfast {{ {} }}", fields.collect::<String>()));
         let packed =
             WriterProperties::builder().set_compression(Compression::GZIP(Default::default())).build();
-        let file = SerializedFileWriter::new(target, Arc::new(schema.map_err(unwritten)?), Arc::new(packed));
+        let file =
+            SerializedFileWriter::new(target, Arc::new(schema.map_err(write_error)?), Arc::new(packed));
         let columns = columns.iter().map(|column| (*column, Values::default())).collect();
-        Ok(Self { file: file.map_err(unwritten)?, columns, lines: 0 })
+        Ok(Self { file: file.map_err(write_error)?, columns, lines: 0 })
     }
 
     /// Adds a line.
-    pub fn put(&mut self, line: &Value) -> Done {
+    pub fn put(&mut self, line: &Value) -> CliResult {
         for ((name, kind), values) in &mut self.columns {
             let value = &line[*name];
-            values.put(*kind, value).ok_or_else(|| unwritten(format!("{name} cannot be {value}")))?;
+            values.put(*kind, value).ok_or_else(|| write_error(format!("{name} cannot be {value}")))?;
         }
         self.lines += 1;
-        if self.lines == GROUP_LINES { self.write_group().map_err(unwritten) } else { Ok(()) }
+        if self.lines == GROUP_LINES { self.write_group().map_err(write_error) } else { Ok(()) }
     }
 
     /// Writes what is left, and the end.
-    pub fn finish(mut self) -> Done {
-        self.write_group().and_then(|()| self.file.close()).map(drop).map_err(unwritten)
+    pub fn finish(mut self) -> CliResult {
+        self.write_group().and_then(|()| self.file.close()).map(drop).map_err(write_error)
     }
 
     fn write_group(&mut self) -> Result<()> {

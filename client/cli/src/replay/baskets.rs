@@ -9,7 +9,7 @@ use holdfast_sdk::model::{ItemId, Quantity, StoreId};
 use indicatif::ProgressBar;
 
 use crate::failure::Failure;
-use crate::sheet::{Rejects, Sheet};
+use crate::input::{InputReader, Rejects};
 
 /// Millionths in a whole: shares are kept as a count of these, so that no rounding of a float decides a unit.
 const MILLION: u64 = 1_000_000;
@@ -19,7 +19,7 @@ const MAX_DECIMALS: usize = 6;
 const MAX_SHARE: u64 = 1000;
 
 /// One row by its names.
-pub type RowName = (StoreId, ItemId);
+pub type RowKey = (StoreId, ItemId);
 
 /// What one customer buys together.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Baskets {
     /// Reads a file with the columns `basket_id`, `store_id`, `product_id` and `quantity`; tells `rejects` of the lines
     /// that cannot be sold.
     pub fn read(path: &Path, bar: &ProgressBar, rejects: &mut Rejects) -> Result<Self, Failure> {
-        let mut sheet = Sheet::open(path, ["basket_id", "store_id", "product_id", "quantity"], bar)?;
+        let mut sheet = InputReader::open(path, ["basket_id", "store_id", "product_id", "quantity"], bar)?;
         let mut found = Self::default();
         let mut places: BTreeMap<String, usize> = BTreeMap::new();
         let mut not_sold: BTreeSet<String> = BTreeSet::new();
@@ -81,8 +81,8 @@ impl Baskets {
     }
 
     /// What each row opens with: a share of what the baskets ask for, rounded up.
-    pub fn opening(&self, share: Share) -> BTreeMap<RowName, u64> {
-        let mut rows: BTreeMap<RowName, u64> = BTreeMap::new();
+    pub fn opening(&self, share: Share) -> BTreeMap<RowKey, u64> {
+        let mut rows: BTreeMap<RowKey, u64> = BTreeMap::new();
         for line in self.baskets.iter().flat_map(|basket| &basket.lines) {
             let units = rows.entry((line.store_id.clone(), line.item_id.clone())).or_default();
             *units = units.saturating_add(line.qty.get());

@@ -16,19 +16,19 @@ use tokio::task::JoinSet;
 use uuid::Uuid;
 
 use super::baskets::Basket;
-use super::tally::{Operation, Tally, Trade};
-use crate::Done;
+use super::tally::{BasketKind, Operation, Tally};
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// How long a basket's hold lasts, in seconds: longer than any outage that a buyer waits out.
 const TTL_SECONDS: u64 = 600;
 /// How long a buyer goes on to ask when no answer comes. Each repeat is under the same id, so it has one effect.
-const PATIENCE: Duration = Duration::from_secs(120);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
 /// Between a call that was given up and the next.
-const ASK_AGAIN: Duration = Duration::from_millis(200);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// What all buyers share.
-pub struct Market {
+pub struct Workload {
     /// The cluster.
     pub client: Client,
     /// What is to be sold, in order.
@@ -47,7 +47,7 @@ pub struct Market {
     played: AtomicUsize,
 }
 
-impl Market {
+impl Workload {
     /// A market before its first buyer.
     pub fn new(client: Client, baskets: Vec<Basket>, bar: ProgressBar) -> Self {
         let (next, played) = (AtomicUsize::new(0), AtomicUsize::new(0));
@@ -65,8 +65,8 @@ impl Market {
     }
 
     /// What baskets are here.
-    pub fn trade(&self) -> Trade {
-        if self.orders.is_some() { Trade::Orders } else { Trade::Holds }
+    pub fn trade(&self) -> BasketKind {
+        if self.orders.is_some() { BasketKind::Orders } else { BasketKind::Holds }
     }
 
     /// Lets so many buyers take all baskets.
@@ -90,10 +90,10 @@ impl Market {
         loop {
             let place = self.next.fetch_add(1, Ordering::Relaxed);
             let Some(basket) = self.baskets.get(place) else { return Ok(tally) };
-            self.buy_one(place, basket, &mut tally).await.map_err(|error| of_basket(basket, error))?;
+            self.buy_one(place, basket, &mut tally).await.map_err(|error| basket_failure(basket, error))?;
             self.bar.inc(1);
             if self.played.fetch_add(1, Ordering::Relaxed) + 1 == self.baskets.len().div_ceil(2) {
-                self.half_time().await?;
+                self.run_at_half().await?;
             }
         }
     }
@@ -105,11 +105,11 @@ impl Market {
             Some(orders) => self.order(orders, id, basket).await,
             None => self.hold(id, basket).await,
         };
-        tally.note(Operation::Take, started);
+        tally.record_latency(Operation::Reserve, started);
         match taken {
             Ok(()) => {}
             Err(Error::Refused(problem)) if problem.code == ErrorCode::InsufficientStock => {
-                tally.note_refusal(&problem);
+                tally.record_refusal(&problem);
                 return Ok(());
             }
             Err(error) => return Err(error),
@@ -122,10 +122,10 @@ impl Market {
         }
         if is_released {
             tally.released += 1;
-            tally.note(Operation::GiveBack, started);
+            tally.record_latency(Operation::Release, started);
         } else {
-            tally.note_sale(place);
-            tally.note(Operation::Sell, started);
+            tally.record_sale(place);
+            tally.record_latency(Operation::Confirm, started);
         }
         Ok(())
     }
@@ -138,16 +138,16 @@ impl Market {
             owner: Owner::new(&basket.id).ok(),
             allow_partial: false,
         };
-        patiently(|| self.client.hold(body.clone())).await.map(|_| ())
+        with_retries(|| self.client.hold(body.clone())).await.map(|_| ())
     }
 
     async fn end_hold(&self, hold: HoldId, is_released: bool) -> Result<(), Error> {
         if is_released {
             let body = ReleaseHold { lines: None, reason: None };
-            patiently(|| self.client.release(hold, &body)).await?;
+            with_retries(|| self.client.release(hold, &body)).await?;
         } else {
             let body = ConfirmHold { lines: None, reacquire: false };
-            patiently(|| self.client.confirm(hold, &body)).await?;
+            with_retries(|| self.client.confirm(hold, &body)).await?;
         }
         Ok(())
     }
@@ -162,12 +162,12 @@ impl Market {
             owner: Owner::new(&basket.id).ok(),
             reference: None,
         };
-        patiently(|| orders.place_order(body.clone())).await.map(|_| ())
+        with_retries(|| orders.place_order(body.clone())).await.map(|_| ())
     }
 
     /// Runs the program for half-time; the other buyers go on. What it prints goes to standard error, since standard
     /// output is the replay's own.
-    async fn half_time(&self) -> Done {
+    async fn run_at_half(&self) -> CliResult {
         let Some(program) = &self.at_half else { return Ok(()) };
         let ran = Command::new("sh").arg("-c").arg(program).stdin(Stdio::null()).output().await;
         let output =
@@ -190,7 +190,7 @@ impl Market {
 async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), Error> {
     let order = OrderId::from_uuid(id);
     if is_released {
-        return patiently(|| orders.cancel_order(order, &Cancel { reason: None })).await.map(|_| ());
+        return with_retries(|| orders.cancel_order(order, &Cancel { reason: None })).await.map(|_| ());
     }
     let payment_id =
         PaymentId::new(format!("pay-{id}")).map_err(|error| Error::Invalid(error.to_string()))?;
@@ -201,7 +201,7 @@ async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), E
         currency: None,
         reacquire: false,
     };
-    let paid = patiently(|| orders.pay_order(order, &body)).await?;
+    let paid = with_retries(|| orders.pay_order(order, &body)).await?;
     if paid.status == order_status_name(OrderStatus::Paid) {
         Ok(())
     } else {
@@ -210,19 +210,21 @@ async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), E
 }
 
 /// Repeats a call that no node answered for certain.
-async fn patiently<T, F: Future<Output = Result<T, Error>>>(mut call: impl FnMut() -> F) -> Result<T, Error> {
+async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
+    mut call: impl FnMut() -> F,
+) -> Result<T, Error> {
     let started = Instant::now();
     loop {
         match call().await {
-            Err(error) if error.may_pass() && started.elapsed() < PATIENCE => {
-                tokio::time::sleep(ASK_AGAIN).await;
+            Err(error) if error.may_pass() && started.elapsed() < RETRY_TIMEOUT => {
+                tokio::time::sleep(RETRY_DELAY).await;
             }
             done => return done,
         }
     }
 }
 
-fn of_basket(basket: &Basket, error: Error) -> Failure {
+fn basket_failure(basket: &Basket, error: Error) -> Failure {
     match error {
         Error::Refused(problem) => {
             Failure::Check(format!("basket {}: {}: {}", basket.id, problem.code.as_str(), problem.detail))
@@ -259,11 +261,11 @@ mod tests {
             Err(Error::OutcomeUnknown("cut off".to_owned())),
             Err(Error::Unavailable { detail: "nobody".to_owned(), problem: None }),
         ];
-        let done = patiently(|| std::future::ready(outcomes.pop().unwrap())).await;
+        let done = with_retries(|| std::future::ready(outcomes.pop().unwrap())).await;
         assert_eq!(done.ok(), Some(7));
         assert!(outcomes.is_empty());
         let mut calls = 0;
-        let done: Result<(), Error> = patiently(|| {
+        let done: Result<(), Error> = with_retries(|| {
             calls += 1;
             std::future::ready(Err(Error::Protocol("nonsense".to_owned())))
         })

@@ -1,8 +1,8 @@
 //! `holdfast replay`: sells real baskets and accounts for every unit, whatever happens to the cluster meanwhile.
 
-mod account;
 mod baskets;
 mod buyers;
+mod reconcile;
 mod tally;
 
 use std::collections::BTreeMap;
@@ -16,16 +16,16 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::Problem;
 use serde_json::Value;
 
-use self::account::Account;
-use self::baskets::{Baskets, RowName, Share};
-use self::buyers::Market;
+use self::baskets::{Baskets, RowKey, Share};
+use self::buyers::Workload;
+use self::reconcile::Reconciliation;
 use self::tally::Report;
-use crate::Done;
+use crate::CliResult;
 use crate::audit::{agree, audit_all, check, show, value};
 use crate::failure::Failure;
 use crate::import::{BATCH, create};
+use crate::input::Rejects;
 use crate::output::Output;
-use crate::sheet::Rejects;
 
 /// How long the nodes may take to come to the same state once everything is sold, in seconds.
 const AGREE_WITHIN: u64 = 60;
@@ -81,7 +81,7 @@ fn percent(text: &str) -> Result<f64, String> {
 
 impl ReplayArgs {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let (mut found, rejects) = self.read(out)?;
         found.baskets.truncate(self.baskets.unwrap_or(usize::MAX));
         found.baskets = repeat_n(found.baskets, self.times.into()).flatten().collect();
@@ -91,7 +91,7 @@ impl ReplayArgs {
 
         let count = found.baskets.len() as u64;
         // All buyers ask through this process.
-        let mut market = Market::new(client.gathered(), found.baskets, out.progress(count, "baskets"));
+        let mut market = Workload::new(client.gathered(), found.baskets, out.progress(count, "baskets"));
         market.release_percent = self.release_percent;
         market.seed = self.seed;
         market.at_half = self.at_half;
@@ -138,7 +138,7 @@ fn default_reject_file(file: &Path) -> PathBuf {
     Path::new(name).with_extension("rejects.csv")
 }
 
-async fn open_rows(client: &Client, out: &Output, opening: &BTreeMap<RowName, u64>) -> Done {
+async fn open_rows(client: &Client, out: &Output, opening: &BTreeMap<RowKey, u64>) -> CliResult {
     let bar = out.progress(opening.len() as u64, "opening");
     let rows: Vec<_> = opening.iter().collect();
     for part in rows.chunks(BATCH) {
@@ -159,11 +159,16 @@ async fn open_rows(client: &Client, out: &Output, opening: &BTreeMap<RowName, u6
 
 /// Tells what was done, and checks it: the account of every row, then the invariants on the nodes that answer. One
 /// that was killed on the way need not be back, but a majority must be there.
-async fn settle(client: &Client, out: &Output, report: &Report, opening: &BTreeMap<RowName, u64>) -> Done {
+async fn settle(
+    client: &Client,
+    out: &Output,
+    report: &Report,
+    opening: &BTreeMap<RowKey, u64>,
+) -> CliResult {
     for table in report.tables() {
         out.line(&format!("{table}\n"))?;
     }
-    let account = Account::of(client, opening, &report.tally.sold).await;
+    let account = Reconciliation::of(client, opening, &report.tally.sold).await;
     if let Ok(account) = &account {
         out.line(&format!("{}\n", account.table()))?;
     }
@@ -172,7 +177,7 @@ async fn settle(client: &Client, out: &Output, report: &Report, opening: &BTreeM
     let audited = audit_all(client).await;
     if out.is_json() {
         let mut told = report.value();
-        told["account"] = account.as_ref().map_or(Value::Null, Account::value);
+        told["account"] = account.as_ref().map_or(Value::Null, Reconciliation::value);
         told["audit"] = value(&audited, agreed.as_ref().ok());
         out.json(&told)?;
     } else {

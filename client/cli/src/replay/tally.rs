@@ -9,7 +9,7 @@ use holdfast_sdk::api::Problem;
 use holdfast_sdk::model::ItemId;
 use serde_json::{Value, json};
 
-use super::baskets::{Basket, RowName};
+use super::baskets::{Basket, RowKey};
 use crate::tables::{histogram, latency, millis, numbers, record, table};
 
 /// How many of the most missed items are told.
@@ -17,7 +17,7 @@ const MOST_MISSED: usize = 10;
 
 /// What baskets are to the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Trade {
+pub enum BasketKind {
     /// Holds, which are confirmed or released.
     Holds,
     /// Orders, which are paid or cancelled.
@@ -28,24 +28,24 @@ pub enum Trade {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Operation {
     /// A hold or an order.
-    Take,
+    Reserve,
     /// Its sale.
-    Sell,
+    Confirm,
     /// Its end without one.
-    GiveBack,
+    Release,
 }
 
 impl Operation {
-    const ALL: [Self; 3] = [Self::Take, Self::Sell, Self::GiveBack];
+    const ALL: [Self; 3] = [Self::Reserve, Self::Confirm, Self::Release];
 
-    const fn name(self, trade: Trade) -> &'static str {
+    const fn name(self, trade: BasketKind) -> &'static str {
         match (trade, self) {
-            (Trade::Holds, Self::Take) => "reserve",
-            (Trade::Holds, Self::Sell) => "confirm",
-            (Trade::Holds, Self::GiveBack) => "release",
-            (Trade::Orders, Self::Take) => "place",
-            (Trade::Orders, Self::Sell) => "pay",
-            (Trade::Orders, Self::GiveBack) => "cancel",
+            (BasketKind::Holds, Self::Reserve) => "reserve",
+            (BasketKind::Holds, Self::Confirm) => "confirm",
+            (BasketKind::Holds, Self::Release) => "release",
+            (BasketKind::Orders, Self::Reserve) => "place",
+            (BasketKind::Orders, Self::Confirm) => "pay",
+            (BasketKind::Orders, Self::Release) => "cancel",
         }
     }
 }
@@ -63,7 +63,7 @@ pub struct Tally {
     /// Units that were sold.
     pub units: u64,
     /// Units that were sold of each row.
-    pub sold: BTreeMap<RowName, u64>,
+    pub sold: BTreeMap<RowKey, u64>,
     /// Units that refused baskets lacked, by item.
     missed: BTreeMap<ItemId, u64>,
     /// How long each operation took with all its attempts, in microseconds.
@@ -104,12 +104,12 @@ impl Tally {
     }
 
     /// An operation that began at `since` is over.
-    pub fn note(&mut self, operation: Operation, since: Instant) {
+    pub fn record_latency(&mut self, operation: Operation, since: Instant) {
         record(&mut self.micros[operation as usize], since.elapsed());
     }
 
     /// The basket in this place was sold.
-    pub fn note_sale(&mut self, place: usize) {
+    pub fn record_sale(&mut self, place: usize) {
         self.sales.push(place);
     }
 
@@ -126,7 +126,7 @@ impl Tally {
     }
 
     /// A basket was refused; the problem names every line that was short.
-    pub fn note_refusal(&mut self, problem: &Problem) {
+    pub fn record_refusal(&mut self, problem: &Problem) {
         self.refused += 1;
         let lines = problem.more.get("lines").and_then(Value::as_array);
         for line in lines.into_iter().flatten() {
@@ -170,7 +170,7 @@ pub struct Report {
     /// How long all buyers took together.
     pub elapsed: Duration,
     /// What baskets were.
-    pub trade: Trade,
+    pub trade: BasketKind,
 }
 
 impl Report {
@@ -263,14 +263,14 @@ mod tests {
     #[test]
     fn the_most_missed_items_come_first() {
         let (mut one, mut two) = (Tally::new(), Tally::new());
-        one.note_refusal(&refusal(&[("A", 3, 1), ("B", 10, 0)]));
-        two.note_refusal(&refusal(&[("A", 9, 0), ("C", 1, 0)]));
+        one.record_refusal(&refusal(&[("A", 3, 1), ("B", 10, 0)]));
+        two.record_refusal(&refusal(&[("A", 9, 0), ("C", 1, 0)]));
         one.add(two);
         let told: Vec<_> = one.most_missed().iter().map(|(item, units)| (item.as_str(), *units)).collect();
         assert_eq!(told, [("A", 11), ("B", 10), ("C", 1)]);
         assert_eq!(one.refused, 2);
         for number in 0..20 {
-            one.note_refusal(&refusal(&[(&format!("X{number}"), 1, 0)]));
+            one.record_refusal(&refusal(&[(&format!("X{number}"), 1, 0)]));
         }
         assert_eq!(one.most_missed().len(), MOST_MISSED);
     }
@@ -284,7 +284,7 @@ mod tests {
             baskets: 0,
             baskets_rejected: 0,
             elapsed: Duration::ZERO,
-            trade: Trade::Holds,
+            trade: BasketKind::Holds,
         };
         assert_eq!(report.value()["requestsPerSecond"], 0.0);
         assert!(report.tables()[0].to_string().contains("baskets sold"));

@@ -1,7 +1,7 @@
 //! `holdfast top`: how the cluster stands, live. It asks and shows; it changes nothing.
 
+mod sample;
 mod screen;
-mod seen;
 
 use std::io::IsTerminal;
 use std::time::{Duration, Instant};
@@ -9,15 +9,15 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use holdfast_sdk::Client;
 
-use self::screen::{Look, Size};
-use self::seen::Seen;
-use crate::Done;
+use self::sample::ClusterSample;
+use self::screen::{Renderer, Size};
+use crate::CliResult;
 use crate::output::Output;
 
 /// Takes another screen than the one with what was printed before, and hides the cursor.
-const BEGIN: &str = "\u{1b}[?1049h\u{1b}[?25l";
+const ENTER_SCREEN: &str = "\u{1b}[?1049h\u{1b}[?25l";
 /// Gives both back.
-const END: &str = "\u{1b}[?25h\u{1b}[?1049l";
+const LEAVE_SCREEN: &str = "\u{1b}[?25h\u{1b}[?1049l";
 
 /// The cluster, live.
 #[derive(Debug, Args)]
@@ -37,37 +37,37 @@ fn interval(text: &str) -> Result<f64, String> {
 
 impl Top {
     /// Does it.
-    pub async fn run(self, client: &Client, out: &Output) -> Done {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let is_live = std::io::stdout().is_terminal() && !self.once && !out.is_json();
         if !is_live {
-            let seen = Seen::look(client).await;
+            let seen = ClusterSample::fetch(client).await;
             if out.is_json() {
                 return out.json(&seen.value());
             }
-            let look = Look { size: Size::default(), has_colours: false, rate: None };
+            let look = Renderer { size: Size::default(), has_colours: false, rate: None };
             return out.raw(look.text(&seen).as_bytes());
         }
-        out.raw(BEGIN.as_bytes())?;
+        out.raw(ENTER_SCREEN.as_bytes())?;
         let shown = tokio::select! {
             shown = self.show(client, out) => shown,
             _ = tokio::signal::ctrl_c() => Ok(()),
         };
-        out.raw(END.as_bytes())?;
+        out.raw(LEAVE_SCREEN.as_bytes())?;
         shown
     }
 
-    async fn show(&self, client: &Client, out: &Output) -> Done {
+    async fn show(&self, client: &Client, out: &Output) -> CliResult {
         let has_colours = std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
         let mut last: Option<(u64, Instant)> = None;
         loop {
-            let seen = Seen::look(client).await;
+            let seen = ClusterSample::fetch(client).await;
             let now = Instant::now();
             let rate = match (last, seen.seq()) {
                 (Some((before, at)), Some(seq)) => Some(per_second(seq.saturating_sub(before), now - at)),
                 _ => None,
             };
             last = seen.seq().map(|seq| (seq, now)).or(last);
-            let look = Look { size: Size::of_terminal(), has_colours, rate };
+            let look = Renderer { size: Size::of_terminal(), has_colours, rate };
             if !out.stream(format!("\u{1b}[H{}\u{1b}[J", look.text(&seen)))? {
                 return Ok(());
             }

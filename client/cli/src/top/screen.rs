@@ -3,34 +3,34 @@
 use holdfast_sdk::api::{Record, Status};
 use serde_json::Value;
 
-use super::seen::Seen;
+use super::sample::ClusterSample;
 
 /// How text is set off.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Tone {
+enum Style {
     Plain,
     Title,
-    Soft,
+    Dim,
     Good,
-    Worry,
+    Warning,
     Bad,
 }
 
-impl Tone {
+impl Style {
     const fn code(self) -> &'static str {
         match self {
             Self::Plain => "0",
             Self::Title => "1",
-            Self::Soft => "2",
+            Self::Dim => "2",
             Self::Good => "32",
-            Self::Worry => "33",
+            Self::Warning => "33",
             Self::Bad => "1;31",
         }
     }
 }
 
 /// A line: parts of text, each in a tone.
-type Line = Vec<(Tone, String)>;
+type Line = Vec<(Style, String)>;
 
 /// How much room there is, in characters.
 #[derive(Debug, Clone, Copy)]
@@ -58,7 +58,7 @@ impl Size {
 
 /// How a look is shown.
 #[derive(Debug, Clone, Copy)]
-pub struct Look {
+pub struct Renderer {
     /// How much room there is.
     pub size: Size,
     /// Whether tones are shown.
@@ -68,11 +68,11 @@ pub struct Look {
 }
 
 /// Lines of a short list.
-const SHORT: usize = 6;
+const MAX_LIST_LINES: usize = 6;
 
-impl Look {
+impl Renderer {
     /// The text of a look.
-    pub fn text(&self, seen: &Seen) -> String {
+    pub fn text(&self, seen: &ClusterSample) -> String {
         let mut lines = vec![health(seen), figures(seen, self.rate), Vec::new()];
         lines.extend(nodes(seen));
         let lists = [due(seen), refused(seen), stores(seen), letters(seen)];
@@ -93,7 +93,7 @@ impl Look {
         for (tone, part) in line {
             let part: String = part.chars().take(left).collect();
             left -= part.chars().count();
-            if self.has_colours && *tone != Tone::Plain {
+            if self.has_colours && *tone != Style::Plain {
                 text.push_str(&format!("\u{1b}[{}m{part}\u{1b}[0m", tone.code()));
             } else {
                 text.push_str(&part);
@@ -106,37 +106,39 @@ impl Look {
 }
 
 fn title(text: &str) -> Line {
-    vec![(Tone::Title, text.to_owned())]
+    vec![(Style::Title, text.to_owned())]
 }
 
 fn plain(text: String) -> Line {
-    vec![(Tone::Plain, text)]
+    vec![(Style::Plain, text)]
 }
 
-fn told(seen: &Seen) -> impl Iterator<Item = &Status> {
+fn statuses(seen: &ClusterSample) -> impl Iterator<Item = &Status> {
     seen.nodes.iter().filter_map(|(_, status)| status.as_ref().ok())
 }
 
-fn leader(seen: &Seen) -> Option<&Status> {
-    told(seen).filter(|status| status.role == "LEADER").max_by_key(|status| status.term)
+fn leader(seen: &ClusterSample) -> Option<&Status> {
+    statuses(seen).filter(|status| status.role == "LEADER").max_by_key(|status| status.term)
 }
 
-fn health(seen: &Seen) -> Line {
-    let (all, answered) = (seen.nodes.len(), told(seen).count());
-    let stopped = told(seen).find(|status| status.stopped.is_some());
+fn health(seen: &ClusterSample) -> Line {
+    let (all, answered) = (seen.nodes.len(), statuses(seen).count());
+    let stopped = statuses(seen).find(|status| status.stopped.is_some());
     let judged = match (leader(seen), stopped) {
-        (None, _) if answered == 0 => (Tone::Bad, "no node answers".to_owned()),
-        (None, _) => (Tone::Bad, "no leader: nothing can be changed".to_owned()),
-        (Some(_), Some(stopped)) => (Tone::Worry, format!("node {} has stopped by itself", stopped.node_id)),
-        (Some(_), None) if answered < all => (Tone::Worry, format!("{answered} of {all} nodes answer")),
-        (Some(leader), None) => (Tone::Good, format!("all well, node {} leads", leader.node_id)),
+        (None, _) if answered == 0 => (Style::Bad, "no node answers".to_owned()),
+        (None, _) => (Style::Bad, "no leader: nothing can be changed".to_owned()),
+        (Some(_), Some(stopped)) => {
+            (Style::Warning, format!("node {} has stopped by itself", stopped.node_id))
+        }
+        (Some(_), None) if answered < all => (Style::Warning, format!("{answered} of {all} nodes answer")),
+        (Some(leader), None) => (Style::Good, format!("all well, node {} leads", leader.node_id)),
     };
-    let epoch = told(seen).map(|status| status.epoch.as_str()).find(|epoch| !epoch.is_empty());
-    vec![(Tone::Title, format!("holdfast {}  ", epoch.unwrap_or_default())), judged]
+    let epoch = statuses(seen).map(|status| status.epoch.as_str()).find(|epoch| !epoch.is_empty());
+    vec![(Style::Title, format!("holdfast {}  ", epoch.unwrap_or_default())), judged]
 }
 
-fn figures(seen: &Seen, rate: Option<f64>) -> Line {
-    let Some(status) = leader(seen).or_else(|| told(seen).next()) else { return Vec::new() };
+fn figures(seen: &ClusterSample, rate: Option<f64>) -> Line {
+    let Some(status) = leader(seen).or_else(|| statuses(seen).next()) else { return Vec::new() };
     let rate = rate.map_or_else(|| "-".to_owned(), |rate| format!("{rate:.0}"));
     let mut line = plain(format!(
         "{rate} records/s  seq {}  rows {}  holds {}  orders {}  ",
@@ -150,35 +152,35 @@ fn figures(seen: &Seen, rate: Option<f64>) -> Line {
         ("refunds due", status.refunds_due),
         ("dead letters", status.dead_letters),
     ] {
-        line.push((if count > 0 { Tone::Worry } else { Tone::Plain }, format!("{name} {count}  ")));
+        line.push((if count > 0 { Style::Warning } else { Style::Plain }, format!("{name} {count}  ")));
     }
     line
 }
 
-fn nodes(seen: &Seen) -> Vec<Line> {
-    let end = told(seen).map(|status| status.last_log_index).max().unwrap_or_default();
+fn nodes(seen: &ClusterSample) -> Vec<Line> {
+    let end = statuses(seen).map(|status| status.last_log_index).max().unwrap_or_default();
     let head = format!(
         "{:<5}{:<22}{:<11}{:>6}{:>12}{:>9}{:>8}{:>11}{:>11}{:>11}  digest",
         "node", "address", "role", "term", "applied", "behind", "queue", "log", "snapshot", "ledger"
     );
-    let mut lines = vec![vec![(Tone::Title, head)]];
+    let mut lines = vec![vec![(Style::Title, head)]];
     for (endpoint, status) in &seen.nodes {
         let Ok(status) = status else {
-            lines.push(vec![(Tone::Bad, format!("{:<5}{endpoint:<22}does not answer", "?"))]);
+            lines.push(vec![(Style::Bad, format!("{:<5}{endpoint:<22}does not answer", "?"))]);
             continue;
         };
         let tone = match status.role.as_str() {
-            "LEADER" => Tone::Good,
-            "STOPPED" => Tone::Bad,
-            _ => Tone::Plain,
+            "LEADER" => Style::Good,
+            "STOPPED" => Style::Bad,
+            _ => Style::Plain,
         };
         let digest: String = status.digest.total.chars().take(12).collect();
         let size = |bytes: u64| indicatif::HumanBytes(bytes).to_string();
         lines.push(vec![
-            (Tone::Plain, format!("{:<5}{endpoint:<22}", status.node_id)),
+            (Style::Plain, format!("{:<5}{endpoint:<22}", status.node_id)),
             (tone, format!("{:<11}", status.role.to_lowercase())),
             (
-                Tone::Plain,
+                Style::Plain,
                 format!(
                     "{:>6}{:>12}{:>9}{:>8}{:>11}{:>11}{:>11}  {digest}",
                     status.term,
@@ -197,25 +199,25 @@ fn nodes(seen: &Seen) -> Vec<Line> {
 
 /// A list with its name, or with why there is nothing in it.
 fn list(name: &str, lines: Option<Vec<Line>>) -> Vec<Line> {
-    let lines = lines.unwrap_or_else(|| vec![vec![(Tone::Soft, "  cannot be had now".to_owned())]]);
-    let nothing = || vec![vec![(Tone::Soft, "  none".to_owned())]];
+    let lines = lines.unwrap_or_else(|| vec![vec![(Style::Dim, "  cannot be had now".to_owned())]]);
+    let nothing = || vec![vec![(Style::Dim, "  none".to_owned())]];
     let lines = if lines.is_empty() { nothing() } else { lines };
-    std::iter::once(title(name)).chain(lines.into_iter().take(SHORT)).collect()
+    std::iter::once(title(name)).chain(lines.into_iter().take(MAX_LIST_LINES)).collect()
 }
 
-fn due(seen: &Seen) -> Vec<Line> {
+fn due(seen: &ClusterSample) -> Vec<Line> {
     let lines = seen.holds.as_ref().map(|list| {
         let line = |hold: &holdfast_sdk::api::Hold| {
             let seconds = hold.expires_in_ms.unwrap_or_default() / 1000;
-            let tone = if seconds < 60 { Tone::Worry } else { Tone::Plain };
+            let tone = if seconds < 60 { Style::Warning } else { Style::Plain };
             let row = hold.lines.iter().find(|line| line.reserved > 0);
             let row = row.map(|line| format!("{} of {}/{}", line.reserved, line.store_id, line.item_id));
             let more = hold.lines.len().saturating_sub(1);
             let more = if more > 0 { format!(" and {more} lines more") } else { String::new() };
             vec![
                 (tone, format!("{seconds:>8} s  ")),
-                (Tone::Plain, format!("{}{more}  ", row.unwrap_or_default())),
-                (Tone::Soft, hold.hold_id.clone()),
+                (Style::Plain, format!("{}{more}  ", row.unwrap_or_default())),
+                (Style::Dim, hold.hold_id.clone()),
             ]
         };
         list.holds.iter().map(line).collect()
@@ -223,7 +225,7 @@ fn due(seen: &Seen) -> Vec<Line> {
     list("holds about to expire", lines)
 }
 
-fn refused(seen: &Seen) -> Vec<Line> {
+fn refused(seen: &ClusterSample) -> Vec<Line> {
     let lines = seen.refusals.as_ref().map(|refusals| {
         refusals
             .rows
@@ -234,7 +236,7 @@ fn refused(seen: &Seen) -> Vec<Line> {
     list("most refused for stock", lines)
 }
 
-fn stores(seen: &Seen) -> Vec<Line> {
+fn stores(seen: &ClusterSample) -> Vec<Line> {
     let Some(Value::Array(stores)) = seen.stores.as_ref().map(|page| &page["stores"]) else {
         return Vec::new();
     };
@@ -245,18 +247,18 @@ fn stores(seen: &Seen) -> Vec<Line> {
         let name = store["storeId"].as_str().unwrap_or_default();
         let (tone, state) = match (number(store, "failing"), store["behind"].as_u64()) {
             (1.., _) => {
-                (Tone::Bad, store["lastError"].as_str().unwrap_or("does not take messages").to_owned())
+                (Style::Bad, store["lastError"].as_str().unwrap_or("does not take messages").to_owned())
             }
-            (0, None) => (Tone::Worry, "gets a reset".to_owned()),
-            (0, Some(0)) => (Tone::Good, "has everything".to_owned()),
-            (0, Some(behind)) => (Tone::Worry, format!("{behind} records behind")),
+            (0, None) => (Style::Warning, "gets a reset".to_owned()),
+            (0, Some(0)) => (Style::Good, "has everything".to_owned()),
+            (0, Some(behind)) => (Style::Warning, format!("{behind} records behind")),
         };
-        vec![(Tone::Plain, format!("  {name:<24}")), (tone, state)]
+        vec![(Style::Plain, format!("  {name:<24}")), (tone, state)]
     };
     list("stores with webhooks", Some(worst.iter().map(line).collect()))
 }
 
-fn letters(seen: &Seen) -> Vec<Line> {
+fn letters(seen: &ClusterSample) -> Vec<Line> {
     let lines = seen.letters.as_ref().map(|page| {
         let line = |letter: &holdfast_sdk::api::DeadLetter| {
             plain(format!("  {:<24}{}  {}", letter.store_id, letter.reason, letter.dead_letter_id))
@@ -269,9 +271,9 @@ fn letters(seen: &Seen) -> Vec<Line> {
 fn record(record: &Record) -> Line {
     match record {
         Record::Movement(movement) => vec![
-            (Tone::Soft, format!("  {:>10}  ", movement.seq)),
+            (Style::Dim, format!("  {:>10}  ", movement.seq)),
             (
-                Tone::Plain,
+                Style::Plain,
                 format!(
                     "{:<13}{:>8}  {}/{}  available {}  reserved {}",
                     movement.kind,
@@ -284,8 +286,8 @@ fn record(record: &Record) -> Line {
             ),
         ],
         Record::Order(event) => vec![
-            (Tone::Soft, format!("  {:>10}  ", event.seq)),
-            (Tone::Plain, format!("{:<23}{} is {}", event.kind, event.order_id, event.status)),
+            (Style::Dim, format!("  {:>10}  ", event.seq)),
+            (Style::Plain, format!("{:<23}{} is {}", event.kind, event.order_id, event.status)),
         ],
     }
 }
@@ -297,10 +299,10 @@ mod tests {
 
     use super::*;
 
-    fn seen() -> Seen {
+    fn seen() -> ClusterSample {
         let gone = Error::Unavailable { detail: "it is gone".to_owned(), problem: None };
         let row = RefusedRow { store_id: "S1".to_owned(), item_id: "A".to_owned(), count: 7 };
-        Seen {
+        ClusterSample {
             nodes: vec![("127.0.0.1:8082".to_owned(), Err(gone))],
             holds: None,
             refusals: Some(Refusals { codes: Vec::new(), rows: vec![row] }),
@@ -312,7 +314,7 @@ mod tests {
 
     #[test]
     fn what_cannot_be_had_is_said_and_what_can_be_is_shown() {
-        let look = Look { size: Size::default(), has_colours: false, rate: None };
+        let look = Renderer { size: Size::default(), has_colours: false, rate: None };
         let text = look.text(&seen());
         for part in ["no node answers", "does not answer", "cannot be had now", "       7    S1/A\n"] {
             assert!(text.contains(part), "{part}: {text}");
@@ -322,7 +324,7 @@ mod tests {
 
     #[test]
     fn nothing_is_wider_or_higher_than_the_screen() {
-        let look = Look { size: Size { width: 20, height: 6 }, has_colours: false, rate: Some(12.0) };
+        let look = Renderer { size: Size { width: 20, height: 6 }, has_colours: false, rate: Some(12.0) };
         let text = look.text(&seen());
         assert!(text.lines().count() <= 5);
         assert!(text.lines().all(|line| line.chars().count() <= 20), "{text}");

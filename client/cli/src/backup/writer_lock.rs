@@ -12,63 +12,63 @@ use bytes::Bytes;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
 
-use super::names::Name;
-use super::place::Place;
+use super::names::BackupName;
+use super::repository::Repository;
 use crate::failure::Failure;
 
 /// The lock, or the object.
 const NAME: &str = "in-use";
 /// How often the object is written.
-const RENEWAL: Duration = Duration::from_secs(20);
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(20);
 /// After so long without a change its writer is gone.
-const LEFT_BEHIND: Duration = Duration::from_secs(70);
+const LEASE_TIMEOUT: Duration = Duration::from_secs(70);
 
 /// While it is held nobody else writes backups there.
-pub struct Claim {
+pub struct WriterLock {
     _lock: Option<File>,
-    object: Option<(Place, JoinHandle<()>)>,
+    object: Option<(Repository, JoinHandle<()>)>,
 }
 
 /// What was seen last of another writer to a bucket, and since when it has been as it is.
 #[derive(Default)]
-pub struct Others(Option<(Bytes, Instant)>);
+pub struct LeaseObserver(Option<(Bytes, Instant)>);
 
-impl Others {
+impl LeaseObserver {
     /// Claims the place for one writer.
-    pub async fn claim(&mut self, place: &Place) -> Result<Claim, Failure> {
+    pub async fn claim(&mut self, place: &Repository) -> Result<WriterLock, Failure> {
         if let Some(dir) = place.dir() {
-            return lock(dir).map(|lock| Claim { _lock: Some(lock), object: None });
+            return lock(dir).map(|lock| WriterLock { _lock: Some(lock), object: None });
         }
-        if let Some(seen) = place.note(NAME).await? {
+        if let Some(seen) = place.read_object(NAME).await? {
             let (_, since) = match self.0.take() {
                 Some((before, since)) if before == seen => self.0.insert((before, since)),
                 _ => self.0.insert((seen, Instant::now())),
             };
-            if since.elapsed() < LEFT_BEHIND {
+            if since.elapsed() < LEASE_TIMEOUT {
                 return Err(place.failed(&"another process is writing backups to this destination"));
             }
         }
         let sign = || Some(fastrand::u64(..).to_string());
-        place.set_note(NAME, sign()).await?;
+        place.set_object(NAME, sign()).await?;
         let renewed = place.clone();
         let renewing = tokio::spawn(async move {
             loop {
-                sleep(RENEWAL).await;
+                sleep(RENEWAL_INTERVAL).await;
                 // The writer itself notices when the store is gone for long.
-                let _ = renewed.set_note(NAME, sign()).await;
+                let _ = renewed.set_object(NAME, sign()).await;
             }
         });
-        Ok(Claim { _lock: None, object: Some((place.clone(), renewing)) })
+        Ok(WriterLock { _lock: None, object: Some((place.clone(), renewing)) })
     }
 }
 
-impl Claim {
+impl WriterLock {
     /// Lets the next one in at once.
     pub async fn release(self) {
         if let Some((place, renewing)) = self.object {
             renewing.abort();
             // Otherwise the next one waits until it is known to be left behind.
-            let _ = place.set_note(NAME, None).await;
+            let _ = place.set_object(NAME, None).await;
         }
     }
 }
@@ -88,7 +88,7 @@ fn lock(dir: &Path) -> Result<File, Failure> {
     for entry in std::fs::read_dir(dir).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         let name = entry.file_name();
-        if name.to_string_lossy().split_once('#').is_some_and(|(name, _)| Name::parse(name).is_some()) {
+        if name.to_string_lossy().split_once('#').is_some_and(|(name, _)| BackupName::parse(name).is_some()) {
             std::fs::remove_file(entry.path()).map_err(failed)?;
         }
     }
@@ -118,19 +118,19 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_bucket_has_one_writer_until_that_is_gone() {
-        let (place, mut others) = (Place::in_memory(), Others::default());
-        let first = Others::default().claim(&place).await.ok().unwrap();
+        let (place, mut others) = (Repository::in_memory(), LeaseObserver::default());
+        let first = LeaseObserver::default().claim(&place).await.ok().unwrap();
         for _ in 0..10 {
             assert!(others.claim(&place).await.err().unwrap().text().contains("another process"));
-            sleep(LEFT_BEHIND / 2).await;
+            sleep(LEASE_TIMEOUT / 2).await;
         }
         first.release().await;
         let second = others.claim(&place).await.ok().unwrap();
         // It is killed.
         second.object.unwrap().1.abort();
-        let mut third = Others::default();
+        let mut third = LeaseObserver::default();
         assert!(third.claim(&place).await.is_err());
-        sleep(LEFT_BEHIND).await;
+        sleep(LEASE_TIMEOUT).await;
         assert!(third.claim(&place).await.is_ok());
     }
 }

@@ -9,13 +9,13 @@ use serde_json::{Map, Value};
 use crate::failure::Failure;
 
 /// The line is shorter, in bytes.
-pub const MAX_HEAD_BYTES: u64 = 2048;
+pub const MAX_HEADER_BYTES: u64 = 2048;
 
 /// The first line of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Head(String);
+pub struct BackupHeader(String);
 
-impl Head {
+impl BackupHeader {
     /// The head that `bytes` begin with; none when that is no whole one.
     pub fn of(bytes: &[u8]) -> Option<Self> {
         let end = bytes.iter().position(|&byte| byte == b'\n')?;
@@ -26,7 +26,7 @@ impl Head {
     /// The head of a file.
     pub fn of_file(path: &Path) -> Result<Self, Failure> {
         let mut start = Vec::new();
-        let read = File::open(path).and_then(|file| file.take(MAX_HEAD_BYTES).read_to_end(&mut start));
+        let read = File::open(path).and_then(|file| file.take(MAX_HEADER_BYTES).read_to_end(&mut start));
         read.map_err(|error| Failure::file(path, &error))?;
         Self::of(&start).ok_or_else(|| Failure::file(path, &"the file is not a Holdfast backup"))
     }
@@ -72,14 +72,14 @@ mod tests {
             ("", false),
         ] {
             std::fs::write(&path, content).unwrap();
-            assert_eq!(Head::of_file(&path).is_ok(), is_one, "{content:?}");
+            assert_eq!(BackupHeader::of_file(&path).is_ok(), is_one, "{content:?}");
         }
-        assert!(Head::of_file(&dir.path().join("absent")).is_err());
+        assert!(BackupHeader::of_file(&dir.path().join("absent")).is_err());
     }
 
     #[test]
     fn its_fields_are_found_by_name() {
-        let head = Head::of(b"holdfast-backup 1 cluster=a-b after-index=7 index=9\n").unwrap();
+        let head = BackupHeader::of(b"holdfast-backup 1 cluster=a-b after-index=7 index=9\n").unwrap();
         assert_eq!((head.text("cluster"), head.text("state")), (Some("a-b"), None));
         assert_eq!((head.number("index"), head.number("after-index")), (Some(9), Some(7)));
         assert_eq!(

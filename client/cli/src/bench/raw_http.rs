@@ -7,12 +7,12 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 /// The longest answer that is read: a row or a hold takes far less.
-const MAX_ANSWER_BYTES: usize = 1 << 20;
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 /// An answer usually comes in one piece of this size.
-const PIECE_BYTES: usize = 4096;
+const READ_BUFFER_BYTES: usize = 4096;
 
 /// One connection: to the first node, and to the next one after each failure.
-pub struct Wire {
+pub struct RawConnection {
     nodes: Arc<[String]>,
     at: usize,
     stream: Option<TcpStream>,
@@ -20,7 +20,7 @@ pub struct Wire {
     answer: Vec<u8>,
 }
 
-impl Wire {
+impl RawConnection {
     /// To one of `nodes`, each `host:port`; there is at least one.
     pub fn new(nodes: Arc<[String]>) -> Self {
         Self { nodes, at: 0, stream: None, request: Vec::new(), answer: Vec::new() }
@@ -54,17 +54,17 @@ impl Wire {
 
     /// Sends what stands in `request`. A refusal is told by its code; the connection is kept after it.
     async fn exchange(&mut self) -> Result<(), String> {
-        let answered = self.answered().await;
-        if answered.is_err() {
+        let response = self.round_trip().await;
+        if response.is_err() {
             self.stream = None;
             self.at = (self.at + 1) % self.nodes.len();
         }
-        let (status, body) = answered.map_err(|error| format!("connection: {error}"))?;
+        let (status, body) = response.map_err(|error| format!("connection: {error}"))?;
         if (200..300).contains(&status) { Ok(()) } else { Err(code(status, &self.answer[body..])) }
     }
 
     /// The status of the answer, and where its body starts.
-    async fn answered(&mut self) -> std::io::Result<(u16, usize)> {
+    async fn round_trip(&mut self) -> std::io::Result<(u16, usize)> {
         let stream = match &mut self.stream {
             Some(stream) => stream,
             none => {
@@ -75,15 +75,15 @@ impl Wire {
         };
         stream.write_all(&self.request).await?;
         self.answer.clear();
-        self.answer.reserve(PIECE_BYTES);
+        self.answer.reserve(READ_BUFFER_BYTES);
         loop {
-            if let Some(head) = head(&self.answer).map_err(broken)?
+            if let Some(head) = head(&self.answer).map_err(invalid_data)?
                 && self.answer.len() >= head.body + head.length
             {
                 return Ok((head.status, head.body));
             }
-            if self.answer.len() > MAX_ANSWER_BYTES {
-                return Err(broken("an answer without an end"));
+            if self.answer.len() > MAX_RESPONSE_BYTES {
+                return Err(invalid_data("an answer without an end"));
             }
             if stream.read_buf(&mut self.answer).await? == 0 {
                 return Err(std::io::ErrorKind::UnexpectedEof.into());
@@ -94,14 +94,14 @@ impl Wire {
 
 /// What the head of an answer says.
 #[derive(Debug, PartialEq, Eq)]
-struct Head {
+struct ResponseHead {
     status: u16,
     body: usize,
     length: usize,
 }
 
 /// The head of an answer, once it is there whole.
-fn head(answer: &[u8]) -> Result<Option<Head>, &'static str> {
+fn head(answer: &[u8]) -> Result<Option<ResponseHead>, &'static str> {
     let Some(end) = answer.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(None) };
     let text = std::str::from_utf8(&answer[..end]).map_err(|_| "a head that is no text")?;
     let mut lines = text.split("\r\n");
@@ -110,10 +110,10 @@ fn head(answer: &[u8]) -> Result<Option<Head>, &'static str> {
         let (name, value) = line.split_once(':')?;
         name.eq_ignore_ascii_case("content-length").then(|| value.trim().parse().ok())?
     });
-    Ok(Some(Head { status, body: end + 4, length: length.ok_or("no length")? }))
+    Ok(Some(ResponseHead { status, body: end + 4, length: length.ok_or("no length")? }))
 }
 
-fn broken(what: &'static str) -> std::io::Error {
+fn invalid_data(what: &'static str) -> std::io::Error {
     std::io::Error::new(std::io::ErrorKind::InvalidData, what)
 }
 
@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn a_head_is_read_when_it_is_whole() {
         let text = b"HTTP/1.1 201 Created\r\nContent-Length: 5\r\nx: y\r\n\r\nhello";
-        assert_eq!(head(text), Ok(Some(Head { status: 201, body: text.len() - 5, length: 5 })));
+        assert_eq!(head(text), Ok(Some(ResponseHead { status: 201, body: text.len() - 5, length: 5 })));
         assert_eq!(head(&text[..30]), Ok(None));
         assert!(head(b"HTTP/1.1 201 Created\r\n\r\n").is_err());
         assert!(head(b"nonsense\r\n\r\n").is_err());
@@ -167,7 +167,7 @@ mod tests {
         let done = "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}";
         let refused = "HTTP/1.1 409 Conflict\r\ncontent-length: 21\r\n\r\n{\"code\":\"below_zero\"}";
         let both = [tokio::spawn(serve(first, vec![done, refused])), tokio::spawn(serve(second, vec![done]))];
-        let mut wire = Wire::new(nodes.to_vec().into());
+        let mut wire = RawConnection::new(nodes.to_vec().into());
         assert_eq!(wire.get("/x").await, Ok(()));
         assert_eq!(wire.post("/x", "{}").await, Err("below_zero".to_owned()));
         assert!(wire.get("/x").await.unwrap_err().starts_with("connection: "));

@@ -9,17 +9,17 @@ use holdfast_sdk::api::Row;
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde_json::{Value, json};
 
-use super::baskets::RowName;
-use crate::Done;
+use super::baskets::RowKey;
+use crate::CliResult;
 use crate::failure::Failure;
 use crate::tables::one_row;
 
 /// How many rows that do not balance are told.
-const ROWS_TOLD: usize = 20;
+const MAX_LISTED_ROWS: usize = 20;
 
 /// What the cluster says of the rows, against what the buyers know.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Account {
+pub struct Reconciliation {
     rows: u64,
     opened: u64,
     confirmed: u64,
@@ -28,16 +28,16 @@ pub struct Account {
     wrong: Vec<String>,
 }
 
-impl Account {
+impl Reconciliation {
     /// Looks at every row of the replay.
     pub async fn of(
         client: &Client,
-        opening: &BTreeMap<RowName, u64>,
-        sold: &BTreeMap<RowName, u64>,
+        opening: &BTreeMap<RowKey, u64>,
+        sold: &BTreeMap<RowKey, u64>,
     ) -> Result<Self, Failure> {
         let mut stores: Vec<&StoreId> = opening.keys().map(|(store, _)| store).collect();
         stores.dedup();
-        let mut rows: BTreeMap<RowName, Row> = BTreeMap::new();
+        let mut rows: BTreeMap<RowKey, Row> = BTreeMap::new();
         for store in stores {
             let found: Vec<Row> = client.rows_of_store(store).try_collect().await?;
             rows.extend(found.into_iter().filter_map(|row| {
@@ -49,9 +49,9 @@ impl Account {
     }
 
     fn settle(
-        opening: &BTreeMap<RowName, u64>,
-        sold: &BTreeMap<RowName, u64>,
-        rows: &BTreeMap<RowName, Row>,
+        opening: &BTreeMap<RowKey, u64>,
+        sold: &BTreeMap<RowKey, u64>,
+        rows: &BTreeMap<RowKey, Row>,
     ) -> Self {
         let mut account = Self { confirmed: sold.values().sum(), ..Self::default() };
         for (name, &units) in opening {
@@ -102,11 +102,12 @@ impl Account {
     }
 
     /// Whether it balances.
-    pub fn check(&self) -> Done {
+    pub fn check(&self) -> CliResult {
         if self.wrong.is_empty() {
             return Ok(());
         }
-        let told: Vec<String> = self.wrong.iter().take(ROWS_TOLD).map(|line| format!("\n  {line}")).collect();
+        let told: Vec<String> =
+            self.wrong.iter().take(MAX_LISTED_ROWS).map(|line| format!("\n  {line}")).collect();
         Err(Failure::Check(format!("{} rows do not balance:{}", self.wrong.len(), told.concat())))
     }
 }
@@ -115,7 +116,7 @@ impl Account {
 mod tests {
     use super::*;
 
-    fn name(item: &str) -> RowName {
+    fn name(item: &str) -> RowKey {
         (StoreId::new("S1").unwrap(), ItemId::new(item).unwrap())
     }
 
@@ -129,9 +130,9 @@ mod tests {
         .unwrap()
     }
 
-    fn settled(row: Option<Row>) -> Account {
+    fn settled(row: Option<Row>) -> Reconciliation {
         let rows = row.into_iter().map(|row| (name("A"), row)).collect();
-        Account::settle(&[(name("A"), 10)].into(), &[(name("A"), 4)].into(), &rows)
+        Reconciliation::settle(&[(name("A"), 10)].into(), &[(name("A"), 4)].into(), &rows)
     }
 
     #[test]
@@ -139,7 +140,7 @@ mod tests {
         let account = settled(Some(row("A", 10, 4, 0, 6)));
         assert_eq!(
             account,
-            Account { rows: 1, opened: 10, confirmed: 4, sold: 4, left: 6, wrong: Vec::new() }
+            Reconciliation { rows: 1, opened: 10, confirmed: 4, sold: 4, left: 6, wrong: Vec::new() }
         );
         assert!(account.check().is_ok());
     }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// For its owner alone: backups have the secrets of webhooks.
@@ -15,12 +15,12 @@ pub const SECRET_MODE: u32 = 0o600;
 
 /// A file in the making. It lies beside the one that it becomes, under a name that goes on with `#`, and is gone when it is
 /// dropped.
-pub struct Partial {
+pub struct AtomicFile {
     file: NamedTempFile,
     path: PathBuf,
 }
 
-impl Partial {
+impl AtomicFile {
     /// Begins the file `path`, for those whom `mode` allows.
     pub fn create(path: &Path, mode: u32) -> Result<Self, Failure> {
         let Some(name) = path.file_name() else {
@@ -42,7 +42,7 @@ impl Partial {
     }
 
     /// Gives it its name, durably. What had that name is replaced.
-    pub fn finish(self) -> Done {
+    pub fn finish(self) -> CliResult {
         let Self { file, path } = self;
         let failed = |error: std::io::Error| Failure::file(&path, &error);
         file.as_file().sync_all().map_err(failed)?;
@@ -67,11 +67,11 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
         std::fs::write(&path, "before").unwrap();
-        let broken_off = Partial::create(&path, SECRET_MODE).ok().unwrap();
+        let broken_off = AtomicFile::create(&path, SECRET_MODE).ok().unwrap();
         broken_off.file().write_all(b"aft").unwrap();
         drop(broken_off);
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "before");
-        let whole = Partial::create(&path, SECRET_MODE).ok().unwrap();
+        let whole = AtomicFile::create(&path, SECRET_MODE).ok().unwrap();
         whole.file().write_all(b"after").unwrap();
         whole.finish().ok().unwrap();
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "after");

@@ -9,7 +9,7 @@ use csv::{StringRecord, Trim};
 use indicatif::ProgressBar;
 use serde_json::value::RawValue;
 
-use crate::Done;
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// The first bytes of a gzip file (RFC 1952, section 2.3.1).
@@ -19,15 +19,15 @@ const MAX_LINE_BYTES: u64 = 1 << 20;
 
 /// A file of which some columns are read: CSV with a line of their names first, or a JSON object in each line. A record is one
 /// line: a quote that was left open spoils its own line and does not swallow the rest of the file.
-pub struct Sheet<const N: usize> {
+pub struct InputReader<const N: usize> {
     path: PathBuf,
     reader: Box<dyn BufRead>,
     number: u64,
     names: [&'static str; N],
-    form: Form<N>,
+    form: InputFormat<N>,
 }
 
-enum Form<const N: usize> {
+enum InputFormat<const N: usize> {
     /// Where the columns are.
     Csv([usize; N]),
     /// The first line, until it is given.
@@ -35,7 +35,7 @@ enum Form<const N: usize> {
 }
 
 /// A line of a sheet.
-pub struct SheetLine<const N: usize> {
+pub struct InputLine<const N: usize> {
     /// Its number in the file, from 1.
     pub number: u64,
     /// The columns that are read, or why they cannot be.
@@ -44,19 +44,20 @@ pub struct SheetLine<const N: usize> {
     pub text: String,
 }
 
-impl<const N: usize> Sheet<N> {
+impl<const N: usize> InputReader<N> {
     /// Opens a file that must have columns of these names; `bar` follows the bytes that are read of it.
     ///
     /// # Errors
     /// When it cannot be read, or a column is missing.
     pub fn open(path: &Path, names: [&'static str; N], bar: &ProgressBar) -> Result<Self, Failure> {
-        let reader = unpacked(path, bar).map_err(|error| Failure::file(path, &error))?;
-        let mut sheet = Self { path: path.to_owned(), reader, number: 0, names, form: Form::Json(None) };
+        let reader = open_decompressed(path, bar).map_err(|error| Failure::file(path, &error))?;
+        let mut sheet =
+            Self { path: path.to_owned(), reader, number: 0, names, form: InputFormat::Json(None) };
         let first = sheet.next_text()?.ok_or_else(|| Failure::file(path, &"the file is empty"))?;
         let first = first.map_err(|reason| Failure::file(path, &reason))?;
         let first = first.trim_start_matches('\u{feff}');
         if first.trim_start().starts_with('{') {
-            sheet.form = Form::Json(Some(first.to_owned()));
+            sheet.form = InputFormat::Json(Some(first.to_owned()));
             return Ok(sheet);
         }
         let header = split(first).map_err(|reason| Failure::file(path, &reason))?;
@@ -65,7 +66,7 @@ impl<const N: usize> Sheet<N> {
             let found = header.iter().position(|column| column == *name);
             *place = found.ok_or_else(|| Failure::file(path, &format!("the header has no column {name}")))?;
         }
-        sheet.form = Form::Csv(places);
+        sheet.form = InputFormat::Csv(places);
         Ok(sheet)
     }
 
@@ -73,8 +74,8 @@ impl<const N: usize> Sheet<N> {
     ///
     /// # Errors
     /// When the file cannot be read any further.
-    pub fn next_line(&mut self) -> Result<Option<SheetLine<N>>, Failure> {
-        let first = if let Form::Json(first) = &mut self.form { first.take() } else { None };
+    pub fn next_line(&mut self) -> Result<Option<InputLine<N>>, Failure> {
+        let first = if let InputFormat::Json(first) = &mut self.form { first.take() } else { None };
         let text = match first {
             Some(first) => Some(Ok(first)),
             None => self.next_text()?,
@@ -84,7 +85,7 @@ impl<const N: usize> Sheet<N> {
             Some(Err(reason)) => (Err(reason), String::new()),
             None => return Ok(None),
         };
-        Ok(Some(SheetLine { number: self.number, fields, text }))
+        Ok(Some(InputLine { number: self.number, fields, text }))
     }
 
     /// The next line that is not empty, or why it is no text.
@@ -112,14 +113,14 @@ impl<const N: usize> Sheet<N> {
 
     fn fields(&self, text: &str) -> Result<[String; N], String> {
         let found = match &self.form {
-            Form::Csv(places) => {
+            InputFormat::Csv(places) => {
                 let record = split(text)?;
                 places.map(|place| record.get(place).map(str::to_owned))
             }
-            Form::Json(_) => {
+            InputFormat::Json(_) => {
                 let object: BTreeMap<String, &RawValue> = serde_json::from_str(text)
                     .map_err(|error| format!("the line is not a JSON object: {error}"))?;
-                self.names.map(|name| object.get(name).and_then(|value| plain(value.get())))
+                self.names.map(|name| object.get(name).and_then(|value| json_to_field(value.get())))
             }
         };
         let mut fields = [const { String::new() }; N];
@@ -131,7 +132,7 @@ impl<const N: usize> Sheet<N> {
 }
 
 /// A JSON value as CSV would have it; none when there is none.
-fn plain(json: &str) -> Option<String> {
+fn json_to_field(json: &str) -> Option<String> {
     (json != "null").then(|| serde_json::from_str(json).unwrap_or_else(|_| json.to_owned()))
 }
 
@@ -155,7 +156,7 @@ fn split(text: &str) -> Result<StringRecord, String> {
 }
 
 /// The bytes of a file, unpacked when it is gzipped.
-fn unpacked(path: &Path, bar: &ProgressBar) -> std::io::Result<Box<dyn BufRead>> {
+fn open_decompressed(path: &Path, bar: &ProgressBar) -> std::io::Result<Box<dyn BufRead>> {
     let file = File::open(path)?;
     bar.set_length(file.metadata()?.len());
     let mut reader = BufReader::new(bar.wrap_read(file));
@@ -184,13 +185,13 @@ impl Rejects {
     }
 
     /// Tells of a line.
-    pub fn add(&mut self, line: u64, reason: &str, record: &str) -> Done {
+    pub fn add(&mut self, line: u64, reason: &str, record: &str) -> CliResult {
         self.count += 1;
         self.write([&line.to_string(), reason, record])
     }
 
     /// Gives everything so far to the system.
-    pub fn flush(&mut self) -> Done {
+    pub fn flush(&mut self) -> CliResult {
         self.csv.flush().map_err(|error| Failure::file(&self.path, &error))
     }
 
@@ -204,7 +205,7 @@ impl Rejects {
         &self.path
     }
 
-    fn write(&mut self, fields: [&str; 3]) -> Done {
+    fn write(&mut self, fields: [&str; 3]) -> CliResult {
         self.csv.write_record(fields).map_err(|error| Failure::file(&self.path, &error))
     }
 }
@@ -217,14 +218,14 @@ mod tests {
 
     const TEXT: &str = "a,b,c\r\n1, 2 ,3\r\n\r\n4\r\n\"x,y\",5,6\r\n\"x,7,8\r\n9,\"\"\"1\"\"\",0";
 
-    fn sheet(bytes: &[u8]) -> Result<Sheet<2>, Failure> {
+    fn sheet(bytes: &[u8]) -> Result<InputReader<2>, Failure> {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("sheet");
         std::fs::write(&path, bytes).unwrap();
-        Sheet::open(&path, ["b", "a"], &ProgressBar::hidden())
+        InputReader::open(&path, ["b", "a"], &ProgressBar::hidden())
     }
 
-    fn lines(mut sheet: Sheet<2>) -> Vec<(u64, Result<[String; 2], String>)> {
+    fn lines(mut sheet: InputReader<2>) -> Vec<(u64, Result<[String; 2], String>)> {
         let mut lines = Vec::new();
         while let Some(line) = sheet.next_line().map_err(|failure| failure.text()).unwrap() {
             lines.push((line.number, line.fields));

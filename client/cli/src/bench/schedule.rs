@@ -12,7 +12,7 @@ use crate::tables::{histogram, record};
 
 /// After a failure a connection pauses: while nobody leads, requests fail at once, and sent as fast as that they would take the cores
 /// from whoever is to be elected.
-const AFTER_FAILURE: Duration = Duration::from_millis(1);
+const FAILURE_BACKOFF: Duration = Duration::from_millis(1);
 
 /// Where a connection's requests come from.
 pub trait Requests: Send {
@@ -21,7 +21,7 @@ pub trait Requests: Send {
 }
 
 /// The times of a run, which its connections share.
-pub struct Pace {
+pub struct LoadSchedule {
     started: Instant,
     end: Instant,
     /// Requests a second in an open loop; none in a closed one.
@@ -30,14 +30,14 @@ pub struct Pace {
 }
 
 /// What connections have seen.
-pub struct Seen {
+pub struct Measurements {
     /// Latencies in microseconds.
     pub micros: Histogram<u64>,
     /// How often a request failed, by reason.
     pub failed: BTreeMap<String, u64>,
 }
 
-impl Pace {
+impl LoadSchedule {
     /// A run that starts now.
     pub fn new(rate: Option<f64>, lasts: Duration) -> Self {
         let started = Instant::now();
@@ -64,8 +64,8 @@ impl Pace {
 
     /// Sends requests, one after another, until the run is over. The latency of each counts from when it was to start: one
     /// that waited because those before it took too long has that wait in it.
-    pub async fn connection(self: Arc<Self>, mut requests: impl Requests) -> Seen {
-        let mut seen = Seen::default();
+    pub async fn connection(self: Arc<Self>, mut requests: impl Requests) -> Measurements {
+        let mut seen = Measurements::default();
         while let Some(due) = self.next() {
             // To sleep takes up to a millisecond even when the time has come.
             if due > Instant::now() {
@@ -75,7 +75,7 @@ impl Pace {
                 Ok(()) => record(&mut seen.micros, due.elapsed()),
                 Err(why) => {
                     *seen.failed.entry(why).or_default() += 1;
-                    sleep(AFTER_FAILURE).await;
+                    sleep(FAILURE_BACKOFF).await;
                 }
             }
         }
@@ -83,13 +83,13 @@ impl Pace {
     }
 }
 
-impl Default for Seen {
+impl Default for Measurements {
     fn default() -> Self {
         Self { micros: histogram(), failed: BTreeMap::new() }
     }
 }
 
-impl Seen {
+impl Measurements {
     /// Adds what another connection has seen.
     pub fn add(&mut self, other: Self) {
         self.micros.add(other.micros).expect("histograms of one kind add up");
@@ -118,8 +118,8 @@ mod tests {
         }
     }
 
-    async fn run(rate: Option<f64>, stall: Duration) -> Seen {
-        let pace = Arc::new(Pace::new(rate, Duration::from_secs(1)));
+    async fn run(rate: Option<f64>, stall: Duration) -> Measurements {
+        let pace = Arc::new(LoadSchedule::new(rate, Duration::from_secs(1)));
         pace.connection(Server { answered: 0, stall }).await
     }
 
@@ -150,20 +150,20 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_closed_loop_does_not_wait_between_requests() {
-        let pace = Arc::new(Pace::new(None, Duration::from_secs(1)));
+        let pace = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
         assert_eq!(pace.connection(Quick(Ok(()))).await.micros.len(), 4000);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_connection_pauses_after_a_failure() {
-        let pace = Arc::new(Pace::new(None, Duration::from_secs(1)));
+        let pace = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
         let failed = pace.connection(Quick(Err("nobody leads".to_owned()))).await.failed["nobody leads"];
         assert!((1..=1000).contains(&failed), "{failed}");
     }
 
     #[tokio::test(start_paused = true)]
     async fn connections_share_the_rate() {
-        let pace = Arc::new(Pace::new(Some(50.0), Duration::from_secs(1)));
+        let pace = Arc::new(LoadSchedule::new(Some(50.0), Duration::from_secs(1)));
         let server = || Server { answered: 0, stall: Duration::from_millis(1) };
         let (mut one, other) =
             tokio::join!(pace.clone().connection(server()), pace.clone().connection(server()));

@@ -13,45 +13,45 @@ use object_store::local::LocalFileSystem;
 use object_store::path::Path as Key;
 use object_store::{MultipartUpload, ObjectStore, ObjectStoreExt};
 
+use super::atomic_file::{AtomicFile, SECRET_MODE, dir_of};
 use super::bucket;
-use super::copies::Copies;
-use super::head::{Head, MAX_HEAD_BYTES};
-use super::names::{Chain, Name, chains, cut_off};
-use super::partial::{Partial, SECRET_MODE, dir_of};
-use crate::Done;
+use super::copies::TempCopies;
+use super::header::{BackupHeader, MAX_HEADER_BYTES};
+use super::names::{BackupName, Chain, chains, orphans};
+use crate::CliResult;
 use crate::failure::Failure;
 
 /// What the name of a bucket begins with.
-const BUCKET: &str = "s3://";
+const S3_SCHEME: &str = "s3://";
 
 /// Backups are written in parts of so many bytes, one at a time. A bucket takes 10,000 of them, all but the last alike.
 const PART_BYTES: usize = 16 << 20;
 
 /// A place for backups. Cheap to clone: a handle.
 #[derive(Debug, Clone)]
-pub struct Place {
+pub struct Repository {
     text: String,
     store: Arc<dyn ObjectStore>,
     dir: Option<PathBuf>,
     /// The last backup that counts; all do when there is none.
-    last: Option<Name>,
+    last: Option<BackupName>,
     /// It is for one command, which does not listen for signals itself.
     is_for_once: bool,
 }
 
 /// Backups as files, in place or as copies that go with this.
-pub struct Files {
+pub struct LocalFiles {
     /// Where they are.
     pub paths: Vec<PathBuf>,
-    _copies: Option<Copies>,
+    _copies: Option<TempCopies>,
 }
 
-impl Place {
+impl Repository {
     /// The place that `text` names: `s3://BUCKET/PREFIX`, or a directory, which must be there: where it is missing a disk may
     /// be, too.
     pub fn open(text: &str) -> Result<Self, Failure> {
         let failed = |error: object_store::Error| Failure::Usage(format!("{text}: {error}"));
-        let (store, dir): (Arc<dyn ObjectStore>, _) = if text.starts_with(BUCKET) {
+        let (store, dir): (Arc<dyn ObjectStore>, _) = if text.starts_with(S3_SCHEME) {
             (Arc::new(bucket::open(text).map_err(failed)?), None)
         } else {
             let files = LocalFileSystem::new_with_prefix(text).map_err(failed)?;
@@ -62,12 +62,12 @@ impl Place {
 
     /// The place that is named instead of files; none when files are. One of its backups may be named, too: then it is the
     /// place as it was when that one was the newest.
-    pub fn instead_of(files: &[PathBuf]) -> Result<Option<Self>, Failure> {
+    pub fn from_paths(files: &[PathBuf]) -> Result<Option<Self>, Failure> {
         let [only] = files else { return Ok(None) };
-        let last = only.file_name().and_then(|name| Name::parse(name.to_str()?));
+        let last = only.file_name().and_then(|name| BackupName::parse(name.to_str()?));
         let place = if last.is_some() { dir_of(only) } else { only.as_path() };
         let text = place.to_string_lossy();
-        if !place.is_dir() && !text.starts_with(BUCKET) {
+        if !place.is_dir() && !text.starts_with(S3_SCHEME) {
             return Ok(None);
         }
         Ok(Some(Self { last, is_for_once: true, ..Self::open(&text)? }))
@@ -96,10 +96,10 @@ impl Place {
     }
 
     /// All backups, in their order.
-    pub async fn names(&self) -> Result<Vec<Name>, Failure> {
+    pub async fn names(&self) -> Result<Vec<BackupName>, Failure> {
         let listed = self.store.list_with_delimiter(None).await.map_err(|error| self.failed(&error))?;
-        let names = listed.objects.iter().filter_map(|object| Name::parse(object.location.filename()?));
-        let mut names: Vec<Name> = names.collect();
+        let names = listed.objects.iter().filter_map(|object| BackupName::parse(object.location.filename()?));
+        let mut names: Vec<BackupName> = names.collect();
         names.sort_by_key(|name| name.number);
         if let Some(last) = &self.last {
             if !names.contains(last) {
@@ -111,18 +111,18 @@ impl Place {
     }
 
     /// The head of a backup; none when it has none.
-    pub async fn head(&self, name: &Name) -> Result<Option<Head>, Failure> {
-        let start = self.store.get_range(&key(name), 0..MAX_HEAD_BYTES).await;
-        Ok(Head::of(&start.map_err(|error| self.failed(&error))?))
+    pub async fn head(&self, name: &BackupName) -> Result<Option<BackupHeader>, Failure> {
+        let start = self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await;
+        Ok(BackupHeader::of(&start.map_err(|error| self.failed(&error))?))
     }
 
     /// The newest chain, or the first whose end `reaches` the moment that is wanted. When several clusters have written here,
     /// or one that is missing keeps the newest backups from being used, it must be named what is wanted.
-    pub async fn chain(&self, reaches: impl Fn(&Head) -> bool) -> Result<Chain, Failure> {
+    pub async fn chain(&self, reaches: impl Fn(&BackupHeader) -> bool) -> Result<Chain, Failure> {
         let names = self.names().await?;
         let clusters = self.newest(&names).await?;
         if clusters.len() > 1 && !self.is_named() {
-            return Err(self.several(&clusters));
+            return Err(self.ambiguous_cluster(&clusters));
         }
         let mut all = chains(&names);
         let mut found = all.pop().ok_or_else(|| self.failed(&"no backups found"))?;
@@ -141,7 +141,7 @@ impl Place {
     }
 
     /// The newest chain of each cluster. What is damaged counts as of one more.
-    pub async fn newest(&self, names: &[Name]) -> Result<BTreeMap<Option<String>, Chain>, Failure> {
+    pub async fn newest(&self, names: &[BackupName]) -> Result<BTreeMap<Option<String>, Chain>, Failure> {
         let mut newest = BTreeMap::new();
         for chain in chains(names) {
             let Some(last) = chain.last() else { continue };
@@ -152,7 +152,7 @@ impl Place {
     }
 
     /// That it must be said which cluster is meant, and how.
-    fn several(&self, clusters: &BTreeMap<Option<String>, Chain>) -> Failure {
+    fn ambiguous_cluster(&self, clusters: &BTreeMap<Option<String>, Chain>) -> Failure {
         let last = |(cluster, chain): (&Option<String>, &Chain)| {
             let cluster = cluster.as_deref().unwrap_or("?");
             Some(format!("{} of cluster {cluster}", self.path_of(chain.last()?)))
@@ -163,9 +163,9 @@ impl Place {
     }
 
     /// Whether nothing was made after the newest chain that cannot be used.
-    fn check_end(&self, newest: &[Name], names: &[Name]) -> Done {
+    fn check_end(&self, newest: &[BackupName], names: &[BackupName]) -> CliResult {
         let Some(last) = newest.last() else { return Ok(()) };
-        match cut_off(names).into_iter().find(|name| name.number > last.number) {
+        match orphans(names).into_iter().find(|name| name.number > last.number) {
             None => Ok(()),
             Some(lost) => Err(self.failed(&format!(
                 "a backup is missing before {lost}; to ignore the backups after the gap, specify the last usable one: {}",
@@ -175,11 +175,11 @@ impl Place {
     }
 
     /// How a backup is named together with its place.
-    fn path_of(&self, name: &Name) -> String {
+    fn path_of(&self, name: &BackupName) -> String {
         format!("{}/{name}", self.text.trim_end_matches('/'))
     }
 
-    async fn end_of(&self, chain: &Chain) -> Result<Head, Failure> {
+    async fn end_of(&self, chain: &Chain) -> Result<BackupHeader, Failure> {
         let last = chain.last().ok_or_else(|| self.failed(&"no backups found"))?;
         self.head(last).await?.ok_or_else(|| self.failed(&format!("{last} is not a Holdfast backup")))
     }
@@ -187,12 +187,12 @@ impl Place {
     /// Writes a backup of its parts. It is there when all of them are, and not before. Returns its size in bytes.
     pub async fn write(
         &self,
-        name: &Name,
+        name: &BackupName,
         parts: impl Stream<Item = Result<Bytes, Failure>>,
     ) -> Result<u64, Failure> {
         if let Some(dir) = &self.dir {
             let path = dir.join(name.to_string());
-            let file = Partial::create(&path, SECRET_MODE)?;
+            let file = AtomicFile::create(&path, SECRET_MODE)?;
             let size = save(parts, &path, file.file()).await?;
             return file.finish().map(|()| size);
         }
@@ -210,7 +210,7 @@ impl Place {
         written.map(|()| size)
     }
 
-    async fn upload(&self, mut copy: &File, upload: &mut dyn MultipartUpload) -> Done {
+    async fn upload(&self, mut copy: &File, upload: &mut dyn MultipartUpload) -> CliResult {
         let failed = |error: object_store::Error| self.failed(&error);
         let unread = |error: std::io::Error| Failure::file(&std::env::temp_dir(), &error);
         copy.rewind().map_err(unread)?;
@@ -226,17 +226,17 @@ impl Place {
     }
 
     /// Removes a backup.
-    pub async fn remove(&self, name: &Name) -> Done {
+    pub async fn remove(&self, name: &BackupName) -> CliResult {
         self.store.delete(&key(name)).await.map_err(|error| self.failed(&error))
     }
 
     /// Backups as files that other programs can read: those of a bucket are copied into a temporary directory.
-    pub async fn files(&self, names: &[Name]) -> Result<Files, Failure> {
+    pub async fn files(&self, names: &[BackupName]) -> Result<LocalFiles, Failure> {
         if let Some(dir) = &self.dir {
             let paths = names.iter().map(|name| dir.join(name.to_string())).collect();
-            return Ok(Files { paths, _copies: None });
+            return Ok(LocalFiles { paths, _copies: None });
         }
-        let mut copies = Copies::new()?;
+        let mut copies = TempCopies::new()?;
         if self.is_for_once {
             copies.remove_on_signal()?;
         }
@@ -248,11 +248,11 @@ impl Place {
             save(found.into_stream().map_err(|error| self.failed(&error)), &path, &file).await?;
             paths.push(path);
         }
-        Ok(Files { paths, _copies: Some(copies) })
+        Ok(LocalFiles { paths, _copies: Some(copies) })
     }
 
     /// A small object beside the backups; none when it is not there.
-    pub async fn note(&self, name: &str) -> Result<Option<Bytes>, Failure> {
+    pub async fn read_object(&self, name: &str) -> Result<Option<Bytes>, Failure> {
         let read = async { self.store.get(&name.into()).await?.bytes().await };
         match read.await {
             Ok(text) => Ok(Some(text)),
@@ -262,7 +262,7 @@ impl Place {
     }
 
     /// Writes such an object, or removes it.
-    pub async fn set_note(&self, name: &str, text: Option<String>) -> Done {
+    pub async fn set_object(&self, name: &str, text: Option<String>) -> CliResult {
         let done = match text {
             Some(text) => self.store.put(&name.into(), text.into()).await.map(drop),
             None => self.store.delete(&name.into()).await,
@@ -271,7 +271,7 @@ impl Place {
     }
 }
 
-impl From<Vec<PathBuf>> for Files {
+impl From<Vec<PathBuf>> for LocalFiles {
     fn from(paths: Vec<PathBuf>) -> Self {
         Self { paths, _copies: None }
     }
@@ -297,7 +297,7 @@ pub fn now() -> UtcMillis {
     UtcMillis(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
 }
 
-fn key(name: &Name) -> Key {
+fn key(name: &BackupName) -> Key {
     name.to_string().into()
 }
 
@@ -315,11 +315,11 @@ mod tests {
 
     const HEAD: &str = "holdfast-backup 1 cluster=a index=7 seq=9\n";
 
-    fn name(number: u64) -> Name {
-        Name::new(number, UtcMillis(0), &Head::of(HEAD.as_bytes()).unwrap()).unwrap()
+    fn name(number: u64) -> BackupName {
+        BackupName::new(number, UtcMillis(0), &BackupHeader::of(HEAD.as_bytes()).unwrap()).unwrap()
     }
 
-    async fn keeps_what_is_whole(place: &Place) {
+    async fn keeps_what_is_whole(place: &Repository) {
         let parts = |count: usize| stream::iter((0..count).map(|_| Ok(Bytes::from(HEAD.repeat(1000)))));
         // More than one part of an upload.
         let count = PART_BYTES / (HEAD.len() * 1000) + 2;
@@ -337,16 +337,16 @@ mod tests {
 
     #[tokio::test]
     async fn only_a_whole_backup_is_there() {
-        keeps_what_is_whole(&Place::in_memory()).await;
+        keeps_what_is_whole(&Repository::in_memory()).await;
         let dir = tempfile::tempdir().unwrap();
-        keeps_what_is_whole(&Place::open(dir.path().to_str().unwrap()).ok().unwrap()).await;
+        keeps_what_is_whole(&Repository::open(dir.path().to_str().unwrap()).ok().unwrap()).await;
         assert_eq!(std::fs::read_dir(dir.path()).unwrap().count(), 0, "nothing is left over");
     }
 
     #[tokio::test]
     async fn only_their_owner_reads_backups() {
         let dir = tempfile::tempdir().unwrap();
-        for place in [Place::in_memory(), Place::open(dir.path().to_str().unwrap()).ok().unwrap()] {
+        for place in [Repository::in_memory(), Repository::open(dir.path().to_str().unwrap()).ok().unwrap()] {
             place.write(&name(1), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
             let files = place.files(&[name(1)]).await.ok().unwrap();
             let of_others = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o077;
@@ -358,7 +358,7 @@ mod tests {
     async fn a_node_does_not_wait_for_a_slow_bucket() {
         let slow = ThrottleConfig { wait_put_per_call: Duration::from_secs(60), ..ThrottleConfig::default() };
         let store = Arc::new(ThrottledStore::new(InMemory::new(), slow));
-        let (place, begun) = (Place { store, ..Place::in_memory() }, Instant::now());
+        let (place, begun) = (Repository { store, ..Repository::in_memory() }, Instant::now());
         let parts = stream::iter(0..2).map(|_| {
             if begun.elapsed().is_zero() {
                 Ok(Bytes::from(vec![0_u8; PART_BYTES]))
@@ -370,11 +370,12 @@ mod tests {
     }
 
     /// A place with full backups, each up to a record of a cluster.
-    async fn written(backups: &[(u64, &str, u64)]) -> Place {
-        let place = Place::in_memory();
+    async fn written(backups: &[(u64, &str, u64)]) -> Repository {
+        let place = Repository::in_memory();
         for (number, cluster, seq) in backups {
             let head = format!("holdfast-backup 1 cluster={cluster} index={seq} seq={seq}\n");
-            let name = Name::new(*number, UtcMillis(0), &Head::of(head.as_bytes()).unwrap()).unwrap();
+            let name =
+                BackupName::new(*number, UtcMillis(0), &BackupHeader::of(head.as_bytes()).unwrap()).unwrap();
             place.write(&name, stream::iter([Ok(head.into())])).await.ok().unwrap();
         }
         place
@@ -403,7 +404,7 @@ mod tests {
             newest.into_values().collect::<Vec<_>>(),
             [vec![names[1].clone()], vec![names[3].clone()]]
         );
-        let named = Place { last: Some(names[1].clone()), ..place };
+        let named = Repository { last: Some(names[1].clone()), ..place };
         assert_eq!(named.chain(|_| false).await.ok().unwrap(), [names[1].clone()]);
         assert_eq!(named.chain(|_| true).await.ok().unwrap(), [names[0].clone()]);
     }
@@ -411,11 +412,11 @@ mod tests {
     #[tokio::test]
     async fn a_backup_stands_for_the_place_as_it_was_then() {
         let dir = tempfile::tempdir().unwrap();
-        let place = Place::open(dir.path().to_str().unwrap()).ok().unwrap();
+        let place = Repository::open(dir.path().to_str().unwrap()).ok().unwrap();
         for number in 1..4 {
             place.write(&name(number), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
         }
-        let of = |file: String| Place::instead_of(&[dir.path().join(file)]).ok().unwrap();
+        let of = |file: String| Repository::from_paths(&[dir.path().join(file)]).ok().unwrap();
         let then = of(name(2).to_string()).unwrap();
         assert_eq!(then.names().await.ok().unwrap(), [name(1), name(2)]);
         let absent = of(name(9).to_string()).unwrap();

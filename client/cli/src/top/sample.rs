@@ -8,18 +8,18 @@ use holdfast_sdk::{Client, Relay};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::status::{Asked, ask_all};
+use crate::status::{NodeResponse, fetch_statuses};
 
 /// A look does not wait longer for a part of it.
-const PATIENCE: Duration = Duration::from_secs(2);
+const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The most of each list that is asked for: more than any screen has room for.
-const LISTED: u64 = 50;
+const LIST_LIMIT: u64 = 50;
 
 /// What a look at the cluster found. What could not be had is none.
-pub struct Seen {
+pub struct ClusterSample {
     /// Each endpoint, and what it said of itself.
-    pub nodes: Vec<Asked<Status>>,
+    pub nodes: Vec<NodeResponse<Status>>,
     /// Open holds, the earliest deadline first.
     pub holds: Option<HoldList>,
     /// What was refused.
@@ -32,23 +32,23 @@ pub struct Seen {
     pub records: Vec<Record>,
 }
 
-impl Seen {
+impl ClusterSample {
     /// Looks.
-    pub async fn look(client: &Client) -> Self {
-        let nodes = ask_all(client).await;
-        let after = last_seq(&nodes).unwrap_or_default().saturating_sub(LISTED);
+    pub async fn fetch(client: &Client) -> Self {
+        let nodes = fetch_statuses(client).await;
+        let after = last_seq(&nodes).unwrap_or_default().saturating_sub(LIST_LIMIT);
         let (holds, refusals, letters) = (
-            format!("/holds?limit={LISTED}&consistency=local"),
-            format!("/refusals?limit={LISTED}"),
-            format!("/dead-letters?limit={LISTED}&consistency=local"),
+            format!("/holds?limit={LIST_LIMIT}&consistency=local"),
+            format!("/refusals?limit={LIST_LIMIT}"),
+            format!("/dead-letters?limit={LIST_LIMIT}&consistency=local"),
         );
-        let movements = format!("/movements?after={after}&limit={LISTED}&consistency=local");
+        let movements = format!("/movements?after={after}&limit={LIST_LIMIT}&consistency=local");
         let (holds, refusals, stores, letters, page) = join!(
-            ask(client, holds),
-            ask(client, refusals),
-            ask(client, "/stores?limit=10000".to_owned()),
-            ask(client, letters),
-            ask::<MovementPage>(client, movements),
+            get_json(client, holds),
+            get_json(client, refusals),
+            get_json(client, "/stores?limit=10000".to_owned()),
+            get_json(client, letters),
+            get_json::<MovementPage>(client, movements),
         );
         let mut records = page.map(|page| page.movements).unwrap_or_default();
         records.reverse();
@@ -73,11 +73,11 @@ impl Seen {
     }
 }
 
-fn last_seq(nodes: &[Asked<Status>]) -> Option<u64> {
+fn last_seq(nodes: &[NodeResponse<Status>]) -> Option<u64> {
     nodes.iter().filter_map(|(_, status)| Some(status.as_ref().ok()?.applied_seq)).max()
 }
 
-async fn ask<T: DeserializeOwned>(client: &Client, path: String) -> Option<T> {
-    let answer = client.relay(&Relay::get(path, PATIENCE)).await.ok()?;
+async fn get_json<T: DeserializeOwned>(client: &Client, path: String) -> Option<T> {
+    let answer = client.relay(&Relay::get(path, FETCH_TIMEOUT)).await.ok()?;
     (answer.status == 200).then(|| serde_json::from_slice(&answer.body).ok()).flatten()
 }
