@@ -1,4 +1,5 @@
-//! `holdfast audit`: the six invariants on every node, and whether the nodes have come to the same state.
+//! `holdfast audit`: checks the six invariants on every node and that the nodes have converged on the same state. `replay` and
+//! `cluster wait` reuse these checks.
 
 use std::time::{Duration, Instant};
 
@@ -15,17 +16,17 @@ use crate::output::Output;
 use crate::status::{NodeResponse, fetch_statuses, short_digest};
 use crate::tables::{numbers, table};
 
-/// Between two looks at whether the nodes agree.
+/// How often the nodes are polled while waiting for them to converge.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// How many violations are told one by one.
+/// The maximum number of violations listed in the error message.
 const MAX_LISTED_VIOLATIONS: usize = 20;
-/// What each invariant is about, by its number.
+/// The number and column heading of each invariant.
 const INVARIANTS: [(u8, &str); 6] =
     [(1, "1 sums"), (2, "2 reserved"), (3, "3 holds"), (4, "4 ledger"), (5, "5 keys"), (6, "6 orders")];
-/// The invariant that needs the ledger from its beginning.
+/// The invariant that can only be checked against an untrimmed ledger.
 const LEDGER: u8 = 4;
 
-/// Checks the invariants on every node, and compares the nodes' digests.
+/// Arguments of `holdfast audit`.
 #[derive(Debug, Args)]
 pub struct AuditArgs {
     /// Maximum seconds to wait for all nodes to reach the same applied index, which may not happen while writes continue
@@ -33,18 +34,17 @@ pub struct AuditArgs {
     within: u64,
 }
 
-/// Where nodes agree.
+/// The state on which the nodes have converged.
 pub struct Agreement {
-    /// How many nodes.
+    /// The number of nodes that responded.
     pub nodes: usize,
-    /// The last log index that they have applied.
+    /// The last log index that all of them have applied.
     pub applied_index: u64,
     /// The digest of their state.
     pub digest: String,
 }
 
 impl AuditArgs {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let nodes = client.endpoints().len();
         let agreed = agree(client, nodes, self.within).await;
@@ -59,7 +59,7 @@ impl AuditArgs {
     }
 }
 
-/// Runs the audit on every node.
+/// Runs the audit on all endpoints concurrently.
 pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
     let audit = |endpoint: &String| {
         let endpoint = endpoint.clone();
@@ -71,10 +71,10 @@ pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
     join_all(client.endpoints().iter().map(audit)).await
 }
 
-/// Waits until at least `nodes` nodes answer and all that do have applied the same entries.
+/// Waits until at least `nodes` nodes respond and all responding nodes have the same applied index.
 ///
 /// # Errors
-/// When they have not within so many seconds, or have and their digests differ.
+/// Fails if that does not happen in `within` seconds, or if the nodes' digests differ at that index.
 pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreement, Failure> {
     let deadline = Instant::now() + Duration::from_secs(within);
     loop {
@@ -100,7 +100,7 @@ pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreeme
     }
 }
 
-/// What audits found, for programs.
+/// Returns the audit results as JSON.
 pub fn value(audited: &[NodeResponse<Audit>], agreed: Option<&Agreement>) -> Value {
     let nodes = audited.iter().map(|(endpoint, audit)| match audit {
         Ok(audit) => json!({"endpoint": endpoint, "audit": audit}),
@@ -112,7 +112,7 @@ pub fn value(audited: &[NodeResponse<Audit>], agreed: Option<&Agreement>) -> Val
     json!({"nodes": nodes.collect::<Vec<Value>>(), "agreed": agreed})
 }
 
-/// Prints what audits found, for people.
+/// Prints the audit results as a table.
 pub fn show(out: &Output, audited: &[NodeResponse<Audit>], agreed: Option<&Agreement>) -> CliResult {
     out.line(&audit_table(audited).to_string())?;
     match agreed {
@@ -123,7 +123,8 @@ pub fn show(out: &Output, audited: &[NodeResponse<Audit>], agreed: Option<&Agree
     }
 }
 
-/// Whether enough nodes were audited and every invariant holds on each.
+/// Fails if an invariant is violated, if two nodes' stock differs at the same sequence number, or if fewer than `at_least` nodes
+/// were audited.
 pub fn check(audited: &[NodeResponse<Audit>], at_least: usize) -> CliResult {
     let found: Vec<&Audit> = audited.iter().filter_map(|(_, audit)| audit.as_ref().ok()).collect();
     let violations: Vec<_> = found.iter().flat_map(|audit| &audit.violations).collect();

@@ -1,4 +1,4 @@
-//! `holdfast cert`: certificates to try TLS with.
+//! `holdfast cert`: generates CAs and certificates for trying out TLS on a development cluster.
 
 use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
@@ -16,17 +16,17 @@ use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 
-/// Where certificates and authorities are by name: as the processes look for them.
+/// The file names that nodes and services expect in a certificate directory.
 const CERTIFICATE: &str = "tls.crt";
 const KEY: &str = "tls.key";
 const AUTHORITY: &str = "ca.crt";
 
-/// Readable for its owner alone.
+/// Owner-only access for files.
 const SECRET_MODE: u32 = 0o600;
-/// The same for a directory.
+/// Owner-only access for directories.
 const SECRET_DIR_MODE: u32 = 0o700;
 
-/// What can be done about certificates.
+/// Subcommands of `holdfast cert`.
 #[derive(Debug, Subcommand)]
 pub enum CertCommand {
     /// Generate CAs and certificates for a development cluster
@@ -37,7 +37,7 @@ pub enum CertCommand {
     Dev(Dev),
 }
 
-/// How to make them.
+/// Arguments of `holdfast cert dev`.
 #[derive(Debug, Args)]
 pub struct Dev {
     /// Output directory. It must not contain certificates yet
@@ -49,7 +49,6 @@ pub struct Dev {
 }
 
 impl CertCommand {
-    /// Does it.
     pub fn run(self, out: &Output) -> CliResult {
         match self {
             Self::Dev(dev) => dev.run(out),
@@ -76,7 +75,7 @@ impl Dev {
     }
 }
 
-/// Makes an authority and one certificate of it in `dir`.
+/// Generates a CA and one certificate signed by it, and writes them to `dir`.
 fn make(dir: &Path, name: &str, hosts: &[String]) -> CliResult {
     let fails = |error: rcgen::Error| Failure::Usage(format!("cannot generate a certificate: {error}"));
     let authority = authority(name).map_err(fails)?;
@@ -108,7 +107,7 @@ fn end_entity(name: &str, hosts: &[String]) -> Result<CertificateParams, rcgen::
     Ok(params)
 }
 
-/// Writes a file that must not be there, for its owner alone.
+/// Creates a file that only its owner can read. Fails if the file exists.
 fn write(path: &Path, text: &str) -> CliResult {
     let file = OpenOptions::new().write(true).create_new(true).mode(SECRET_MODE).open(path);
     let written = file.and_then(|mut file| file.write_all(text.as_bytes()));

@@ -1,4 +1,4 @@
-//! `holdfast cluster`: members, leadership, snapshots, settings.
+//! `holdfast cluster`: manages membership, leadership, snapshots and replicated settings.
 
 use clap::Subcommand;
 use comfy_table::Table;
@@ -13,7 +13,7 @@ use crate::output::Output;
 use crate::status::status_with_leader;
 use crate::tables::{numbers, one_row, table};
 
-/// Members, leadership, snapshots, settings.
+/// Subcommands of `holdfast cluster`.
 #[derive(Debug, Subcommand)]
 pub enum ClusterCommand {
     /// List the cluster's members
@@ -71,7 +71,7 @@ pub enum ClusterCommand {
     Config(ConfigCommand),
 }
 
-/// Replicated settings.
+/// Subcommands of `holdfast cluster config`.
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
     /// Show all settings or the given ones
@@ -94,7 +94,6 @@ fn change(text: &str) -> Result<(String, u64), String> {
 }
 
 impl ClusterCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let status = match self {
             Self::Members => status_with_leader(client).await?,
@@ -119,7 +118,6 @@ impl ClusterCommand {
 }
 
 impl ConfigCommand {
-    /// Does it.
     async fn run(self, client: &Client, out: &Output) -> CliResult {
         let settings = match self {
             Self::Get { names } => chosen(client.settings().await?, &names)?,

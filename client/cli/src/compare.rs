@@ -1,4 +1,4 @@
-//! `holdfast compare`: the sync service's view against the cluster, row by row.
+//! `holdfast compare`: checks the sync service's view against a snapshot of the cluster, row by row.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -15,13 +15,12 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{numbers, one_row};
 
-/// How long the view may take to reach the sequence that the cluster stood at.
+/// How long the view may take to catch up with the snapshot's sequence number.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
-/// How many rows that differ are told.
+/// The maximum number of differing rows that are listed.
 const MAX_LISTED_ROWS: usize = 20;
 
-/// Takes a snapshot of the cluster, waits until the view has come as far, and compares all rows; a row that has changed
-/// since is not compared. It ends with 1 when one differs.
+/// Arguments of `holdfast compare`.
 #[derive(Debug, Args)]
 pub struct Compare {
     /// Address of the sync service
@@ -29,7 +28,7 @@ pub struct Compare {
     sync: String,
 }
 
-/// What came of it.
+/// The result so far: rows that are equal, that changed after the snapshot, and that differ.
 #[derive(Default)]
 struct Comparison {
     same: u64,
@@ -40,7 +39,6 @@ struct Comparison {
 type Rows<T> = BTreeMap<ItemId, T>;
 
 impl Compare {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let service = SyncService::new(&self.sync, client)?;
         let snapshot = client.snapshot(None).await?;
@@ -77,7 +75,7 @@ fn id<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, Fai
     text.parse().map_err(|error| Failure::Check(format!("{text:?} is not a valid ID: {error}")))
 }
 
-/// A store's rows in a view that has come as far as `seq`.
+/// Fetches a store's rows from the view, waiting until the view has reached `seq`.
 async fn view_of(service: &SyncService, store: &StoreId, seq: u64) -> Result<Rows<ViewRow>, Failure> {
     let (mut rows, mut after) = (Rows::new(), None);
     loop {

@@ -1,4 +1,4 @@
-//! Why a command did not succeed, and the exit code that tells scripts so.
+//! The error type of all subcommands, with its exit codes and its text and JSON forms.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -7,28 +7,28 @@ use holdfast_sdk::Error;
 use holdfast_sdk::api::Problem;
 use serde_json::{Value, json};
 
-/// The cluster said no, or a check did not hold.
+/// The cluster refused the request, or a check failed.
 const REFUSED: u8 = 1;
-/// The command, or a file that it names, cannot be used.
+/// The arguments are invalid, or a file cannot be used.
 const USAGE: u8 = 2;
-/// No node took the request: nothing was changed.
+/// No node accepted the request, so nothing was changed.
 const UNAVAILABLE: u8 = 3;
-/// It is not known whether the request was carried out.
+/// The request may or may not have been applied.
 const UNKNOWN: u8 = 4;
 
-/// How many lines of a refusal are told one by one.
+/// The maximum number of out-of-stock lines listed for a refusal.
 const MAX_LISTED_LINES: usize = 20;
 
-/// Why a command did not succeed.
+/// The reason why a command failed.
 #[derive(Debug)]
 pub enum Failure {
-    /// The cluster, or the way to it.
+    /// The cluster refused the request, or communication with it failed.
     Sdk(Error),
-    /// A check did not hold; what was found has been printed.
+    /// A check failed. Its findings have already been printed.
     Check(String),
-    /// The command or a file cannot be used.
+    /// The arguments are invalid, or a file cannot be used.
     Usage(String),
-    /// Another program, which has told why itself, ended with this code.
+    /// A child process exited with this code and has printed its own error.
     Program(u8),
 }
 
@@ -39,24 +39,24 @@ impl From<Error> for Failure {
 }
 
 impl Failure {
-    /// A file that cannot be used.
+    /// Builds a usage error about the file at `path`.
     pub fn file(path: &Path, error: &dyn Display) -> Self {
         Self::Usage(format!("{}: {error}", path.display()))
     }
 
-    /// What the process ends with.
+    /// Returns the process exit code.
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Sdk(Error::Refused(_)) | Self::Check(_) => REFUSED,
             Self::Sdk(Error::Invalid(_)) | Self::Usage(_) => USAGE,
             Self::Sdk(Error::Unavailable { .. }) => UNAVAILABLE,
-            // An answer outside the contract may come from a node that did what it was asked for.
+            // An invalid response may come from a node that did apply the request.
             Self::Sdk(Error::OutcomeUnknown(_) | Error::Protocol(_)) => UNKNOWN,
             Self::Program(code) => *code,
         }
     }
 
-    /// What people are told.
+    /// Returns the human-readable message.
     pub fn text(&self) -> String {
         match self {
             Self::Sdk(Error::Refused(problem)) => refused(problem),
@@ -66,7 +66,7 @@ impl Failure {
         }
     }
 
-    /// What programs are told.
+    /// Returns the error as printed with `-o json`.
     pub fn value(&self) -> Value {
         let kind = match self {
             Self::Sdk(Error::Refused(_)) => "refused",
@@ -85,7 +85,7 @@ impl Failure {
     }
 }
 
-/// A refusal with every line that it names.
+/// Formats a refusal, followed by the lines that lacked stock.
 fn refused(problem: &Problem) -> String {
     let mut text = format!("{}: {}", problem.code.as_str(), problem.detail);
     let lines = problem.more.get("lines").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);

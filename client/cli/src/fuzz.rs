@@ -1,4 +1,5 @@
-//! Files that are not what they should be: each line is read or told of, and the end is never taken for what it is not.
+//! Fuzz tests of the input file reader. Every line of a malformed file must be parsed or rejected with a reason, memory use must
+//! stay bounded, and a corrupt gzip file must not pass as complete.
 
 use std::io::Write;
 
@@ -8,7 +9,7 @@ use proptest::prelude::*;
 
 use crate::input::InputReader;
 
-/// Reading takes buffers and a few copies of the longest line, in bytes.
+/// The memory limit for reading a file, which allows for buffers and a few copies of the longest line.
 const MEMORY_BYTES: u64 = 8 << 20;
 
 const TEXT: &str = "store,item,qty\r\nS1, A ,3\r\n\r\nS2\r\n\"S,3\",B,6\r\n\"x,7,8\r\nS4,\"\"\"1\"\"\",0\n";
@@ -22,7 +23,7 @@ fn packed(bytes: &[u8]) -> Vec<u8> {
     packer.finish().unwrap()
 }
 
-/// Reads a file to its end; how many lines it has, or none when it cannot be used.
+/// Reads a file to its end. Returns its number of lines, or `None` if the file is rejected.
 fn lines_of(bytes: &[u8]) -> Option<u64> {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("sheet");
@@ -52,7 +53,7 @@ proptest! {
         lines_of(&[TEXT.as_bytes(), &bytes[..]].concat());
     }
 
-    /// The format carries a checksum of what was packed: nothing else is taken for it.
+    /// Gzip has a checksum of the uncompressed data, so corruption cannot go unnoticed.
     #[test]
     fn a_damaged_packed_file_is_refused_or_is_what_was_packed(edits in edits()) {
         let whole = packed(TEXT.repeat(20).as_bytes());

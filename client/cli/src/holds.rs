@@ -1,4 +1,4 @@
-//! Holds: made, sold, given back, extended.
+//! `holdfast reserve`, `confirm`, `release`, `extend` and `hold`: the commands for the life cycle of a hold.
 
 use clap::{Args, Subcommand};
 use holdfast_sdk::Client;
@@ -10,7 +10,7 @@ use crate::output::Output;
 use crate::sku::quantity;
 use crate::{CliResult, tables};
 
-/// Hold stock.
+/// Arguments of `holdfast reserve`.
 #[derive(Debug, Args)]
 pub struct Reserve {
     /// Lines to reserve, each as STORE/ITEM=QTY
@@ -30,7 +30,7 @@ pub struct Reserve {
     id: Option<HoldId>,
 }
 
-/// Sell a hold.
+/// Arguments of `holdfast confirm`.
 #[derive(Debug, Args)]
 pub struct Confirm {
     /// Hold ID
@@ -43,7 +43,7 @@ pub struct Confirm {
     reacquire: bool,
 }
 
-/// Give back a hold.
+/// Arguments of `holdfast release`.
 #[derive(Debug, Args)]
 pub struct Release {
     /// Hold ID
@@ -56,7 +56,7 @@ pub struct Release {
     reason: Option<Reason>,
 }
 
-/// Let a hold last longer.
+/// Arguments of `holdfast extend`.
 #[derive(Debug, Args)]
 pub struct Extend {
     /// Hold ID
@@ -65,7 +65,7 @@ pub struct Extend {
     ttl: u64,
 }
 
-/// Look at holds.
+/// Subcommands of `holdfast hold`.
 #[derive(Debug, Subcommand)]
 pub enum HoldCommand {
     /// Show a hold
@@ -75,7 +75,7 @@ pub enum HoldCommand {
     },
 }
 
-/// A line of the command line.
+/// Parses a `STORE/ITEM=QTY` argument.
 pub fn line(text: &str) -> Result<LineBody, String> {
     let expected = || format!("expected STORE/ITEM=QTY, got {text:?}");
     let (row, qty) = text.rsplit_once('=').ok_or_else(expected)?;
@@ -96,7 +96,6 @@ fn print(out: &Output, hold: &Hold) -> CliResult {
 }
 
 impl Reserve {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self { lines, ttl, allow_partial, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
@@ -107,7 +106,6 @@ impl Reserve {
 }
 
 impl Confirm {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let lines = (!self.lines.is_empty()).then_some(self.lines);
         let body = ConfirmHold { lines, reacquire: self.reacquire };
@@ -116,7 +114,6 @@ impl Confirm {
 }
 
 impl Release {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let lines = (!self.lines.is_empty()).then_some(self.lines);
         let body = ReleaseHold { lines, reason: self.reason };
@@ -125,14 +122,12 @@ impl Release {
 }
 
 impl Extend {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         print(out, &client.extend(self.hold, self.ttl).await?)
     }
 }
 
 impl HoldCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self::Get { hold } = self;
         print(out, &client.get_hold(hold).await?)

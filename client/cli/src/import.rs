@@ -1,4 +1,4 @@
-//! `holdfast import`: many rows from a file.
+//! `holdfast import`: creates rows in batches from a CSV or JSON Lines file.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -15,10 +15,10 @@ use crate::input::{InputLine, InputReader, Rejects};
 use crate::output::Output;
 use crate::tables::one_row;
 
-/// Rows in one request.
+/// The number of rows created per batch request.
 pub const BATCH: usize = 1000;
 
-/// Many rows from a file.
+/// Arguments of `holdfast import`.
 #[derive(Debug, Args)]
 pub struct Import {
     /// CSV file with the columns storeId,itemId,available, or JSON Lines file with these fields. May be gzipped
@@ -28,7 +28,7 @@ pub struct Import {
     reject_file: Option<PathBuf>,
 }
 
-/// A row to be made, and the line that asks for it.
+/// A row to create, with the input line that it came from.
 struct NewRow {
     number: u64,
     text: String,
@@ -37,7 +37,7 @@ struct NewRow {
     available: u64,
 }
 
-/// What became of the lines that could be used.
+/// The outcomes of the lines that were not rejected.
 #[derive(Default)]
 struct Counts {
     created: u64,
@@ -45,7 +45,6 @@ struct Counts {
 }
 
 impl Import {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let reject_path = self.reject_file.unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         if reject_path == self.file {
@@ -125,7 +124,7 @@ fn report(out: &Output, counts: &Counts, rejects: &Rejects) -> CliResult {
     }
 }
 
-/// The command that makes a row.
+/// Builds the batch command that creates a row.
 pub fn create(store: &StoreId, item: &ItemId, available: u64) -> BatchCommand {
     let command = Command::CreateSku { store: store.clone(), item: item.clone(), opening: available };
     BatchCommand { command, idempotency_key: None }

@@ -1,4 +1,4 @@
-//! Files of lines, CSV or JSON, plain or gzipped: read line by line, and what cannot be used of them told line by line.
+//! Streams the CSV or JSON Lines input of `import` and `replay`, optionally gzipped, and writes rejected lines to a reject file.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -12,13 +12,13 @@ use serde_json::value::RawValue;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// The first bytes of a gzip file (RFC 1952, section 2.3.1).
+/// The magic bytes of a gzip file (RFC 1952, section 2.3.1).
 const GZIP: [u8; 2] = [0x1f, 0x8b];
-/// The longest line, in bytes: what is longer is no line of such a file, and must not exhaust memory.
+/// The maximum line length. No valid line is this long, and the limit keeps a malformed file from exhausting memory.
 const MAX_LINE_BYTES: u64 = 1 << 20;
 
-/// A file of which some columns are read: CSV with a line of their names first, or a JSON object in each line. A record is one
-/// line: a quote that was left open spoils its own line and does not swallow the rest of the file.
+/// Reads `N` named columns from a CSV file with a header line, or from a JSON Lines file. A record cannot span lines, so an
+/// unclosed quote invalidates only its own line instead of swallowing the rest of the file.
 pub struct InputReader<const N: usize> {
     path: PathBuf,
     reader: Box<dyn BufRead>,
@@ -28,27 +28,27 @@ pub struct InputReader<const N: usize> {
 }
 
 enum InputFormat<const N: usize> {
-    /// Where the columns are.
+    /// CSV, with the position of each requested column.
     Csv([usize; N]),
-    /// The first line, until it is given.
+    /// JSON Lines, with the first line, which was read to detect the format, until `next_line` returns it.
     Json(Option<String>),
 }
 
-/// A line of a sheet.
+/// One line of an input file.
 pub struct InputLine<const N: usize> {
-    /// Its number in the file, from 1.
+    /// The line number, starting at 1.
     pub number: u64,
-    /// The columns that are read, or why they cannot be.
+    /// The values of the requested columns, or the reason why the line is invalid.
     pub fields: Result<[String; N], String>,
-    /// The whole line.
+    /// The original text of the line.
     pub text: String,
 }
 
 impl<const N: usize> InputReader<N> {
-    /// Opens a file that must have columns of these names; `bar` follows the bytes that are read of it.
+    /// Opens a file to read the columns `names`. `bar` tracks the bytes read from the file.
     ///
     /// # Errors
-    /// When it cannot be read, or a column is missing.
+    /// Fails if the file is unreadable or empty, or if its CSV header lacks a column.
     pub fn open(path: &Path, names: [&'static str; N], bar: &ProgressBar) -> Result<Self, Failure> {
         let reader = open_decompressed(path, bar).map_err(|error| Failure::file(path, &error))?;
         let mut sheet =
@@ -70,10 +70,10 @@ impl<const N: usize> InputReader<N> {
         Ok(sheet)
     }
 
-    /// The next line, or none at the end. Empty lines are passed over.
+    /// Returns the next line that is not blank, or `None` at the end of the file.
     ///
     /// # Errors
-    /// When the file cannot be read any further.
+    /// Fails if the rest of the file cannot be read.
     pub fn next_line(&mut self) -> Result<Option<InputLine<N>>, Failure> {
         let first = if let InputFormat::Json(first) = &mut self.form { first.take() } else { None };
         let text = match first {
@@ -88,7 +88,7 @@ impl<const N: usize> InputReader<N> {
         Ok(Some(InputLine { number: self.number, fields, text }))
     }
 
-    /// The next line that is not empty, or why it is no text.
+    /// Reads the next line that is not blank. The inner error means that the line is not valid UTF-8.
     fn next_text(&mut self) -> Result<Option<Result<String, String>>, Failure> {
         loop {
             let mut bytes = Vec::new();
@@ -131,14 +131,15 @@ impl<const N: usize> InputReader<N> {
     }
 }
 
-/// A JSON value as CSV would have it; none when there is none.
+/// Converts a JSON value to the text that a CSV field would contain. Returns `None` for null.
 fn json_to_field(json: &str) -> Option<String> {
     (json != "null").then(|| serde_json::from_str(json).unwrap_or_else(|_| json.to_owned()))
 }
 
-/// The fields of a line.
+/// Splits a CSV line into trimmed fields.
 fn split(text: &str) -> Result<StringRecord, String> {
-    // Without these a comma is a separator. To make a parser takes longer than all else that is done with a line.
+    // Fast path: without quotes or carriage returns, every comma is a separator. Building a CSV parser costs more than all other
+    // work on a line.
     if !text.contains(['"', '\r']) {
         return Ok(text.split(',').map(str::trim).collect());
     }
@@ -155,7 +156,7 @@ fn split(text: &str) -> Result<StringRecord, String> {
     Ok(record)
 }
 
-/// The bytes of a file, unpacked when it is gzipped.
+/// Opens a file, decompressing it if it is gzipped.
 fn open_decompressed(path: &Path, bar: &ProgressBar) -> std::io::Result<Box<dyn BufRead>> {
     let file = File::open(path)?;
     bar.set_length(file.metadata()?.len());
@@ -168,7 +169,7 @@ fn open_decompressed(path: &Path, bar: &ProgressBar) -> std::io::Result<Box<dyn 
     })
 }
 
-/// A file that tells which lines of another cannot be used, and why: `line,reason,record`.
+/// A CSV file that lists rejected input lines, with the columns `line,reason,record`.
 pub struct Rejects {
     path: PathBuf,
     csv: csv::Writer<File>,
@@ -176,7 +177,7 @@ pub struct Rejects {
 }
 
 impl Rejects {
-    /// Starts the file anew.
+    /// Creates or truncates the file and writes its header.
     pub fn create(path: &Path) -> Result<Self, Failure> {
         let csv = csv::Writer::from_path(path).map_err(|error| Failure::file(path, &error))?;
         let mut rejects = Self { path: path.to_owned(), csv, count: 0 };
@@ -184,23 +185,23 @@ impl Rejects {
         Ok(rejects)
     }
 
-    /// Tells of a line.
+    /// Records a rejected line.
     pub fn add(&mut self, line: u64, reason: &str, record: &str) -> CliResult {
         self.count += 1;
         self.write([&line.to_string(), reason, record])
     }
 
-    /// Gives everything so far to the system.
+    /// Flushes buffered lines to the operating system.
     pub fn flush(&mut self) -> CliResult {
         self.csv.flush().map_err(|error| Failure::file(&self.path, &error))
     }
 
-    /// How many lines were told of.
+    /// Returns the number of rejected lines.
     pub fn count(&self) -> u64 {
         self.count
     }
 
-    /// Where they are told.
+    /// Returns the path of the reject file.
     pub fn path(&self) -> &Path {
         &self.path
     }

@@ -1,4 +1,4 @@
-//! `holdfast key`: who may ask the cluster for what.
+//! `holdfast key`: creates, lists and revokes API keys.
 
 use std::path::{Path, PathBuf};
 
@@ -15,13 +15,13 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::table;
 
-/// What secrets begin with, so that they are known for what they are where they lie around.
+/// The prefix of generated secrets, which makes a leaked secret recognisable.
 const SECRET_PREFIX: &str = "hfk_";
 
-/// The shortest secret that is taken from a file, in bytes: 128 bits as hexadecimal digits.
+/// The minimum length of a secret read from a file: 128 bits as hexadecimal digits.
 const MIN_SECRET_BYTES: usize = 32;
 
-/// API keys.
+/// Subcommands of `holdfast key`.
 #[derive(Debug, Subcommand)]
 pub enum KeyCommand {
     /// Create an API key and print its secret
@@ -52,7 +52,6 @@ pub enum KeyCommand {
 }
 
 impl KeyCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self {
             Self::Create { name, role, store, secret_file } => {
@@ -104,12 +103,12 @@ async fn create(
     Ok(())
 }
 
-/// A secret of 244 random bits.
+/// Generates a secret with 244 random bits.
 fn random_secret() -> String {
     format!("{SECRET_PREFIX}{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple())
 }
 
-/// The secret in a file, as those who use it read it.
+/// Reads a secret from a file, trimming whitespace in the same way as the clients that use the file.
 fn read_secret(path: &Path) -> Result<String, Failure> {
     let text = std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))?;
     let secret = text.trim();

@@ -1,7 +1,7 @@
-//! `holdfast lag`: how long it takes until those who follow have what was acknowledged.
+//! `holdfast lag`: measures the time from the acknowledgement of a write until feed consumers receive it.
 //!
-//! Consumers and producer share one clock, that of this process. Readers look for cursors in the bytes that come and parse
-//! nothing else, so that they cost the machine little.
+//! The producer and the consumers all run in this process, so they share one clock. The consumers extract only cursors from what
+//! they receive, to keep their CPU use low.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,15 +23,14 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{histogram, latency, millis, numbers, record, table};
 
-/// Batches a second: small enough that one does not wait for its own commands.
+/// High enough to keep batches small, so that the time to process a batch does not distort the measurement.
 const BATCHES_PER_SECOND: u32 = 100;
-/// Rows that the work spreads over.
+/// The number of rows that the load is spread over.
 const ROWS: u64 = 1000;
-/// How long consumers may take at the start and at the end.
+/// How long to wait for a consumer's first message, and for it to catch up at the end.
 const CONSUMER_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Reserves at a fixed rate, and measures for each consumer the time from the acknowledgement of a movement until it has it
-/// (0 when it has it sooner): the feed of the leader and of a follower, and with --sync the store's feed and a webhook.
+/// Arguments of `holdfast lag`.
 #[derive(Debug, Args)]
 pub struct Lag {
     /// Movements to generate per second
@@ -45,22 +44,21 @@ pub struct Lag {
     sync: Option<String>,
 }
 
-/// When a consumer had everything up to a sequence.
+/// Maps a sequence number to the time at which a consumer had received everything up to it.
 type ArrivalTimes = Arc<Mutex<BTreeMap<u64, Instant>>>;
 
-/// Movements that were acknowledged together.
+/// The movements of one batch, and when the batch was acknowledged.
 struct Acknowledged {
     seqs: Vec<u64>,
     at: Instant,
 }
 
 impl Lag {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         create_rows(client, ROWS).await?;
         let (mut readers, mut hook) = (JoinSet::new(), None);
         let measured = self.measure(client, &mut readers, &mut hook).await;
-        // Nobody receives there any more.
+        // The webhook receiver ends with this process, so its subscription must not outlive it.
         if let Some(subscription) = hook {
             client.remove_subscription(subscription).await?;
         }
@@ -111,7 +109,7 @@ impl Lag {
         })
     }
 
-    /// Starts them all, and waits until each has been heard from.
+    /// Starts all consumers and waits until each has received its first message.
     async fn consumers(
         &self,
         client: &Client,
@@ -141,7 +139,7 @@ impl Lag {
         Ok(consumers)
     }
 
-    /// Sends the batches, each at its time, and returns what was acknowledged when, and what failed.
+    /// Sends batches at a fixed rate. Returns the acknowledged batches and the errors of the failed ones.
     async fn produce(&self, client: &Client) -> (Vec<Acknowledged>, Vec<String>) {
         let size = self.rate / BATCHES_PER_SECOND;
         let mut ticks = tokio::time::interval(Duration::from_secs(1) / BATCHES_PER_SECOND);
@@ -195,7 +193,7 @@ fn unreachable(address: &str) -> impl Fn(std::io::Error) -> Failure {
     move |error| Failure::Check(format!("{address}: {error}"))
 }
 
-/// Reads server-sent events, whose ids are cursors.
+/// Starts a consumer of server-sent events, whose event IDs are cursors.
 async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<ArrivalTimes, Failure> {
     let mut stream = TcpStream::connect(address).await.map_err(unreachable(address))?;
     let request = format!("GET {path} HTTP/1.1\r\nhost: {address}\r\naccept: text/event-stream\r\n\r\n");
@@ -214,7 +212,7 @@ async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<
     Ok(seen)
 }
 
-/// Subscribes to the store's messages, and receives them.
+/// Starts a webhook receiver and subscribes it to the benchmark store.
 async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(ArrivalTimes, SubscriptionId), Failure> {
     let listener = TcpListener::bind("127.0.0.1:0").await.map_err(unreachable("127.0.0.1"))?;
     let url = format!("http://{}/", listener.local_addr().map_err(unreachable("127.0.0.1"))?);
@@ -235,7 +233,7 @@ async fn webhook(sync: &str, readers: &mut JoinSet<()>) -> Result<(ArrivalTimes,
     let mine = seen.clone();
     readers.spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            // The service sends one message at a time; a closed connection means a new one.
+            // The service sends one message at a time and reconnects after a close, so connections are served sequentially.
             let _ = receive(stream, &mine).await;
         }
     });
@@ -270,7 +268,7 @@ async fn receive(stream: TcpStream, seen: &ArrivalTimes) -> std::io::Result<()> 
     }
 }
 
-/// The sequence of a cursor.
+/// Extracts the sequence number from a cursor.
 fn seq_of(cursor: &str) -> Option<u64> {
     cursor.trim().rsplit_once('.')?.1.parse().ok()
 }

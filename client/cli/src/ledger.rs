@@ -1,4 +1,4 @@
-//! `holdfast ledger`: how far back the ledger reaches.
+//! `holdfast ledger`: manages ledger retention.
 
 use clap::Subcommand;
 use holdfast_sdk::Client;
@@ -7,7 +7,7 @@ use crate::CliResult;
 use crate::output::Output;
 use crate::tables::one_row;
 
-/// How far back the ledger reaches.
+/// Subcommands of `holdfast ledger`.
 #[derive(Debug, Subcommand)]
 pub enum LedgerCommand {
     /// Permanently delete the ledger records before a sequence number, on all nodes
@@ -18,7 +18,6 @@ pub enum LedgerCommand {
 }
 
 impl LedgerCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let Self::Trim { before } = self;
         let trimmed = client.trim_ledger(before).await?;

@@ -1,5 +1,5 @@
-//! The `holdfast` command: what an operator or a script asks of a cluster. It holds no state of its own, and changes
-//! nothing but through the cluster's HTTP interface.
+//! The `holdfast` command-line client, for operators and scripts. This module parses the arguments and dispatches to one module
+//! per subcommand. The client keeps no state, and changes a running cluster only through its HTTP API.
 
 mod audit;
 mod backup;
@@ -42,7 +42,7 @@ use holdfast_sdk::{ApiKey, Client, Options};
 use crate::failure::Failure;
 use crate::output::{Format, Output};
 
-/// What every `--help` of the top ends with.
+/// Appended to the top-level `--help`.
 const EXIT_CODES: &str = "Exit codes:
   0  success
   1  the cluster refused the request, or a check failed
@@ -192,12 +192,12 @@ enum Command {
     Manual(Manual),
 }
 
-/// What comes and goes over HTTP is made of many small pieces. Tests have an allocator that counts.
+/// HTTP requests and responses cause many small allocations, which mimalloc handles well. Tests use a counting allocator instead.
 #[cfg(not(test))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// What a command ends with.
+/// The result of a subcommand, or of a step of one that returns no value.
 type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {
@@ -280,7 +280,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     }
 }
 
-/// The key that was given, or that is in the file.
+/// Returns the API key from `--api-key` or `--api-key-file`, if either is set.
 fn api_key(key: Option<String>, file: Option<&Path>) -> Result<Option<ApiKey>, Failure> {
     match (key, file) {
         (Some(key), _) => Ok(Some(ApiKey::new(&key))),

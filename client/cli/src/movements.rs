@@ -1,4 +1,4 @@
-//! `holdfast movements`: the ledger.
+//! `holdfast movements`: queries the ledger.
 
 use clap::Args;
 use comfy_table::Table;
@@ -11,7 +11,7 @@ use crate::CliResult;
 use crate::output::Output;
 use crate::tables::{self, numbers, table};
 
-/// The ledger.
+/// Arguments of `holdfast movements`.
 #[derive(Debug, Args)]
 pub struct Movements {
     /// Show only records of this store
@@ -32,7 +32,6 @@ pub struct Movements {
 }
 
 impl Movements {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let found: Vec<Record> = match (&self.store, &self.item, self.at_seq, self.after) {
             (Some(store), Some(item), Some(seq), _) => {

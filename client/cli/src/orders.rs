@@ -1,4 +1,4 @@
-//! `holdfast order`: placed, changed, paid, taken back, given their money back.
+//! `holdfast order`: places, lists, changes, pays, cancels and refunds orders.
 
 use clap::{Subcommand, ValueEnum};
 use comfy_table::Table;
@@ -15,7 +15,7 @@ use crate::holds::line;
 use crate::output::Output;
 use crate::tables::{hold_lines, numbers, table};
 
-/// Orders.
+/// Subcommands of `holdfast order`.
 #[derive(Debug, Subcommand)]
 pub enum OrderCommand {
     /// Place an order, reserving all its lines or none
@@ -97,7 +97,7 @@ pub enum OrderCommand {
     },
 }
 
-/// Where orders stand.
+/// The status filter of `holdfast order list`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Status {
     /// Awaiting payment.
@@ -125,7 +125,6 @@ impl Status {
 }
 
 impl OrderCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let order = match self {
             Self::List { status, limit } => {

@@ -1,4 +1,5 @@
-//! What is printed: tables for people, JSON for programs. Only what was asked for goes to standard output.
+//! Prints the results of all subcommands as tables or JSON. Only results go to standard output; errors and progress bars go to
+//! standard error.
 
 use std::io::{ErrorKind, Write};
 
@@ -10,7 +11,7 @@ use serde::Serialize;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// How to print.
+/// The output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// Human-readable tables.
@@ -19,24 +20,23 @@ pub enum Format {
     Json,
 }
 
-/// Prints in one of the ways.
+/// Prints results, errors and progress in the selected format.
 #[derive(Debug, Clone, Copy)]
 pub struct Output {
     format: Format,
 }
 
 impl Output {
-    /// Prints in this way.
     pub fn new(format: Format) -> Self {
         Self { format }
     }
 
-    /// Whether programs read along.
+    /// Returns whether `-o json` was selected.
     pub fn is_json(&self) -> bool {
         self.format == Format::Json
     }
 
-    /// Prints a value as JSON, or what `table` makes of it.
+    /// Prints a value as JSON or, in table format, as the table that `table` builds from it.
     pub fn print<T: Serialize + ?Sized>(&self, value: &T, table: impl FnOnce(&T) -> Table) -> CliResult {
         if self.is_json() { self.json(value) } else { self.raw(format!("{}\n", table(value)).as_bytes()) }
     }
@@ -48,17 +48,17 @@ impl Output {
         self.raw(&text)
     }
 
-    /// Prints a line, for people alone.
+    /// Prints a line of text in table format, and nothing in JSON format.
     pub fn line(&self, text: &str) -> CliResult {
         if self.is_json() { Ok(()) } else { self.raw(format!("{text}\n").as_bytes()) }
     }
 
-    /// Prints bytes as they are. A reader that has seen enough and gone is no failure.
+    /// Writes bytes to standard output. A closed pipe, as with `| head`, is not an error.
     pub fn raw(&self, bytes: &[u8]) -> CliResult {
         self.stream(bytes).map(drop)
     }
 
-    /// Prints a part of what has no end; false when the reader has gone.
+    /// Writes and flushes part of a continuous output. Returns false if the reader has closed the pipe.
     pub fn stream(&self, text: impl AsRef<[u8]>) -> Result<bool, Failure> {
         let mut stdout = std::io::stdout().lock();
         match stdout.write_all(text.as_ref()).and_then(|()| stdout.flush()) {
@@ -68,7 +68,7 @@ impl Output {
         }
     }
 
-    /// Tells on standard error why a command did not succeed.
+    /// Prints a failure to standard error.
     pub fn failure(&self, failure: &Failure) {
         match failure {
             Failure::Program(_) if !self.is_json() => {}
@@ -77,12 +77,12 @@ impl Output {
         }
     }
 
-    /// A progress bar on standard error; silent when programs read along.
+    /// Creates a progress bar on standard error. It is hidden in JSON format.
     pub fn progress(&self, total: u64, what: &'static str) -> ProgressBar {
         self.bar(total, what, "{msg:<10} {wide_bar} {pos}/{len} {per_sec} {eta}")
     }
 
-    /// A progress bar that counts bytes.
+    /// Creates a progress bar that counts bytes.
     pub fn byte_progress(&self, total: u64, what: &'static str) -> ProgressBar {
         self.bar(total, what, "{msg:<10} {wide_bar} {bytes}/{total_bytes} {eta}")
     }

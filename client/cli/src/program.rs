@@ -1,4 +1,5 @@
-//! The node's program, which alone touches data directories and reads backups.
+//! Runs `holdfast-node` as a child process for `backup`, `restore` and `recover`. Only that program accesses data directories and
+//! decodes backups.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -9,10 +10,10 @@ use tokio::process::Command;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// It is looked for beside this one, then in the search path.
+/// Looked up next to this executable first, then in `PATH`.
 const NODE_PROGRAM: &str = "holdfast-node";
 
-/// Runs it with `args` and ends as it does; it tells itself what it did.
+/// Runs `holdfast-node` with this process's standard output and error, and propagates its exit code.
 pub async fn run_node(args: Vec<OsString>) -> CliResult {
     let status = node(args).status().await.map_err(|error| cannot_run(&error))?;
     match exit_code(status)? {
@@ -21,7 +22,7 @@ pub async fn run_node(args: Vec<OsString>) -> CliResult {
     }
 }
 
-/// Runs it with `args`, and returns its exit code with what it said.
+/// Runs `holdfast-node` and returns its exit code with its standard output and error.
 pub async fn run_node_captured(args: Vec<OsString>) -> Result<(u8, String), Failure> {
     let output = node(args).kill_on_drop(true).output().await.map_err(|error| cannot_run(&error))?;
     let said = [output.stdout, output.stderr].concat();

@@ -1,4 +1,5 @@
-//! `holdfast recover`: hands over to `holdfast-node recover`, which alone touches a node's directory.
+//! `holdfast recover`: explains recovery from quorum loss, or delegates to `holdfast-node recover`, because only that program
+//! accesses a node's data directory.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -21,7 +22,7 @@ an operator must decide whether to recover: acknowledged writes that never reach
      new cluster, with a new ID and a new epoch.
   4. Start the survivor, and add new nodes with empty data directories: holdfast cluster add.";
 
-/// Make the only survivor of a lost majority a cluster of its own. Without --id and --dir it explains how.
+/// Arguments of `holdfast recover`.
 #[derive(Debug, Args)]
 pub struct Recover {
     /// Node ID of the surviving node
@@ -42,7 +43,6 @@ pub struct Recover {
 }
 
 impl Recover {
-    /// Does it.
     pub async fn run(self, out: &Output) -> CliResult {
         let (Some(id), Some(dir)) = (self.id, &self.dir) else {
             return if out.is_json() {

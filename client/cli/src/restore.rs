@@ -1,4 +1,4 @@
-//! `holdfast restore`: finds the backups that are needed, and hands over to `holdfast-node restore`.
+//! `holdfast restore`: finds the required backups and delegates to `holdfast-node restore`.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::program::run_node;
 
-/// Make data directories of a new cluster of backups.
+/// Arguments of `holdfast restore`.
 #[derive(Debug, Args)]
 pub struct Restore {
     /// A full backup and its incremental backups, in any order; or the directory or s3://BUCKET/PREFIX of scheduled backups
@@ -33,7 +33,6 @@ pub struct Restore {
 }
 
 impl Restore {
-    /// Does it.
     pub async fn run(self, out: &Output) -> CliResult {
         let files = match Repository::from_paths(&self.files)? {
             Some(place) => self.find(&place).await?,
@@ -51,7 +50,7 @@ impl Restore {
         run_node(args).await
     }
 
-    /// The scheduled backups that have the moment.
+    /// Fetches the chain of scheduled backups that covers the restore point.
     async fn find(&self, place: &Repository) -> Result<LocalFiles, Failure> {
         let at = self.time.as_deref().and_then(time::parse);
         let reaches = |end: &BackupHeader| {

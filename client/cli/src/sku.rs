@@ -1,4 +1,4 @@
-//! `holdfast sku`: stock rows.
+//! `holdfast sku`: manages stock rows and records sales, receipts and counts. A row is the stock of one item in one store.
 
 use clap::{Args, Subcommand};
 use futures_util::TryStreamExt;
@@ -9,7 +9,7 @@ use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId}
 use crate::output::Output;
 use crate::{CliResult, tables};
 
-/// Stock rows.
+/// Subcommands of `holdfast sku`.
 #[derive(Debug, Subcommand)]
 pub enum Sku {
     /// Create a row
@@ -108,7 +108,7 @@ pub enum Sku {
     Reactivate(RowArgs),
 }
 
-/// Which row.
+/// The arguments that identify a row.
 #[derive(Debug, Args)]
 pub struct RowArgs {
     /// Store ID
@@ -117,7 +117,7 @@ pub struct RowArgs {
     pub item: ItemId,
 }
 
-/// What a booking is about.
+/// The options that counts, sales and receipts share.
 #[derive(Debug, Args)]
 pub struct About {
     /// Reason to record in the ledger
@@ -134,14 +134,13 @@ pub struct About {
     occurred_at: Option<String>,
 }
 
-/// A quantity of the command line.
+/// Parses a quantity argument.
 pub fn quantity(text: &str) -> Result<Quantity, String> {
     let units = text.parse::<u64>().map_err(|error| error.to_string())?;
     Quantity::new(units).map_err(|error| error.to_string())
 }
 
 impl Sku {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let row = match self {
             Self::List { store, item } => return list(client, out, store, item).await,

@@ -1,4 +1,4 @@
-//! `holdfast status`: how each node stands.
+//! `holdfast status`: shows the state of each node. Other subcommands use its helpers to query all nodes or find the leader.
 
 use comfy_table::Table;
 use futures_util::future::join_all;
@@ -11,13 +11,13 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::table;
 
-/// How many digits of a digest are shown: enough to see that two differ.
+/// The number of digest digits shown, which is enough to see that two digests differ.
 const DIGEST_DIGITS: usize = 12;
 
-/// A node and what it said of itself.
+/// An endpoint and the result of a request to it.
 pub type NodeResponse<T> = (String, Result<T, Error>);
 
-/// Asks every endpoint how it stands.
+/// Requests the status of all endpoints concurrently.
 pub async fn fetch_statuses(client: &Client) -> Vec<NodeResponse<Status>> {
     let ask = |endpoint: &String| {
         let endpoint = endpoint.clone();
@@ -29,7 +29,7 @@ pub async fn fetch_statuses(client: &Client) -> Vec<NodeResponse<Status>> {
     join_all(client.endpoints().iter().map(ask)).await
 }
 
-/// The status of any node that knows who leads.
+/// Returns the status of the first node that knows the leader.
 pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
     for (_, status) in fetch_statuses(client).await {
@@ -42,7 +42,7 @@ pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     Err(last.into())
 }
 
-/// Prints how each node stands. Fails when a node does not answer or has stopped, or none leads.
+/// Prints each node's status. Fails if a node does not respond or has stopped, or if there is no leader.
 pub async fn status(client: &Client, out: &Output) -> CliResult {
     let nodes = fetch_statuses(client).await;
     let values = nodes.iter().map(|(endpoint, status)| match status {
@@ -54,7 +54,7 @@ pub async fn status(client: &Client, out: &Output) -> CliResult {
     check(nodes)
 }
 
-/// The leader of the latest term; a node that was cut off may still name an old one.
+/// Returns the leader of the highest term, because a partitioned node may still report an old leader.
 fn leader(nodes: &[NodeResponse<Status>]) -> Option<&MemberState> {
     let named = nodes.iter().filter_map(|(_, status)| status.as_ref().ok());
     named.filter(|status| status.leader.is_some()).max_by_key(|status| status.term)?.leader.as_ref()
@@ -107,7 +107,7 @@ fn status_table(nodes: &[NodeResponse<Status>]) -> Table {
     table
 }
 
-/// The beginning of a digest.
+/// Abbreviates a digest for display.
 pub fn short_digest(digest: &str) -> String {
     digest.chars().take(DIGEST_DIGITS).collect()
 }

@@ -1,4 +1,5 @@
-//! Rows, holds, transfers and records of the ledger as tables.
+//! Table formatting for rows, holds, transfers and ledger records, and the latency histograms that `bench`, `lag` and `replay`
+//! share.
 
 use std::time::Duration;
 
@@ -7,24 +8,24 @@ use hdrhistogram::Histogram;
 use holdfast_sdk::api::{Hold, HoldLine, Record, Row, Transfer};
 use serde_json::{Value, json};
 
-/// Longer durations are counted as this one, so that a histogram stays small.
+/// Longer durations are clamped to this value, to bound the size of a histogram.
 const LONGEST: Duration = Duration::from_secs(24 * 3600);
 
-/// An empty table with a header.
+/// Creates an empty, borderless table with a header.
 pub fn table(header: &[&str]) -> Table {
     let mut table = Table::new();
     table.load_preset(presets::NOTHING).set_header(header);
     table
 }
 
-/// A table of one row.
+/// Creates a table with one right-aligned row.
 pub fn one_row(header: &[&str], row: Vec<String>) -> Table {
     let mut table = table(header);
     table.add_row(row);
     numbers(table, 0)
 }
 
-/// Puts the columns from `first` on to the right.
+/// Right-aligns the columns from index `first` onwards.
 pub fn numbers(mut table: Table, first: usize) -> Table {
     for column in table.column_iter_mut().skip(first) {
         column.set_cell_alignment(CellAlignment::Right);
@@ -32,7 +33,7 @@ pub fn numbers(mut table: Table, first: usize) -> Table {
     table
 }
 
-/// Stock rows.
+/// Formats stock rows.
 pub fn rows(rows: &[Row]) -> Table {
     let mut table = table(&[
         "store",
@@ -65,12 +66,12 @@ pub fn rows(rows: &[Row]) -> Table {
     numbers(table, 2)
 }
 
-/// A hold's lines.
+/// Formats a hold's lines.
 pub fn hold(hold: &Hold) -> Table {
     hold_lines(&hold.lines)
 }
 
-/// Lines of a hold or an order.
+/// Formats the lines of a hold or an order.
 pub fn hold_lines(lines: &[HoldLine]) -> Table {
     let mut table =
         table(&["store", "item", "requested", "granted", "reserved", "confirmed", "released", "expired"]);
@@ -83,7 +84,7 @@ pub fn hold_lines(lines: &[HoldLine]) -> Table {
     numbers(table, 2)
 }
 
-/// A transfer.
+/// Formats a transfer.
 pub fn transfer(transfer: &Transfer) -> Table {
     let mut table = table(&[
         "transfer",
@@ -112,7 +113,7 @@ pub fn transfer(transfer: &Transfer) -> Table {
     numbers(table, 5)
 }
 
-/// Records of the ledger.
+/// Formats ledger records.
 pub fn records(records: &[Record]) -> Table {
     let mut table = table(&[
         "seq",
@@ -162,7 +163,7 @@ pub fn records(records: &[Record]) -> Table {
     table
 }
 
-/// A histogram of durations in microseconds, with three significant digits, that grows to whatever comes.
+/// Creates an auto-resizing histogram for durations in microseconds, with three significant digits.
 pub fn histogram() -> Histogram<u64> {
     let mut histogram = Histogram::new(3).expect("three significant digits are allowed");
     histogram.auto(true);
@@ -177,12 +178,12 @@ pub fn record(micros: &mut Histogram<u64>, taken: Duration) {
         .expect("a histogram that grows takes every duration");
 }
 
-/// A quantile of a histogram of microseconds, in milliseconds.
+/// Returns a quantile of a histogram of microseconds, in milliseconds.
 pub fn millis(micros: &Histogram<u64>, quantile: f64) -> f64 {
     micros.value_at_quantile(quantile) as f64 / 1000.0
 }
 
-/// The latencies of a histogram of microseconds, for programs.
+/// Returns the count and percentiles of a histogram of microseconds as JSON, in milliseconds.
 pub fn latency(micros: &Histogram<u64>) -> Value {
     json!({
         "count": micros.len(), "p50": millis(micros, 0.5), "p90": millis(micros, 0.9), "p99": millis(micros, 0.99),

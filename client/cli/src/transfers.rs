@@ -1,4 +1,4 @@
-//! `holdfast transfer`: goods between stores.
+//! `holdfast transfer`: moves stock between stores.
 
 use clap::Subcommand;
 use holdfast_sdk::Client;
@@ -10,7 +10,7 @@ use crate::output::Output;
 use crate::sku::quantity;
 use crate::{CliResult, tables};
 
-/// Goods between stores.
+/// Subcommands of `holdfast transfer`.
 #[derive(Debug, Subcommand)]
 pub enum TransferCommand {
     /// Ship stock from one store to another
@@ -69,7 +69,6 @@ pub enum TransferCommand {
 }
 
 impl TransferCommand {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let transfer = match self {
             Self::Ship { item, from, to, qty, at_once, id, reason, reference } => {

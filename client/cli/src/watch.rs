@@ -1,4 +1,4 @@
-//! `holdfast watch`: the feed, as it comes.
+//! `holdfast watch`: streams the change feed to standard output.
 
 use clap::Args;
 use futures_util::StreamExt;
@@ -10,7 +10,7 @@ use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
 
-/// The feed.
+/// Arguments of `holdfast watch`.
 #[derive(Debug, Args)]
 pub struct Watch {
     /// Show only records of this store. May be repeated
@@ -31,7 +31,6 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let filter = FeedFilter { stores: self.store, items: self.item, kinds: self.kind };
         let mut feed = client.subscribe(self.after, &filter);
@@ -45,7 +44,7 @@ impl Watch {
                         return Ok(());
                     }
                 }
-                // Endpoints that never answered are more likely wrong than down.
+                // Reconnect only if the feed has worked before: endpoints that never responded are more likely wrong than down.
                 Err(FeedError::Client(error @ Error::Unavailable { .. })) if has_seen_any => {
                     out.failure(&error.into());
                 }
@@ -56,7 +55,7 @@ impl Watch {
     }
 }
 
-/// A line for each event; people are not shown bookmarks.
+/// Formats an event as one line. Bookmarks are printed only in JSON format.
 fn text(event: FeedEvent, is_json: bool) -> String {
     match event {
         event if is_json => {
@@ -100,7 +99,7 @@ fn movement_summary(movement: &Movement) -> String {
     )
 }
 
-/// What made a movement happen, and why.
+/// Returns the ID of whatever caused a movement, followed by its reason and reference.
 fn movement_details(movement: &Movement) -> [&Option<String>; 3] {
     let by = [&movement.order_id, &movement.hold_id, &movement.transfer_id, &movement.event_id];
     let by = by.into_iter().find(|id| id.is_some()).unwrap_or(&None);

@@ -1,5 +1,5 @@
-//! The command as a script meets it: exit codes, what goes to which output, and readers that go away. The nodes are
-//! sockets that answer as a test tells them.
+//! Tests the CLI as a script sees it: exit codes, what goes to standard output and standard error, and closed pipes. The nodes
+//! are mock servers with a fixed response.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -21,13 +21,13 @@ fn code(output: &Output) -> i32 {
     output.status.code().expect("it was not ended by a signal")
 }
 
-/// A node that answers every request alike, or cuts every connection once it has read something.
+/// Starts a mock node that gives every request the same response or, with `None`, closes the connection after reading.
 fn node(answer: Option<(u16, Value)>) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let address = listener.local_addr().expect("it is bound").to_string();
     std::thread::spawn(move || {
         for stream in listener.incoming().map_while(Result::ok) {
-            // The other side may be gone by now; the next connection is what counts.
+            // The client may have disconnected; keep serving later connections.
             let _ = answer_once(stream, answer.as_ref());
         }
     });

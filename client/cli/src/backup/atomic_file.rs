@@ -1,4 +1,4 @@
-//! A file that gets its name when it is whole, and not before.
+//! Atomic file creation for scheduled backups and exports: write to a temporary file, fsync, then rename.
 
 use std::ffi::OsString;
 use std::fs::{File, Permissions};
@@ -10,18 +10,18 @@ use tempfile::{Builder, NamedTempFile};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// For its owner alone: backups have the secrets of webhooks.
+/// Owner-only access, because backups contain webhook secrets.
 pub const SECRET_MODE: u32 = 0o600;
 
-/// A file in the making. It lies beside the one that it becomes, under a name that goes on with `#`, and is gone when it is
-/// dropped.
+/// A file that appears at its path only when it is finished. Until then it is a temporary file in the same directory, named after
+/// the target plus `#` and a random suffix. Dropping it unfinished deletes the temporary file.
 pub struct AtomicFile {
     file: NamedTempFile,
     path: PathBuf,
 }
 
 impl AtomicFile {
-    /// Begins the file `path`, for those whom `mode` allows.
+    /// Creates the temporary file for `path` with the permissions `mode`.
     pub fn create(path: &Path, mode: u32) -> Result<Self, Failure> {
         let Some(name) = path.file_name() else {
             return Err(Failure::file(path, &"the path does not end in a file name"));
@@ -36,12 +36,12 @@ impl AtomicFile {
         Ok(Self { file, path: path.to_owned() })
     }
 
-    /// What is to be written to.
+    /// Returns the temporary file to write to.
     pub fn file(&self) -> &File {
         self.file.as_file()
     }
 
-    /// Gives it its name, durably. What had that name is replaced.
+    /// Fsyncs the file, renames it over any existing file at the target path, and fsyncs the directory.
     pub fn finish(self) -> CliResult {
         let Self { file, path } = self;
         let failed = |error: std::io::Error| Failure::file(&path, &error);
@@ -51,7 +51,7 @@ impl AtomicFile {
     }
 }
 
-/// The directory that a file lies in.
+/// Returns the parent directory of `path`, or `.` for a bare file name.
 pub fn dir_of(path: &Path) -> &Path {
     path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }

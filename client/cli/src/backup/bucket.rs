@@ -1,4 +1,5 @@
-//! A bucket of S3, or of what speaks its protocol, through the HTTP client that the rest of this program has.
+//! Opens an S3-compatible bucket for the backup repository. It adapts `object_store` to the HTTP client that the rest of this
+//! program already links.
 
 use std::time::Duration;
 
@@ -12,15 +13,15 @@ use object_store::client::{
 use object_store::prefix::PrefixStore;
 use object_store::{ClientConfigKey, ClientOptions, ObjectStore, RetryConfig};
 
-/// How long a connection may take.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long the store may be silent, and so how long a part may take on its way to it.
+/// How long the object store may stay silent. This also limits how long the upload of one part may take.
 const READ_TIMEOUT: Duration = Duration::from_secs(120);
-/// For so long a request is repeated. Whoever writes backups comes again anyway, and a node does not wait for a reader.
+/// How long a request is retried. It is short because the schedule retries a failed backup anyway, and a node does not wait for a
+/// stalled reader.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_RETRIES: usize = 4;
 
-/// The bucket and prefix of `url`; where it is and who asks say the variables of the environment that begin with `AWS_`.
+/// Opens the bucket and prefix that `url` names. The endpoint and credentials come from the `AWS_*` environment variables.
 pub fn open(url: &str) -> object_store::Result<impl ObjectStore> {
     let retry =
         RetryConfig { max_retries: MAX_RETRIES, retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() };
@@ -63,7 +64,8 @@ impl HttpService for Service {
     }
 }
 
-/// What went wrong, so that the store knows whether it may ask again. It names the address itself.
+/// Classifies an HTTP error so that `object_store` can decide whether to retry. The URL is stripped because `object_store` adds
+/// it to the message itself.
 fn failed(error: reqwest::Error) -> HttpError {
     let kind = if error.is_connect() {
         HttpErrorKind::Connect

@@ -1,4 +1,4 @@
-//! A temporary directory for copies of backups.
+//! A temporary directory for backups downloaded from a bucket, so that `holdfast-node` can read them as files.
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
@@ -12,20 +12,19 @@ use tokio::task::JoinHandle;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// For its owner alone: backups have the secrets of webhooks.
+/// Owner-only access, because backups contain webhook secrets.
 const SECRET_DIR_MODE: u32 = 0o700;
 
-/// What a process that was ended by a signal ends with, less the signal's number.
+/// By shell convention, a process terminated by a signal exits with this code plus the signal number.
 const ENDED_BY_SIGNAL: i32 = 128;
 
-/// The directory. It is gone when this is dropped.
+/// A temporary directory that is removed on drop.
 pub struct TempCopies {
     dir: TempDir,
     removal: Option<JoinHandle<()>>,
 }
 
 impl TempCopies {
-    /// Makes it.
     pub fn new() -> Result<Self, Failure> {
         let made = Builder::new()
             .prefix("holdfast-backups-")
@@ -35,13 +34,12 @@ impl TempCopies {
         Ok(Self { dir, removal: None })
     }
 
-    /// Where it is.
     pub fn path(&self) -> &Path {
         self.dir.path()
     }
 
-    /// Removes it also when the process is interrupted or asked to stop, which would drop nothing, and ends the process then:
-    /// for a command that does not listen for signals itself.
+    /// Installs a handler that removes the directory and exits on SIGINT or SIGTERM, which would otherwise end the process
+    /// without running destructors. Only for commands that do not handle signals themselves.
     pub fn remove_on_signal(&mut self) -> CliResult {
         let unheard =
             |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
@@ -53,7 +51,7 @@ impl TempCopies {
                 _ = interrupt.recv() => SignalKind::interrupt(),
                 _ = terminate.recv() => SignalKind::terminate(),
             };
-            // The process ends whether it can be removed or not.
+            // The process exits even if the removal fails.
             let _ = std::fs::remove_dir_all(dir);
             std::process::exit(ENDED_BY_SIGNAL + heard.as_raw_value())
         }));

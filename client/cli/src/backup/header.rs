@@ -1,4 +1,4 @@
-//! The first line of a backup, as far as its keeper looks at it. All else about backups the node's program knows.
+//! Parses the header line of a backup. The CLI reads nothing else of the format; `holdfast-node` handles the rest.
 
 use std::fs::File;
 use std::io::Read;
@@ -8,22 +8,22 @@ use serde_json::{Map, Value};
 
 use crate::failure::Failure;
 
-/// The line is shorter, in bytes.
+/// An upper bound on the length of the header line.
 pub const MAX_HEADER_BYTES: u64 = 2048;
 
-/// The first line of a backup.
+/// The first line of a backup, which contains space-separated `name=value` fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BackupHeader(String);
 
 impl BackupHeader {
-    /// The head that `bytes` begin with; none when that is no whole one.
+    /// Parses the header at the start of `bytes`. Returns `None` if they do not start with a complete header line.
     pub fn of(bytes: &[u8]) -> Option<Self> {
         let end = bytes.iter().position(|&byte| byte == b'\n')?;
         let line = std::str::from_utf8(&bytes[..end]).ok()?;
         line.starts_with("holdfast-backup ").then(|| Self(line.to_owned()))
     }
 
-    /// The head of a file.
+    /// Reads the header of a backup file.
     pub fn of_file(path: &Path) -> Result<Self, Failure> {
         let mut start = Vec::new();
         let read = File::open(path).and_then(|file| file.take(MAX_HEADER_BYTES).read_to_end(&mut start));
@@ -31,22 +31,22 @@ impl BackupHeader {
         Self::of(&start).ok_or_else(|| Failure::file(path, &"the file is not a Holdfast backup"))
     }
 
-    /// The whole line, without its end.
+    /// Returns the header line without its newline.
     pub fn line(&self) -> &str {
         &self.0
     }
 
-    /// One of its fields.
+    /// Returns the value of the field `name`.
     pub fn text(&self, name: &str) -> Option<&str> {
         self.fields().find(|(field, _)| *field == name).map(|(_, value)| value)
     }
 
-    /// One of its fields that is a number.
+    /// Returns the value of the field `name`, if it is a number.
     pub fn number(&self, name: &str) -> Option<u64> {
         self.text(name)?.parse().ok()
     }
 
-    /// All its fields.
+    /// Returns all fields as a JSON object.
     pub fn value(&self) -> Map<String, Value> {
         let value = |text: &str| text.parse::<u64>().map_or_else(|_| text.into(), Value::from);
         self.fields().map(|(name, text)| (name.to_owned(), value(text))).collect()

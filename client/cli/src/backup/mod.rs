@@ -1,5 +1,5 @@
-//! `holdfast backup`: a running cluster into a file, or again and again into a place that is kept in order; and the check
-//! of such files.
+//! `holdfast backup`: downloads a backup of a running cluster to a file, takes scheduled backups into a repository, and verifies
+//! backups. A backup is either full or incremental; a full backup and the incremental ones that follow it form a chain.
 
 mod atomic_file;
 mod bucket;
@@ -33,7 +33,7 @@ use crate::output::Output;
 use crate::program::run_node;
 use crate::tables::one_row;
 
-/// Write a backup of the running cluster into a file, or check backups.
+/// Arguments of `holdfast backup`.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct Backup {
@@ -50,7 +50,7 @@ pub struct Backup {
     node: Option<String>,
 }
 
-/// Other things to do with backups.
+/// Subcommands of `holdfast backup`.
 #[derive(Debug, Subcommand)]
 enum BackupCommand {
     /// Verify a full backup and its incremental backups, without a cluster
@@ -73,7 +73,6 @@ enum BackupCommand {
 }
 
 impl Backup {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         match self.command {
             Some(BackupCommand::Verify { files }) => return verify(files, out).await,
@@ -94,7 +93,7 @@ impl Backup {
     }
 }
 
-/// Checks files, or everything at a place, one chain after another.
+/// Verifies the given files, or the chains of a repository one after another.
 async fn verify(files: Vec<PathBuf>, out: &Output) -> CliResult {
     let options = if out.is_json() { &["--json"][..] } else { &[] };
     let Some(place) = Repository::from_paths(&files)? else {
@@ -114,13 +113,13 @@ async fn verify(files: Vec<PathBuf>, out: &Output) -> CliResult {
         let names: Vec<String> = chain.iter().map(ToString::to_string).collect();
         out.line(&names.join("\n"))?;
         let files = place.files(chain).await?;
-        // One that is damaged says nothing of the others.
+        // A corrupt chain does not affect the others, so verification continues.
         done = run_node(verify_args(&files.paths, options)).await.and(done);
     }
     whole.and(done)
 }
 
-/// Whether no backup is missing between others.
+/// Fails if the predecessor of any incremental backup is missing.
 fn check_no_gaps(place: &Repository, names: &[BackupName]) -> CliResult {
     let lost: Vec<String> = orphans(names).iter().map(ToString::to_string).collect();
     if lost.is_empty() {
@@ -129,13 +128,13 @@ fn check_no_gaps(place: &Repository, names: &[BackupName]) -> CliResult {
     Err(place.failed(&format!("a backup is missing before {}", lost.join(", and before "))))
 }
 
-/// What the node's program is asked to check files with.
+/// Builds the arguments of `holdfast-node verify-backup`.
 fn verify_args(files: &[PathBuf], options: &[&str]) -> Vec<OsString> {
     let words = ["verify-backup"].iter().chain(options).chain(&["--"]).map(OsString::from);
     words.chain(files.iter().map(OsString::from)).collect()
 }
 
-/// The nodes to ask for a backup: the leader has enough to do.
+/// Returns the nodes to request a backup from, in order of preference. The leader comes last because it is the busiest.
 async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if let Some(node) = chosen {
         return vec![node.to_owned()];
@@ -147,7 +146,8 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if nodes.is_empty() { client.endpoints().to_vec() } else { nodes }
 }
 
-/// Writes it under another name first, so that what has the name is whole and durable. Returns its size in bytes.
+/// Downloads to a temporary name, fsyncs and renames, so that a file at `path` is always complete and durable. Returns its size
+/// in bytes.
 async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64, Failure> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = path.with_file_name(match path.file_name() {
@@ -179,7 +179,7 @@ async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64,
         File::open(dir_of(path)).and_then(|dir| dir.sync_all()).map_err(failed)
     });
     if placed.is_err() {
-        // The first error says more.
+        // A failed cleanup is ignored, because the original error is more useful.
         let _ = std::fs::remove_file(&partial);
     }
     placed.map(|()| size)

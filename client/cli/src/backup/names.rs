@@ -1,6 +1,6 @@
-//! The names of scheduled backups, which tell all that has to be known of them: `000042_2026-11-24T130500Z_81230_81944` is
-//! the 42nd, was made at that time, and has what happened after entry 81230 of the log and up to entry 81944. A full one
-//! has `full` in place of the first entry.
+//! The file names of scheduled backups, from which the scheduler derives chains and retention. For example,
+//! `000042_2026-11-24T130500Z_81230_81944` is backup number 42, was taken at that time, and covers the log entries after 81230 up
+//! to and including 81944. A full backup has `full` in place of the first index.
 
 use std::fmt;
 
@@ -9,30 +9,30 @@ use holdfast_sdk::model::UtcMillis;
 
 use super::header::BackupHeader;
 
-/// A backup at a place.
+/// The parsed name of a backup in a repository.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BackupName {
-    /// Which one it is. Backups are in this order, whatever clocks say.
+    /// The serial number. Backups are ordered by it rather than by time, because clocks can be wrong.
     pub number: u64,
-    /// When it was made, by the clock of whoever made it, to the second.
+    /// When the backup was taken, by the writer's clock, truncated to seconds.
     pub at: UtcMillis,
-    /// The entry that it goes on from; none for a full one.
+    /// The last log index of the preceding backup, or `None` for a full backup.
     after: Option<u64>,
-    /// The last entry in it.
+    /// The last log index that this backup covers.
     upto: u64,
 }
 
-/// A full backup, and those that go on from it one after another.
+/// A full backup followed by its incremental backups, in order.
 pub type Chain = Vec<BackupName>;
 
 impl BackupName {
-    /// The name of a backup with this head; none when it lacks something.
+    /// Builds the name of the backup with this header. Returns `None` if the header has no log index.
     pub fn new(number: u64, at: UtcMillis, head: &BackupHeader) -> Option<Self> {
         let at = UtcMillis(at.0 - at.0.rem_euclid(1000));
         Some(Self { number, at, after: head.number("after-index"), upto: head.number("index")? })
     }
 
-    /// What a name tells; none when it is not one of these.
+    /// Parses a file name. Returns `None` if it is not the name of a scheduled backup.
     pub fn parse(text: &str) -> Option<Self> {
         let fields: Vec<&str> = text.split('_').collect();
         let &[number, at, after, upto] = &fields[..] else { return None };
@@ -44,7 +44,7 @@ impl BackupName {
             after: if after == "full" { None } else { Some(after.parse().ok()?) },
             upto: upto.parse().ok()?,
         };
-        // What is written otherwise would not be found again by its name.
+        // Only the canonical spelling is accepted, because the file is later opened by its formatted name.
         (name.to_string() == text).then_some(name)
     }
 }
@@ -58,13 +58,14 @@ impl fmt::Display for BackupName {
     }
 }
 
-/// The chains that backups, in their order, make.
+/// Groups backups, sorted by number, into chains.
 pub fn chains(names: &[BackupName]) -> Vec<Chain> {
     let mut chains: Vec<Chain> = Vec::new();
     for name in names {
         match name.after {
             None => chains.push(vec![name.clone()]),
-            // One that goes on from none of the ends was made beside another one, or what it goes on from is missing.
+            // An incremental backup that continues no chain is skipped: it came from a concurrent writer, or its predecessor is
+            // missing.
             Some(after) => {
                 let goes_on = |chain: &&mut Chain| chain.last().is_some_and(|last| last.upto == after);
                 if let Some(chain) = chains.iter_mut().rev().find(goes_on) {
@@ -76,7 +77,7 @@ pub fn chains(names: &[BackupName]) -> Vec<Chain> {
     chains
 }
 
-/// Those before which a backup is missing. One that a second writer made beside another is none of them.
+/// Returns the incremental backups whose predecessor is missing. A duplicate from a concurrent writer does not count.
 pub fn orphans(names: &[BackupName]) -> Vec<BackupName> {
     let is_there = |name: &BackupName, after: u64| {
         names.iter().any(|before| before.number < name.number && before.upto == after)
@@ -84,8 +85,9 @@ pub fn orphans(names: &[BackupName]) -> Vec<BackupName> {
     names.iter().filter(|name| name.after.is_some_and(|after| !is_there(name, after))).cloned().collect()
 }
 
-/// Those without which every moment after `since` can still be had, the newest first: what is left of a chain when removing
-/// is broken off begins with its full one. The chains `kept` are needed however old they are.
+/// Returns the backups that are not needed to restore any point in time after `since`. The chains in `kept` are retained
+/// regardless of age. The result is newest first, so that an interrupted deletion leaves a chain that still starts with its full
+/// backup.
 pub fn outdated(
     names: &[BackupName],
     since: UtcMillis,

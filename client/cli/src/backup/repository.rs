@@ -1,4 +1,5 @@
-//! Where scheduled backups lie: a directory, or a bucket. Each is one object, which is there whole or not at all.
+//! The repository of scheduled backups: a directory or an S3 bucket, used by `backup schedule`, `backup verify` and `restore`.
+//! Each backup is one object that appears atomically.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -21,34 +22,34 @@ use super::names::{BackupName, Chain, chains, orphans};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// What the name of a bucket begins with.
 const S3_SCHEME: &str = "s3://";
 
-/// Backups are written in parts of so many bytes, one at a time. A bucket takes 10,000 of them, all but the last alike.
+/// The part size of multipart uploads, which send one part at a time. S3 accepts at most 10,000 parts, and all but the last must
+/// have the same size.
 const PART_BYTES: usize = 16 << 20;
 
-/// A place for backups. Cheap to clone: a handle.
+/// A handle to a directory or bucket of backups. It is cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Repository {
     text: String,
     store: Arc<dyn ObjectStore>,
     dir: Option<PathBuf>,
-    /// The last backup that counts; all do when there is none.
+    /// If set, backups after this one are ignored.
     last: Option<BackupName>,
-    /// It is for one command, which does not listen for signals itself.
+    /// Set for one-shot commands, which do not handle signals themselves and so need a handler to remove temporary copies.
     is_for_once: bool,
 }
 
-/// Backups as files, in place or as copies that go with this.
+/// Backups as local files: either the originals, or temporary copies that are deleted when this is dropped.
 pub struct LocalFiles {
-    /// Where they are.
+    /// The paths of the files.
     pub paths: Vec<PathBuf>,
     _copies: Option<TempCopies>,
 }
 
 impl Repository {
-    /// The place that `text` names: `s3://BUCKET/PREFIX`, or a directory, which must be there: where it is missing a disk may
-    /// be, too.
+    /// Opens `s3://BUCKET/PREFIX` or a directory. The directory is never created, because its absence may mean that a disk is not
+    /// mounted.
     pub fn open(text: &str) -> Result<Self, Failure> {
         let failed = |error: object_store::Error| Failure::Usage(format!("{text}: {error}"));
         let (store, dir): (Arc<dyn ObjectStore>, _) = if text.starts_with(S3_SCHEME) {
@@ -60,8 +61,8 @@ impl Repository {
         Ok(Self { text: text.to_owned(), store, dir, last: None, is_for_once: false })
     }
 
-    /// The place that is named instead of files; none when files are. One of its backups may be named, too: then it is the
-    /// place as it was when that one was the newest.
+    /// Interprets command-line paths as a repository, or returns `None` if they are ordinary backup files. The path of one
+    /// scheduled backup selects its repository as it was when that backup was the newest.
     pub fn from_paths(files: &[PathBuf]) -> Result<Option<Self>, Failure> {
         let [only] = files else { return Ok(None) };
         let last = only.file_name().and_then(|name| BackupName::parse(name.to_str()?));
@@ -73,29 +74,29 @@ impl Repository {
         Ok(Some(Self { last, is_for_once: true, ..Self::open(&text)? }))
     }
 
-    /// A place of its own, in memory.
+    /// Creates an empty in-memory repository.
     #[cfg(test)]
     pub fn in_memory() -> Self {
         let store = Arc::new(object_store::memory::InMemory::new());
         Self { text: "memory".to_owned(), store, dir: None, last: None, is_for_once: false }
     }
 
-    /// The directory, when it is one.
+    /// Returns the directory, or `None` for a bucket.
     pub fn dir(&self) -> Option<&Path> {
         self.dir.as_deref()
     }
 
-    /// Whether one of its backups is named.
+    /// Returns whether the user selected a specific backup rather than the whole repository.
     pub fn is_named(&self) -> bool {
         self.last.is_some()
     }
 
-    /// Why it cannot be used.
+    /// Builds a usage error prefixed with the repository's location.
     pub fn failed(&self, error: &dyn std::fmt::Display) -> Failure {
         Failure::Usage(format!("{}: {error}", self.text))
     }
 
-    /// All backups, in their order.
+    /// Lists the backups, sorted by number.
     pub async fn names(&self) -> Result<Vec<BackupName>, Failure> {
         let listed = self.store.list_with_delimiter(None).await.map_err(|error| self.failed(&error))?;
         let names = listed.objects.iter().filter_map(|object| BackupName::parse(object.location.filename()?));
@@ -110,14 +111,15 @@ impl Repository {
         Ok(names)
     }
 
-    /// The head of a backup; none when it has none.
+    /// Reads a backup's header. Returns `None` if the object does not start with one.
     pub async fn head(&self, name: &BackupName) -> Result<Option<BackupHeader>, Failure> {
         let start = self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await;
         Ok(BackupHeader::of(&start.map_err(|error| self.failed(&error))?))
     }
 
-    /// The newest chain, or the first whose end `reaches` the moment that is wanted. When several clusters have written here,
-    /// or one that is missing keeps the newest backups from being used, it must be named what is wanted.
+    /// Returns the oldest chain whose last header satisfies `reaches`, or else the newest chain. Unless the user selected a
+    /// specific backup, this fails if several clusters have written here, or if a gap makes newer backups that may be needed
+    /// unusable.
     pub async fn chain(&self, reaches: impl Fn(&BackupHeader) -> bool) -> Result<Chain, Failure> {
         let names = self.names().await?;
         let clusters = self.newest(&names).await?;
@@ -140,7 +142,7 @@ impl Repository {
         Ok(found)
     }
 
-    /// The newest chain of each cluster. What is damaged counts as of one more.
+    /// Returns the newest chain of each cluster, keyed by cluster ID. Chains with a corrupt last header are grouped under `None`.
     pub async fn newest(&self, names: &[BackupName]) -> Result<BTreeMap<Option<String>, Chain>, Failure> {
         let mut newest = BTreeMap::new();
         for chain in chains(names) {
@@ -151,7 +153,7 @@ impl Repository {
         Ok(newest)
     }
 
-    /// That it must be said which cluster is meant, and how.
+    /// Builds the error that asks the user to choose a cluster, listing the last backup of each.
     fn ambiguous_cluster(&self, clusters: &BTreeMap<Option<String>, Chain>) -> Failure {
         let last = |(cluster, chain): (&Option<String>, &Chain)| {
             let cluster = cluster.as_deref().unwrap_or("?");
@@ -162,7 +164,7 @@ impl Repository {
         self.failed(&format!("{text}: {}", last.join(", ")))
     }
 
-    /// Whether nothing was made after the newest chain that cannot be used.
+    /// Fails if there are backups after the newest chain that are unusable because of a gap.
     fn check_end(&self, newest: &[BackupName], names: &[BackupName]) -> CliResult {
         let Some(last) = newest.last() else { return Ok(()) };
         match orphans(names).into_iter().find(|name| name.number > last.number) {
@@ -174,7 +176,7 @@ impl Repository {
         }
     }
 
-    /// How a backup is named together with its place.
+    /// Returns the full path or URL of a backup.
     fn path_of(&self, name: &BackupName) -> String {
         format!("{}/{name}", self.text.trim_end_matches('/'))
     }
@@ -184,7 +186,7 @@ impl Repository {
         self.head(last).await?.ok_or_else(|| self.failed(&format!("{last} is not a Holdfast backup")))
     }
 
-    /// Writes a backup of its parts. It is there when all of them are, and not before. Returns its size in bytes.
+    /// Writes a backup from a stream of chunks. It becomes visible only when it is complete. Returns its size in bytes.
     pub async fn write(
         &self,
         name: &BackupName,
@@ -196,7 +198,7 @@ impl Repository {
             let size = save(parts, &path, file.file()).await?;
             return file.finish().map(|()| size);
         }
-        // A node gives up a reader that pauses, as an upload over a slow line does: so it is fetched first.
+        // A node disconnects a reader that stalls, as a slow upload would. So the backup is first downloaded to a temporary file.
         let temporary = std::env::temp_dir();
         let copy = tempfile::tempfile().map_err(|error| Failure::file(&temporary, &error))?;
         let size = save(parts, &temporary, &copy).await?;
@@ -204,7 +206,8 @@ impl Repository {
         let mut upload = opened.map_err(|error| self.failed(&error))?;
         let written = self.upload(&copy, upload.as_mut()).await;
         if written.is_err() {
-            // The first error says more. What is left then is no backup, and the store removes it.
+            // A failed abort is ignored, because the original error is more useful. The leftover parts are not visible as a
+            // backup, and removing them is left to the object store.
             let _ = upload.abort().await;
         }
         written.map(|()| size)
@@ -230,7 +233,7 @@ impl Repository {
         self.store.delete(&key(name)).await.map_err(|error| self.failed(&error))
     }
 
-    /// Backups as files that other programs can read: those of a bucket are copied into a temporary directory.
+    /// Makes backups available as local files for `holdfast-node`. Backups in a bucket are downloaded to a temporary directory.
     pub async fn files(&self, names: &[BackupName]) -> Result<LocalFiles, Failure> {
         if let Some(dir) = &self.dir {
             let paths = names.iter().map(|name| dir.join(name.to_string())).collect();
@@ -251,7 +254,7 @@ impl Repository {
         Ok(LocalFiles { paths, _copies: Some(copies) })
     }
 
-    /// A small object beside the backups; none when it is not there.
+    /// Reads a small auxiliary object, such as the lease. Returns `None` if it does not exist.
     pub async fn read_object(&self, name: &str) -> Result<Option<Bytes>, Failure> {
         let read = async { self.store.get(&name.into()).await?.bytes().await };
         match read.await {
@@ -261,7 +264,7 @@ impl Repository {
         }
     }
 
-    /// Writes such an object, or removes it.
+    /// Writes a small auxiliary object, or deletes it if `text` is `None`.
     pub async fn set_object(&self, name: &str, text: Option<String>) -> CliResult {
         let done = match text {
             Some(text) => self.store.put(&name.into(), text.into()).await.map(drop),
@@ -277,7 +280,7 @@ impl From<Vec<PathBuf>> for LocalFiles {
     }
 }
 
-/// Writes parts into a file, one after another. Returns how many bytes there were.
+/// Writes a stream of chunks to a file and returns the number of bytes written.
 async fn save(
     parts: impl Stream<Item = Result<Bytes, Failure>>,
     path: &Path,
@@ -291,7 +294,7 @@ async fn save(
     Ok(size)
 }
 
-/// The time now.
+/// Returns the current wall-clock time.
 pub fn now() -> UtcMillis {
     let since = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
     UtcMillis(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))

@@ -1,6 +1,7 @@
-//! `holdfast backup schedule`: backups of a running cluster, again and again, at a place that it keeps in order.
+//! `holdfast backup schedule`: takes periodic backups of a running cluster and enforces their retention.
 //!
-//! It remembers nothing: what is due, what to go on from and what may be removed follow from the names at the place.
+//! The scheduler is stateless. The names in the repository determine when a backup is due, which backup it continues, and which
+//! backups can be deleted.
 
 use std::pin::{Pin, pin};
 use std::time::{Duration, Instant};
@@ -26,13 +27,13 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::program::run_node_captured;
 
-/// The pause after the first attempt that failed; each further one is twice as long, up to the time between backups.
+/// The backoff after the first failure. It doubles with each further failure, up to the backup interval.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(5);
 
-/// What `holdfast-node verify-backup` ends with when a file is damaged, and not what is in it.
+/// The exit code of `holdfast-node verify-backup` for a corrupt file, as opposed to an intact file whose state fails a check.
 const EXIT_CORRUPT: u8 = 2;
 
-/// When to make backups, and where.
+/// Arguments of `holdfast backup schedule`.
 #[derive(Debug, Args)]
 pub struct Schedule {
     /// Destination: an existing directory or s3://BUCKET/PREFIX. A bucket's endpoint and credentials come from the AWS_*
@@ -59,7 +60,7 @@ fn duration(text: &str) -> Result<Duration, String> {
 }
 
 impl Schedule {
-    /// Goes on until it is interrupted or asked to stop.
+    /// Runs the schedule until SIGINT or SIGTERM.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let unheard =
             |error: std::io::Error| Failure::Usage(format!("cannot install the signal handlers: {error}"));
@@ -89,7 +90,8 @@ impl Schedule {
         }
     }
 
-    /// Makes what is due, unless somebody else is about to. Returns for how long nothing is; none when it is to stop.
+    /// Takes a backup if one is due and no other writer holds the lock. Returns the time until the next one, or `None` if a stop
+    /// signal arrived.
     async fn run_once(
         &self,
         client: &Client,
@@ -111,22 +113,22 @@ impl Schedule {
         done
     }
 
-    /// How long it is until the next backup is due; none when it is.
+    /// Returns the time until the next backup is due, or `None` if it is due now.
     fn left(&self, names: &[BackupName]) -> Option<Duration> {
         names.last().and_then(|last| self.every.checked_sub(age(last))).filter(|left| !left.is_zero())
     }
 }
 
-/// What has gone wrong since the last success.
+/// Tracks the failures since the last success, for backoff and to suppress repeated error messages.
 #[derive(Default)]
 struct RetryState {
-    /// The last of it, without numbers.
+    /// The last error message, with its digits removed.
     told: String,
     pause: Option<Duration>,
 }
 
 impl RetryState {
-    /// Whether it is something else than before. Numbers, such as how long it took, do not make it so.
+    /// Records an error message and returns whether it differs from the previous one. Digits, such as elapsed times, are ignored.
     fn is_new(&mut self, text: &str) -> bool {
         let text = text.replace(|letter: char| letter.is_ascii_digit(), "");
         let is_new = self.told != text;
@@ -134,18 +136,19 @@ impl RetryState {
         is_new
     }
 
-    /// How long to wait before the next attempt.
+    /// Advances the backoff and returns the delay before the next attempt.
     fn next_backoff(&mut self) -> Duration {
         *self.pause.insert(self.pause.map_or(INITIAL_BACKOFF, |pause| pause.saturating_mul(2)))
     }
 }
 
-/// How long ago a backup was made. One that seems to be made later was made by a clock that was wrong, as wrong as this tells.
+/// Returns how long ago a backup was taken. A timestamp in the future comes from a wrong clock; its distance from now counts as
+/// the age, so that it cannot postpone backups indefinitely.
 fn age(name: &BackupName) -> Duration {
     Duration::from_millis(now().0.abs_diff(name.at.0))
 }
 
-/// The only one who writes to a place.
+/// Writes to a repository while the writer lock is held.
 struct Writer<'a> {
     schedule: &'a Schedule,
     place: &'a Repository,
@@ -154,11 +157,11 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    /// Makes a backup that goes on from the last one, and a full one when it is time for that. The first is made then, too, so
-    /// that no moment is lost between two chains.
+    /// Takes an incremental backup, then a full one if it is due or the chain cannot be continued. The incremental backup is
+    /// taken even when a full one is due, so that no point in time is lost between two chains.
     async fn make(&self) -> Result<Duration, Failure> {
         let names = self.place.names().await?;
-        // Somebody else may have made it just now.
+        // Another writer may have taken the backup just before this one got the lock.
         if let Some(left) = self.schedule.left(&names) {
             return Ok(left);
         }
@@ -177,7 +180,7 @@ impl Writer<'_> {
         Ok(self.schedule.every)
     }
 
-    /// Makes a backup of what has happened since the end of a chain; none when nothing can go on from that.
+    /// Takes an incremental backup that continues `chain`. Returns `None` if the chain cannot be continued.
     async fn write_incremental(
         &self,
         chain: &[BackupName],
@@ -186,7 +189,7 @@ impl Writer<'_> {
         let Some(last) = chain.last() else { return Ok(None) };
         let Some(head) = self.place.head(last).await? else { return Ok(None) };
         match self.write(number, Some(&head)).await {
-            // It is of another cluster, or the ledger no longer reaches back to it.
+            // The chain belongs to another cluster, or the ledger has been trimmed past its end.
             Err(Failure::Sdk(Error::Refused(problem)))
                 if matches!(problem.code, ErrorCode::BackupBase | ErrorCode::CursorCompacted) =>
             {
@@ -199,7 +202,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Writes a backup and checks what is there then: of a full one everything, of another one that it is whole.
+    /// Writes a backup, reads it back and verifies it: completely if it is a full backup, and only for integrity if it is
+    /// incremental.
     async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
@@ -224,7 +228,7 @@ impl Writer<'_> {
         Ok(name)
     }
 
-    /// Reads backups back and tells what is wrong with them. False when they cannot be restored.
+    /// Reads backups back, verifies them and reports any problem. Returns false if they are too corrupt to restore.
     async fn check(&self, names: &[BackupName], options: &[&str]) -> Result<bool, Failure> {
         let files = self.place.files(names).await?;
         let (code, said) = run_node_captured(verify_args(&files.paths, options)).await?;
@@ -235,12 +239,12 @@ impl Writer<'_> {
         Ok(code != EXIT_CORRUPT)
     }
 
-    /// Removes what nothing that is kept needs.
+    /// Deletes the backups that the retention period no longer requires.
     async fn prune(&self) -> CliResult {
         let keep = i64::try_from(self.schedule.keep.as_millis()).unwrap_or(i64::MAX);
         let since = UtcMillis(now().0.saturating_sub(keep));
         let names = self.place.names().await?;
-        // A cluster that is lost makes no more backups: whatever is made beside them, its last ones stay.
+        // A lost cluster takes no more backups, so each cluster's newest chain is kept even while another cluster writes here.
         let newest = self.place.newest(&names).await?;
         for name in outdated(&names, since, newest.into_values()) {
             self.place.remove(&name).await?;
@@ -249,14 +253,14 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// Tells of something in one line.
+    /// Prints an event as one line of text or JSON.
     fn report(&self, text: &str, value: &Value) -> CliResult {
         let line = if self.out.is_json() { format!("{value}\n") } else { format!("{text}\n") };
         self.out.raw(line.as_bytes())
     }
 }
 
-/// The beginning of a backup, with its head.
+/// Reads from a download until the header is complete. Returns the bytes read so far and the header.
 async fn read_header(download: &mut Download) -> Result<(BytesMut, BackupHeader), Failure> {
     let mut start = BytesMut::new();
     while (start.len() as u64) < MAX_HEADER_BYTES

@@ -1,8 +1,9 @@
-//! One writer of backups at a place at a time. In a directory that is a lock, which ends with its process. A bucket knows no
-//! locks: there the writer writes a small object anew again and again, and one that stays as it is was left behind.
+//! Mutual exclusion between backup schedulers that write to the same repository. A directory uses a file lock, which is released
+//! when its process exits. A bucket has no locks, so it uses a lease: the holder periodically rewrites a small object, and the
+//! lease expires when that object stops changing.
 //!
-//! Two that begin in a bucket at the same moment may both go on. That costs room and no backup: names tell which of them
-//! belong together.
+//! Two writers that start on a bucket at the same moment may both get the lease. That wastes storage but loses no backup, because
+//! the names show which backups form a chain.
 
 use std::fs::{File, TryLockError};
 use std::path::Path;
@@ -16,25 +17,25 @@ use super::names::BackupName;
 use super::repository::Repository;
 use crate::failure::Failure;
 
-/// The lock, or the object.
+/// The name of the lock file or lease object.
 const NAME: &str = "in-use";
-/// How often the object is written.
+/// How often the holder rewrites the lease object.
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(20);
-/// After so long without a change its writer is gone.
+/// A lease object that has not changed for this long is considered abandoned.
 const LEASE_TIMEOUT: Duration = Duration::from_secs(70);
 
-/// While it is held nobody else writes backups there.
+/// The exclusive right to write backups to a repository.
 pub struct WriterLock {
     _lock: Option<File>,
     object: Option<(Repository, JoinHandle<()>)>,
 }
 
-/// What was seen last of another writer to a bucket, and since when it has been as it is.
+/// The last observed content of another writer's lease object, and when that content was first observed.
 #[derive(Default)]
 pub struct LeaseObserver(Option<(Bytes, Instant)>);
 
 impl LeaseObserver {
-    /// Claims the place for one writer.
+    /// Takes the repository's lock or lease. Fails without waiting if another writer holds it.
     pub async fn claim(&mut self, place: &Repository) -> Result<WriterLock, Failure> {
         if let Some(dir) = place.dir() {
             return lock(dir).map(|lock| WriterLock { _lock: Some(lock), object: None });
@@ -54,7 +55,7 @@ impl LeaseObserver {
         let renewing = tokio::spawn(async move {
             loop {
                 sleep(RENEWAL_INTERVAL).await;
-                // The writer itself notices when the store is gone for long.
+                // A failed renewal is ignored: a long outage also fails the writer's own requests.
                 let _ = renewed.set_object(NAME, sign()).await;
             }
         });
@@ -63,17 +64,17 @@ impl LeaseObserver {
 }
 
 impl WriterLock {
-    /// Lets the next one in at once.
+    /// Releases the lock so that the next writer can take it immediately.
     pub async fn release(self) {
         if let Some((place, renewing)) = self.object {
             renewing.abort();
-            // Otherwise the next one waits until it is known to be left behind.
+            // If the deletion fails, the next writer waits for the lease to expire.
             let _ = place.set_object(NAME, None).await;
         }
     }
 }
 
-/// Locks a directory, and removes what was being written there when a process was killed.
+/// Locks a directory and removes the temporary files that a killed writer left behind.
 fn lock(dir: &Path) -> Result<File, Failure> {
     let path = dir.join(NAME);
     let failed = |error: std::io::Error| Failure::file(&path, &error);

@@ -1,4 +1,5 @@
-//! `holdfast bench`: throughput and latency of one kind of work.
+//! `holdfast bench`: a load generator that measures the throughput and latency of one workload. `lag` reuses its rows and
+//! commands.
 
 mod raw_http;
 mod schedule;
@@ -27,20 +28,20 @@ use crate::output::Output;
 use crate::status::status_with_leader;
 use crate::tables::{latency, millis, one_row};
 
-/// Opening stock of each row: more than any run takes.
+/// The opening stock of each row, which is more than any run can reserve.
 const OPENING_STOCK: u64 = 1 << 50;
-/// How long a hold of the bench lasts, in seconds: longer than a run, so that no expiry is measured.
+/// The TTL of benchmark holds. It is longer than a normal run, so that expiry is not measured.
 const TTL_SECONDS: u64 = 3600;
-/// The store whose rows the bench makes and uses; they stay.
+/// The store in which the benchmark creates its rows. They are not removed afterwards.
 pub(crate) const STORE: &str = "BENCH";
-/// Items of a store. More rows are in further stores, which have the same items, as in a chain.
+/// Items per store. Further rows go into additional stores with the same items, as in a retail chain.
 const ITEMS: u64 = 10_000;
-/// Batches of rows that are being made at the same time.
+/// The number of concurrent batches that create rows.
 const CREATE_CONCURRENCY: usize = 4;
-/// How often one of them is sent once more when nobody said what became of it.
+/// How many times a batch that creates rows is retried when its outcome is unknown.
 const CREATE_RETRIES: u32 = 3;
 
-/// What is measured.
+/// The workload to measure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Work {
     /// One reservation per request
@@ -51,7 +52,7 @@ enum Work {
     Read,
 }
 
-/// Throughput and latency.
+/// Arguments of `holdfast bench`.
 #[derive(Debug, Args)]
 pub struct Bench {
     /// Workload to measure
@@ -90,10 +91,10 @@ fn rate(text: &str) -> Result<f64, String> {
     rate.ok_or_else(|| "must be above 0".to_owned())
 }
 
-/// A run, as its connections share it.
+/// The state that all connections of a run share.
 struct Run {
     client: Client,
-    /// Where requests go that do not go through the sdk: the leader first.
+    /// The targets of requests that bypass the SDK, with the leader first.
     nodes: Arc<[String]>,
     bench: Bench,
     rows: u64,
@@ -101,13 +102,12 @@ struct Run {
 }
 
 impl Bench {
-    /// Whether one thread is enough: a thread that hands nothing over takes least of the processor. Batches are encoded,
-    /// which takes more than one when there are several.
+    /// Returns whether to use a single-threaded runtime, which uses the least CPU because it has no cross-thread handoffs.
+    /// Encoding concurrent batches needs more than one thread.
     pub fn runs_on_one_thread(&self) -> bool {
         self.work != Work::Batch
     }
 
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let rows = if self.hot { 1 } else { self.rows };
         create_rows(client, rows).await?;
@@ -121,7 +121,7 @@ impl Bench {
         for _ in 0..connections {
             senders.push(run.clone().sender().await);
         }
-        // What was to start at a time would wait for hundreds of connections.
+        // The clock starts only after connecting. Otherwise the first scheduled requests would wait for hundreds of connections.
         let pace = Arc::new(LoadSchedule::new(rate, Duration::from_secs(seconds)));
         let mut tasks = JoinSet::new();
         for sender in senders {
@@ -154,18 +154,18 @@ fn check(seen: &Measurements) -> CliResult {
     Err(Failure::Check(format!("requests failed:{}", told.concat())))
 }
 
-/// All nodes, the one that leads before the others.
+/// Returns all node addresses, with the leader first.
 async fn leader_first(client: &Client) -> Result<Arc<[String]>, Failure> {
     let leader = status_with_leader(client).await?.leader.map(|leader| leader.http);
     let others = client.endpoints().iter().filter(|node| Some(*node) != leader.as_ref()).cloned();
     Ok(leader.clone().into_iter().chain(others).collect())
 }
 
-/// One connection's requests: by the sdk, or on a connection of their own.
+/// Sends the requests of one connection, through the SDK or over a raw connection of its own.
 struct Sender {
     run: Arc<Run>,
     wire: Option<RawConnection>,
-    /// What goes next, when batches do.
+    /// The next batch to send, for the batch workload.
     batch: Vec<BatchCommand>,
 }
 
@@ -193,7 +193,7 @@ impl Run {
         row(fastrand::u64(0..self.rows))
     }
 
-    /// One request, or why it failed, in words that are the same for like failures.
+    /// Sends one request over a raw connection. Failures of the same kind return the same text, so that they can be counted.
     async fn send_raw(&self, wire: &mut RawConnection) -> Result<(), String> {
         let (store, item) = self.any_row();
         let path = format!("/inventory/{store}/items/{item}");
@@ -203,7 +203,8 @@ impl Run {
         }
     }
 
-    /// The same by the sdk. While a batch is under way the next one is made, as by a program that has many.
+    /// Sends one request through the SDK. The next batch is built while the current one is in flight, as a busy application
+    /// would.
     async fn send_with_sdk(&self, batch: &mut Vec<BatchCommand>) -> Result<(), String> {
         let (store, item) = self.any_row();
         match self.bench.work {
@@ -225,7 +226,6 @@ impl Run {
         }
     }
 
-    /// The commands of a batch.
     fn batch(&self) -> Vec<BatchCommand> {
         let mut commands: Vec<BatchCommand> = Vec::new();
         for _ in 0..self.bench.size {
@@ -283,7 +283,8 @@ pub(crate) fn failure_reason(error: Error) -> String {
     }
 }
 
-/// Makes the rows that are not there. No key is remembered for each of them, which would take as much memory as they do.
+/// Creates the rows that do not exist yet. The commands carry no idempotency keys, which would use as much memory on the nodes as
+/// the rows themselves.
 pub(crate) async fn create_rows(client: &Client, rows: u64) -> CliResult {
     let parts = (0..rows).step_by(BATCH).map(|first| first..rows.min(first + BATCH as u64));
     stream::iter(parts.map(Ok))
@@ -300,7 +301,7 @@ async fn create_batch(client: &Client, numbers: Range<u64>) -> CliResult {
     let mut again = 0..CREATE_RETRIES;
     let replies = loop {
         match client.batch_as_is(&commands).await {
-            // Those that were made are there now, and are passed over.
+            // The retry is safe: rows that were already created are refused with `SkuExists`, which is ignored below.
             Err(Error::OutcomeUnknown(_)) if again.next().is_some() => {}
             done => break done?,
         }
@@ -314,7 +315,7 @@ async fn create_batch(client: &Client, numbers: Range<u64>) -> CliResult {
     }
 }
 
-/// The names of a row.
+/// Returns the store and item of benchmark row `number`.
 pub(crate) fn row(number: u64) -> (StoreId, ItemId) {
     let store = match number / ITEMS {
         0 => STORE.to_owned(),

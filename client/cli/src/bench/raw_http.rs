@@ -1,17 +1,17 @@
-//! Requests straight onto a connection, so that the load takes little of the processor that it measures. What a program of
-//! the chain has, the sdk with its retries, is measured on demand.
+//! A minimal HTTP/1.1 client for the benchmark, so that the load generator takes little CPU from the nodes that it measures.
+//! `--sdk` measures what applications get instead: the SDK with its retries.
 
 use std::sync::Arc;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-/// The longest answer that is read: a row or a hold takes far less.
+/// The maximum response size. A row or a hold is far smaller.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
-/// An answer usually comes in one piece of this size.
+/// The initial size of the read buffer. A response usually fits and arrives in one read.
 const READ_BUFFER_BYTES: usize = 4096;
 
-/// One connection: to the first node, and to the next one after each failure.
+/// A keep-alive connection. It starts with the first node and moves to the next after each connection error.
 pub struct RawConnection {
     nodes: Arc<[String]>,
     at: usize,
@@ -21,18 +21,18 @@ pub struct RawConnection {
 }
 
 impl RawConnection {
-    /// To one of `nodes`, each `host:port`; there is at least one.
+    /// Creates an unconnected client. `nodes` holds at least one `host:port` address.
     pub fn new(nodes: Arc<[String]>) -> Self {
         Self { nodes, at: 0, stream: None, request: Vec::new(), answer: Vec::new() }
     }
 
-    /// Makes the connection and asks something on it, so that the node has taken it before anything is measured.
+    /// Connects and sends a warm-up request, so that the node has accepted the connection before the measurement starts.
     pub async fn prepare(&mut self) {
-        // What fails now fails again, and is told then, or is made up for.
+        // An error is ignored here: either a measured request reports it again, or reconnecting fixes it.
         let _ = self.get("/readyz").await;
     }
 
-    /// Sends a request without a body.
+    /// Sends a GET request.
     pub async fn get(&mut self, path: &str) -> Result<(), String> {
         self.request.clear();
         let host = &self.nodes[self.at];
@@ -40,7 +40,7 @@ impl RawConnection {
         self.exchange().await
     }
 
-    /// Sends a request with JSON.
+    /// Sends a POST request with a JSON body.
     pub async fn post(&mut self, path: &str, body: &str) -> Result<(), String> {
         self.request.clear();
         let (host, length) = (&self.nodes[self.at], body.len());
@@ -52,7 +52,7 @@ impl RawConnection {
         self.exchange().await
     }
 
-    /// Sends what stands in `request`. A refusal is told by its code; the connection is kept after it.
+    /// Sends the buffered request. An error response is returned as its error code and leaves the connection open.
     async fn exchange(&mut self) -> Result<(), String> {
         let response = self.round_trip().await;
         if response.is_err() {
@@ -63,7 +63,7 @@ impl RawConnection {
         if (200..300).contains(&status) { Ok(()) } else { Err(code(status, &self.answer[body..])) }
     }
 
-    /// The status of the answer, and where its body starts.
+    /// Writes the request and reads the response, connecting first if necessary. Returns the status and the offset of the body.
     async fn round_trip(&mut self) -> std::io::Result<(u16, usize)> {
         let stream = match &mut self.stream {
             Some(stream) => stream,
@@ -92,7 +92,7 @@ impl RawConnection {
     }
 }
 
-/// What the head of an answer says.
+/// The status of a response, and the offset and length of its body.
 #[derive(Debug, PartialEq, Eq)]
 struct ResponseHead {
     status: u16,
@@ -100,7 +100,7 @@ struct ResponseHead {
     length: usize,
 }
 
-/// The head of an answer, once it is there whole.
+/// Parses the status line and headers. Returns `None` until they have arrived completely.
 fn head(answer: &[u8]) -> Result<Option<ResponseHead>, &'static str> {
     let Some(end) = answer.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(None) };
     let text = std::str::from_utf8(&answer[..end]).map_err(|_| "a head that is no text")?;
@@ -117,7 +117,7 @@ fn invalid_data(what: &'static str) -> std::io::Error {
     std::io::Error::new(std::io::ErrorKind::InvalidData, what)
 }
 
-/// The code of a problem, or the status where there is none.
+/// Returns the error code in a problem response, or the HTTP status if the body has none.
 fn code(status: u16, body: &[u8]) -> String {
     let problem = serde_json::from_slice::<serde_json::Value>(body).unwrap_or_default();
     problem["code"].as_str().map_or_else(|| format!("status {status}"), str::to_owned)

@@ -1,4 +1,4 @@
-//! When requests start, and from when their latency counts.
+//! Schedules the benchmark's requests in an open or closed loop and records their latencies.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,47 +10,47 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::tables::{histogram, record};
 
-/// After a failure a connection pauses: while nobody leads, requests fail at once, and sent as fast as that they would take the cores
-/// from whoever is to be elected.
+/// How long a connection pauses after a failure. Without a leader, requests fail immediately, and a tight loop would take CPU
+/// away from the nodes that are holding the election.
 const FAILURE_BACKOFF: Duration = Duration::from_millis(1);
 
-/// Where a connection's requests come from.
+/// The source of one connection's requests.
 pub trait Requests: Send {
-    /// Sends one; when it fails, why.
+    /// Sends one request and waits for the response. The error is the reason for the failure.
     fn send(&mut self) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-/// The times of a run, which its connections share.
+/// The timing of a run, shared by all its connections.
 pub struct LoadSchedule {
     started: Instant,
     end: Instant,
-    /// Requests a second in an open loop; none in a closed one.
+    /// Requests per second for an open loop, or `None` for a closed loop.
     rate: Option<f64>,
     next: AtomicU64,
 }
 
-/// What connections have seen.
+/// The latencies and failures that one or more connections recorded.
 pub struct Measurements {
-    /// Latencies in microseconds.
+    /// The latencies of successful requests, in microseconds.
     pub micros: Histogram<u64>,
-    /// How often a request failed, by reason.
+    /// The number of failed requests, by reason.
     pub failed: BTreeMap<String, u64>,
 }
 
 impl LoadSchedule {
-    /// A run that starts now.
+    /// Starts the clock of a run.
     pub fn new(rate: Option<f64>, lasts: Duration) -> Self {
         let started = Instant::now();
         Self { started, end: started + lasts, rate, next: AtomicU64::new(0) }
     }
 
-    /// How long it has lasted.
+    /// Returns the time since the run started.
     pub fn elapsed(&self) -> Duration {
         self.started.elapsed()
     }
 
-    /// When the next request is to start; none when the run is over. In an open loop that is at its fixed time, whatever
-    /// became of those before it.
+    /// Returns the start time of the next request, or `None` if the run is over. In an open loop the start times are fixed,
+    /// regardless of how long earlier requests took.
     fn next(&self) -> Option<Instant> {
         let due = match self.rate {
             None => Instant::now(),
@@ -62,12 +62,12 @@ impl LoadSchedule {
         (due < self.end && Instant::now() < self.end).then_some(due)
     }
 
-    /// Sends requests, one after another, until the run is over. The latency of each counts from when it was to start: one
-    /// that waited because those before it took too long has that wait in it.
+    /// Sends requests sequentially until the run is over. Latency is measured from the scheduled start, so it includes the time
+    /// spent waiting behind slow requests. This avoids coordinated omission.
     pub async fn connection(self: Arc<Self>, mut requests: impl Requests) -> Measurements {
         let mut seen = Measurements::default();
         while let Some(due) = self.next() {
-            // To sleep takes up to a millisecond even when the time has come.
+            // A sleep can take up to a millisecond even if its deadline has passed.
             if due > Instant::now() {
                 sleep_until(due).await;
             }
@@ -90,7 +90,7 @@ impl Default for Measurements {
 }
 
 impl Measurements {
-    /// Adds what another connection has seen.
+    /// Merges in the measurements of another connection.
     pub fn add(&mut self, other: Self) {
         self.micros.add(other.micros).expect("histograms of one kind add up");
         for (why, count) in other.failed {

@@ -1,4 +1,4 @@
-//! Lines of a table, written in one of the forms.
+//! Writes the lines of an export as CSV, JSON Lines or Parquet.
 
 use std::io::{BufWriter, Write};
 
@@ -11,7 +11,7 @@ use super::parquet_file::ParquetFile;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// How lines are written.
+/// The file format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Form {
     /// CSV with a header line. Missing values are empty
@@ -22,10 +22,10 @@ pub enum Form {
     Parquet,
 }
 
-/// Where they go.
+/// The destination of an export: a file or standard output.
 pub type Target = Box<dyn Write + Send>;
 
-/// Lines of one form.
+/// Encodes values in one format and counts them.
 pub struct ExportWriter {
     file: FormatWriter,
     columns: &'static [Column],
@@ -38,13 +38,13 @@ enum FormatWriter {
     Parquet(Box<ParquetFile>),
 }
 
-/// An export that cannot be written.
+/// Wraps an error that occurred while writing the export.
 pub fn write_error(error: impl std::fmt::Display) -> Failure {
     Failure::Usage(format!("cannot write the export: {error}"))
 }
 
 impl ExportWriter {
-    /// Begins.
+    /// Starts an export. For CSV, this writes the header line.
     pub fn new(target: Target, form: Form, columns: &'static [Column]) -> Result<Self, Failure> {
         let file = match form {
             Form::Jsonl => FormatWriter::Jsonl(BufWriter::new(target)),
@@ -58,7 +58,7 @@ impl ExportWriter {
         Ok(Self { file, columns, count: 0 })
     }
 
-    /// Writes a line.
+    /// Writes one value as a line.
     pub fn put<T: Serialize>(&mut self, value: &T) -> CliResult {
         self.count += 1;
         match &mut self.file {
@@ -75,7 +75,7 @@ impl ExportWriter {
         }
     }
 
-    /// Writes what is left; returns how many there were.
+    /// Flushes the output and returns the number of lines written.
     pub fn finish(self) -> Result<u64, Failure> {
         match self.file {
             FormatWriter::Csv(mut writer) => writer.flush().map_err(write_error)?,

@@ -1,4 +1,4 @@
-//! `holdfast export`: rows, movements and open holds into files that other programs read.
+//! `holdfast export`: writes rows, movements or open holds in formats that other programs read. This module defines the columns.
 
 mod lines;
 mod parquet_file;
@@ -22,10 +22,10 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::one_row;
 
-/// Who may read and write a file that was not there before, as far as the umask lets them.
+/// The permissions of a newly created file, before the umask is applied.
 const NEW_FILE_MODE: u32 = 0o666;
 
-/// What a column has.
+/// The data type of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Text,
@@ -35,10 +35,10 @@ enum Kind {
 }
 use Kind::{Flag, Number, Text, Time};
 
-/// A column by its name in the contract.
+/// A column's name, which is the API's field name, and its type.
 type Column = (&'static str, Kind);
 
-/// Columns of a row, in the contract's own order.
+/// The columns of a stock row, in the same order as in the API.
 const ROW: &[Column] = &[
     ("storeId", Text),
     ("itemId", Text),
@@ -61,7 +61,7 @@ const ROW: &[Column] = &[
     ("sold", Number),
 ];
 
-/// Columns of a record of the ledger: new ones go last, because readers may rely on their positions.
+/// The columns of a ledger record. New columns go last, because readers may rely on positions.
 const RECORD: &[Column] = &[
     ("seq", Number),
     ("at", Time),
@@ -91,7 +91,7 @@ const RECORD: &[Column] = &[
     ("receiptKind", Text),
 ];
 
-/// Columns of a line of an open hold.
+/// The columns of one line of an open hold.
 const HOLD: &[Column] = &[
     ("holdId", Text),
     ("storeId", Text),
@@ -107,7 +107,7 @@ const HOLD: &[Column] = &[
     ("expiresAt", Time),
 ];
 
-/// What is exported.
+/// The data to export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum What {
     /// All stock rows, from a consistent snapshot
@@ -118,7 +118,7 @@ enum What {
     Holds,
 }
 
-/// Rows, movements and open holds into a file.
+/// Arguments of `holdfast export`.
 #[derive(Debug, Args)]
 pub struct Export {
     /// Data to export
@@ -139,7 +139,6 @@ pub struct Export {
 }
 
 impl Export {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         if self.what != What::Movements && self.after > 0 {
             return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
@@ -189,15 +188,15 @@ impl Export {
     }
 }
 
-/// Opens what an export goes to. An earlier one stays until this one is whole. What is no regular file, such as a pipe, is
-/// written as it comes.
+/// Opens the output file. A regular file is replaced atomically, so an earlier export survives until this one is complete.
+/// Anything else, such as a pipe, is written directly.
 fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = match path.metadata() {
         Ok(found) if !found.is_file() => {
             return Ok((Box::new(File::create(path).map_err(failed)?) as Target, None));
         }
-        // What a link leads to is replaced, and not the link.
+        // If the path is a symlink, its target is replaced rather than the link.
         Ok(found) => {
             AtomicFile::create(&path.canonicalize().map_err(failed)?, found.permissions().mode() & 0o777)?
         }
@@ -207,7 +206,7 @@ fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
     Ok((target, Some(partial)))
 }
 
-/// A line of an open hold.
+/// One line of an open hold, together with the hold's own fields.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct OpenLine<'a> {

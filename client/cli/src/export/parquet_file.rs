@@ -1,4 +1,4 @@
-//! An Apache Parquet file, written a group of lines at a time: no more than one is in memory.
+//! Writes an export as Apache Parquet, keeping at most one row group in memory.
 
 use std::sync::Arc;
 
@@ -16,20 +16,20 @@ use super::{Column, Kind};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// Lines in a group: some tens of megabytes of the largest. Readers skip whole groups by what they have.
+/// Lines per row group, which is some tens of megabytes for the widest lines. Readers skip whole groups using their statistics.
 const GROUP_LINES: usize = 1 << 16;
 
-/// A file in the making.
+/// A Parquet file that is being written. It is not valid until `finish` writes the footer.
 pub struct ParquetFile {
     file: SerializedFileWriter<Target>,
     columns: Vec<(Column, Values)>,
     lines: usize,
 }
 
-/// What a column has in the present group.
+/// The buffered values of one column in the current row group.
 #[derive(Default)]
 struct Values {
-    /// For each line 1 when there is a value, else 0.
+    /// The definition level of each line: 1 if it has a value, 0 if it is null.
     levels: Vec<i16>,
     texts: Vec<ByteArray>,
     numbers: Vec<i64>,
@@ -37,7 +37,7 @@ struct Values {
 }
 
 impl ParquetFile {
-    /// Begins a file with these columns.
+    /// Starts a file with these columns.
     pub fn new(target: Target, columns: &[Column]) -> std::result::Result<Self, Failure> {
         let fields = columns.iter().map(|(name, kind)| match kind {
             Kind::Text => format!("OPTIONAL BYTE_ARRAY {name} (STRING);"),
@@ -54,7 +54,7 @@ impl ParquetFile {
         Ok(Self { file: file.map_err(write_error)?, columns, lines: 0 })
     }
 
-    /// Adds a line.
+    /// Buffers a line, and writes the row group when it is full.
     pub fn put(&mut self, line: &Value) -> CliResult {
         for ((name, kind), values) in &mut self.columns {
             let value = &line[*name];
@@ -64,7 +64,7 @@ impl ParquetFile {
         if self.lines == GROUP_LINES { self.write_group().map_err(write_error) } else { Ok(()) }
     }
 
-    /// Writes what is left, and the end.
+    /// Writes the last row group and the footer.
     pub fn finish(mut self) -> CliResult {
         self.write_group().and_then(|()| self.file.close()).map(drop).map_err(write_error)
     }
@@ -85,7 +85,7 @@ impl ParquetFile {
 }
 
 impl Values {
-    /// Adds a value; none when it is not of that kind.
+    /// Buffers a value. Returns `None` if it does not have the column's type.
     fn put(&mut self, kind: Kind, value: &Value) -> Option<()> {
         self.levels.push(i16::from(!value.is_null()));
         if value.is_null() {

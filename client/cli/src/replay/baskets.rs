@@ -1,4 +1,4 @@
-//! The baskets of a file, and what each row must open with so that they meet too little of some things.
+//! Reads the baskets for a replay and derives each row's opening stock as a share of the demand, so that some items can run out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -11,39 +11,38 @@ use indicatif::ProgressBar;
 use crate::failure::Failure;
 use crate::input::{InputReader, Rejects};
 
-/// Millionths in a whole: shares are kept as a count of these, so that no rounding of a float decides a unit.
+/// Shares are stored as integer millionths, so that floating-point rounding never changes a quantity.
 const MILLION: u64 = 1_000_000;
-/// Digits after the point of a share.
+/// The maximum number of decimal places in a share.
 const MAX_DECIMALS: usize = 6;
-/// The largest share.
 const MAX_SHARE: u64 = 1000;
 
-/// One row by its names.
+/// The store and item that identify a stock row.
 pub type RowKey = (StoreId, ItemId);
 
-/// What one customer buys together.
+/// The items that one customer buys together.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Basket {
-    /// Its id in the file.
+    /// The basket's ID in the file.
     pub id: String,
-    /// Its lines that can be sold.
+    /// The basket's valid lines.
     pub lines: Vec<LineBody>,
 }
 
-/// Everything that a file of baskets says.
+/// The parsed contents of a basket file.
 #[derive(Debug, Default)]
 pub struct Baskets {
-    /// The baskets with anything that can be sold, in order of sale.
+    /// The baskets that have at least one valid line, in order of sale.
     pub baskets: Vec<Basket>,
-    /// How many baskets have nothing that can be sold.
+    /// The number of baskets without any valid line.
     pub rejected: u64,
-    /// All lines.
+    /// The number of lines read, including rejected ones.
     pub lines: u64,
 }
 
 impl Baskets {
-    /// Reads a file with the columns `basket_id`, `store_id`, `product_id` and `quantity`; tells `rejects` of the lines
-    /// that cannot be sold.
+    /// Reads a file with the columns `basket_id`, `store_id`, `product_id` and `quantity`. Invalid lines are written to
+    /// `rejects`.
     pub fn read(path: &Path, bar: &ProgressBar, rejects: &mut Rejects) -> Result<Self, Failure> {
         let mut sheet = InputReader::open(path, ["basket_id", "store_id", "product_id", "quantity"], bar)?;
         let mut found = Self::default();
@@ -80,7 +79,7 @@ impl Baskets {
         Ok(found)
     }
 
-    /// What each row opens with: a share of what the baskets ask for, rounded up.
+    /// Returns each row's opening stock: `share` of the baskets' total demand for it, rounded up.
     pub fn opening(&self, share: Share) -> BTreeMap<RowKey, u64> {
         let mut rows: BTreeMap<RowKey, u64> = BTreeMap::new();
         for line in self.baskets.iter().flat_map(|basket| &basket.lines) {
@@ -107,12 +106,12 @@ fn parse([basket, store, item, quantity]: [String; 4]) -> Result<LineBody, Strin
     Ok(LineBody { store_id, item_id, qty })
 }
 
-/// A share of a demand, exact to the millionth.
+/// A multiplier for demand, as a fixed-point number with six decimal places.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share(u64);
 
 impl Share {
-    /// The share of so many units, rounded up; never above the largest `u64`.
+    /// Returns this share of `units`, rounded up and saturating at `u64::MAX`.
     fn of(self, units: u64) -> u64 {
         let millionths = u128::from(units) * u128::from(self.0);
         u64::try_from(millionths.div_ceil(u128::from(MILLION))).unwrap_or(u64::MAX)

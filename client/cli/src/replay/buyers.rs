@@ -1,4 +1,4 @@
-//! Buyers: each takes the next basket, holds it, and sells it or gives it back, until none is left.
+//! The concurrent buyers of a replay. Each repeatedly takes the next basket, reserves it, and then confirms or releases it.
 
 use std::process::Stdio;
 use std::sync::Arc;
@@ -20,35 +20,35 @@ use super::tally::{BasketKind, Operation, Tally};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// How long a basket's hold lasts, in seconds: longer than any outage that a buyer waits out.
+/// The TTL of a basket's hold. It is longer than any outage that a buyer retries through.
 const TTL_SECONDS: u64 = 600;
-/// How long a buyer goes on to ask when no answer comes. Each repeat is under the same id, so it has one effect.
+/// How long a buyer keeps retrying a request. Retries reuse the same ID, so they are idempotent.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
-/// Between a call that was given up and the next.
+/// The delay between a failed call and its retry.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 
-/// What all buyers share.
+/// The baskets, settings and progress that all buyers share.
 pub struct Workload {
-    /// The cluster.
+    /// The client of the cluster.
     pub client: Client,
-    /// What is to be sold, in order.
+    /// The baskets to play, in order.
     pub baskets: Vec<Basket>,
-    /// Percent of the holds that are given back.
+    /// The percentage of holds that are released instead of confirmed.
     pub release_percent: f64,
-    /// Decides which ones.
+    /// The seed that selects which holds are released.
     pub seed: u64,
-    /// What is run once half of the baskets have been played.
+    /// A shell command to run once half of the baskets have been played.
     pub at_half: Option<String>,
-    /// The order service, when baskets are orders.
+    /// The client of the order service, if baskets are played as orders.
     pub orders: Option<Client>,
-    /// Follows the baskets.
+    /// The progress bar, which counts played baskets.
     pub bar: ProgressBar,
     next: AtomicUsize,
     played: AtomicUsize,
 }
 
 impl Workload {
-    /// A market before its first buyer.
+    /// Creates a workload that plays baskets as holds and confirms all of them.
     pub fn new(client: Client, baskets: Vec<Basket>, bar: ProgressBar) -> Self {
         let (next, played) = (AtomicUsize::new(0), AtomicUsize::new(0));
         Self {
@@ -64,15 +64,15 @@ impl Workload {
         }
     }
 
-    /// What baskets are here.
+    /// Returns whether baskets are played as holds or as orders.
     pub fn trade(&self) -> BasketKind {
         if self.orders.is_some() { BasketKind::Orders } else { BasketKind::Holds }
     }
 
-    /// Lets so many buyers take all baskets.
+    /// Plays all baskets with `buyers` concurrent buyers.
     ///
     /// # Errors
-    /// When a basket can neither be sold nor be refused for stock, or the program for half-time fails.
+    /// Fails if a basket fails for any reason other than insufficient stock, or if the `--at-half` command fails.
     pub async fn sell(self: Arc<Self>, buyers: usize) -> Result<Tally, Failure> {
         let mut tasks = JoinSet::new();
         for _ in 0..buyers {
@@ -152,7 +152,7 @@ impl Workload {
         Ok(())
     }
 
-    /// Hold and order have the same number.
+    /// Places a basket as an order. The order and its hold share one UUID.
     async fn order(&self, orders: &Client, id: Uuid, basket: &Basket) -> Result<(), Error> {
         let body = PlaceOrder {
             lines: basket.lines.clone(),
@@ -165,8 +165,8 @@ impl Workload {
         with_retries(|| orders.place_order(body.clone())).await.map(|_| ())
     }
 
-    /// Runs the program for half-time; the other buyers go on. What it prints goes to standard error, since standard
-    /// output is the replay's own.
+    /// Runs the `--at-half` command while the other buyers continue. Its output goes to standard error, because standard output
+    /// is reserved for the replay's report.
     async fn run_at_half(&self) -> CliResult {
         let Some(program) = &self.at_half else { return Ok(()) };
         let ran = Command::new("sh").arg("-c").arg(program).stdin(Stdio::null()).output().await;
@@ -186,7 +186,7 @@ impl Workload {
     }
 }
 
-/// Pays an order, or takes it back. One that was paid and is not sold is no sale.
+/// Pays or cancels an order. A payment that does not leave the order in the paid status is an error rather than a sale.
 async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), Error> {
     let order = OrderId::from_uuid(id);
     if is_released {
@@ -209,7 +209,7 @@ async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), E
     }
 }
 
-/// Repeats a call that no node answered for certain.
+/// Retries a call while the cluster is unavailable or the outcome is unknown, for at most `RETRY_TIMEOUT`.
 async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
     mut call: impl FnMut() -> F,
 ) -> Result<T, Error> {
@@ -233,9 +233,9 @@ fn basket_failure(basket: &Basket, error: Error) -> Failure {
     }
 }
 
-/// Whether a basket is given back: the same ones for the same seed, whichever buyer takes them.
+/// Decides whether the basket at index `place` is released. The seed determines the choice, regardless of which buyer plays it.
 fn is_released(seed: u64, percent: f64, place: usize) -> bool {
-    // Far apart seeds for neighbouring places: the golden ratio as a fraction of 2^64.
+    // The multiplier is the golden ratio as a fraction of 2^64, which gives neighbouring baskets very different seeds.
     let seed = seed.wrapping_add((place as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15));
     fastrand::Rng::with_seed(seed).f64() * 100.0 < percent
 }

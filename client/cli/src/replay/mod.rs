@@ -1,4 +1,5 @@
-//! `holdfast replay`: sells real baskets and accounts for every unit, whatever happens to the cluster meanwhile.
+//! `holdfast replay`: plays recorded shopping baskets against the cluster and verifies that every unit is accounted for, even if
+//! nodes fail during the run.
 
 mod baskets;
 mod buyers;
@@ -27,10 +28,10 @@ use crate::import::{BATCH, create};
 use crate::input::Rejects;
 use crate::output::Output;
 
-/// How long the nodes may take to come to the same state once everything is sold, in seconds.
+/// How many seconds the nodes may take to converge after the last basket.
 const AGREE_WITHIN: u64 = 60;
 
-/// Sells real baskets.
+/// Arguments of `holdfast replay`.
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
     /// CSV file with the columns basket_id,store_id,product_id,quantity, in order of sale. May be gzipped
@@ -80,7 +81,6 @@ fn percent(text: &str) -> Result<f64, String> {
 }
 
 impl ReplayArgs {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let (mut found, rejects) = self.read(out)?;
         found.baskets.truncate(self.baskets.unwrap_or(usize::MAX));
@@ -90,7 +90,7 @@ impl ReplayArgs {
         open_rows(client, out, &opening).await?;
 
         let count = found.baskets.len() as u64;
-        // All buyers ask through this process.
+        // All buyers share one client, so their concurrent requests can be coalesced into batches.
         let mut market = Workload::new(client.gathered(), found.baskets, out.progress(count, "baskets"));
         market.release_percent = self.release_percent;
         market.seed = self.seed;
@@ -132,7 +132,7 @@ impl ReplayArgs {
     }
 }
 
-/// A name in the present directory: that of the file may be one that nobody should write to.
+/// Returns a path in the current directory, because the input file's directory may not be meant for writing.
 fn default_reject_file(file: &Path) -> PathBuf {
     let name = file.file_name().unwrap_or_else(|| "baskets".as_ref());
     Path::new(name).with_extension("rejects.csv")
@@ -157,8 +157,8 @@ async fn open_rows(client: &Client, out: &Output, opening: &BTreeMap<RowKey, u64
     Ok(())
 }
 
-/// Tells what was done, and checks it: the account of every row, then the invariants on the nodes that answer. One
-/// that was killed on the way need not be back, but a majority must be there.
+/// Prints the report, reconciles every row, and audits the nodes that respond. A node that was killed during the run may still be
+/// down, but a majority must respond.
 async fn settle(
     client: &Client,
     out: &Output,

@@ -1,4 +1,5 @@
-//! Every unit is accounted for: each row has sold what the buyers confirmed, holds nothing, and has the rest.
+//! Reconciles the rows after a replay. Each row must have sold exactly what the buyers confirmed, have nothing reserved, and have
+//! the rest of its opening stock available.
 
 use std::collections::BTreeMap;
 
@@ -14,10 +15,10 @@ use crate::CliResult;
 use crate::failure::Failure;
 use crate::tables::one_row;
 
-/// How many rows that do not balance are told.
+/// The maximum number of unbalanced rows listed in the error message.
 const MAX_LISTED_ROWS: usize = 20;
 
-/// What the cluster says of the rows, against what the buyers know.
+/// The result of comparing the cluster's rows with the buyers' own counts.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Reconciliation {
     rows: u64,
@@ -29,7 +30,7 @@ pub struct Reconciliation {
 }
 
 impl Reconciliation {
-    /// Looks at every row of the replay.
+    /// Fetches every row of the replay and compares it with the expected opening stock and sales.
     pub async fn of(
         client: &Client,
         opening: &BTreeMap<RowKey, u64>,
@@ -84,7 +85,7 @@ impl Reconciliation {
         }
     }
 
-    /// For programs.
+    /// Returns the totals as JSON.
     pub fn value(&self) -> Value {
         json!({
             "rows": self.rows, "unitsOpened": self.opened, "unitsConfirmed": self.confirmed, "unitsSold": self.sold,
@@ -92,7 +93,7 @@ impl Reconciliation {
         })
     }
 
-    /// For people.
+    /// Returns the totals as a table.
     pub fn table(&self) -> Table {
         let header = ["rows", "units opened", "confirmed by buyers", "sold", "left", "rows wrong"];
         let counts = [self.rows, self.opened, self.confirmed, self.sold];
@@ -101,7 +102,7 @@ impl Reconciliation {
         one_row(&header, cells)
     }
 
-    /// Whether it balances.
+    /// Fails if any row does not balance.
     pub fn check(&self) -> CliResult {
         if self.wrong.is_empty() {
             return Ok(());

@@ -1,4 +1,4 @@
-//! What buyers have seen, and how it is told.
+//! Collects the counts and latencies of a replay's buyers and formats them as its report.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -12,26 +12,26 @@ use serde_json::{Value, json};
 use super::baskets::{Basket, RowKey};
 use crate::tables::{histogram, latency, millis, numbers, record, table};
 
-/// How many of the most missed items are told.
+/// The number of items listed in the report of shortages.
 const MOST_MISSED: usize = 10;
 
-/// What baskets are to the cluster.
+/// How baskets are sent to the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BasketKind {
-    /// Holds, which are confirmed or released.
+    /// As holds, which are confirmed or released.
     Holds,
-    /// Orders, which are paid or cancelled.
+    /// As orders, which are paid or cancelled.
     Orders,
 }
 
-/// What a buyer asks for.
+/// The kinds of request that a buyer sends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Operation {
-    /// A hold or an order.
+    /// Creates a hold or places an order.
     Reserve,
-    /// Its sale.
+    /// Confirms the hold or pays the order.
     Confirm,
-    /// Its end without one.
+    /// Releases the hold or cancels the order.
     Release,
 }
 
@@ -50,28 +50,27 @@ impl Operation {
     }
 }
 
-/// What buyers have seen.
+/// The counts and latencies that one or more buyers recorded.
 pub struct Tally {
-    /// The places of baskets whose sale is still to be counted.
+    /// The indexes of sold baskets that `count_sales` has not counted yet.
     sales: Vec<usize>,
-    /// Baskets that were held and sold.
+    /// The number of baskets that were reserved and sold.
     pub baskets_sold: u64,
-    /// Baskets that were refused since stock was short.
+    /// The number of baskets refused for insufficient stock.
     pub refused: u64,
-    /// Baskets that were held and given back.
+    /// The number of baskets that were reserved and released.
     pub released: u64,
-    /// Units that were sold.
+    /// The total units sold.
     pub units: u64,
-    /// Units that were sold of each row.
+    /// The units sold, by row.
     pub sold: BTreeMap<RowKey, u64>,
-    /// Units that refused baskets lacked, by item.
+    /// The units that refused baskets were short of, by item.
     missed: BTreeMap<ItemId, u64>,
-    /// How long each operation took with all its attempts, in microseconds.
+    /// The latencies of each operation in microseconds, including retries.
     micros: [Histogram<u64>; 3],
 }
 
 impl Tally {
-    /// Nothing seen yet.
     pub fn new() -> Self {
         Self {
             sales: Vec::new(),
@@ -85,7 +84,7 @@ impl Tally {
         }
     }
 
-    /// Takes in what another buyer has seen.
+    /// Merges in another buyer's tally.
     pub fn add(&mut self, other: Self) {
         self.sales.extend(other.sales);
         self.baskets_sold += other.baskets_sold;
@@ -103,17 +102,17 @@ impl Tally {
         }
     }
 
-    /// An operation that began at `since` is over.
+    /// Records the latency of an operation that started at `since` and has just finished.
     pub fn record_latency(&mut self, operation: Operation, since: Instant) {
         record(&mut self.micros[operation as usize], since.elapsed());
     }
 
-    /// The basket in this place was sold.
+    /// Records that the basket at index `place` was sold.
     pub fn record_sale(&mut self, place: usize) {
         self.sales.push(place);
     }
 
-    /// Counts what was sold. It is not done while buyers ask, since it would take their time.
+    /// Adds the recorded sales to the totals. This runs after the buyers finish, so that it does not slow the measured run.
     pub fn count_sales(&mut self, baskets: &[Basket]) {
         for place in std::mem::take(&mut self.sales) {
             self.baskets_sold += 1;
@@ -125,7 +124,7 @@ impl Tally {
         }
     }
 
-    /// A basket was refused; the problem names every line that was short.
+    /// Records a refused basket and its shortages. `problem` lists every line that lacked stock.
     pub fn record_refusal(&mut self, problem: &Problem) {
         self.refused += 1;
         let lines = problem.more.get("lines").and_then(Value::as_array);
@@ -138,7 +137,7 @@ impl Tally {
         }
     }
 
-    /// The items of which refused baskets lacked most, with how many units.
+    /// Returns the items with the largest shortages, largest first, with the units that were missing.
     fn most_missed(&self) -> Vec<(&ItemId, u64)> {
         let mut missed: Vec<_> = self.missed.iter().map(|(item, units)| (item, *units)).collect();
         missed.sort_by_key(|(item, units)| (std::cmp::Reverse(*units), *item));
@@ -155,21 +154,21 @@ impl Tally {
     }
 }
 
-/// What a replay did.
+/// The results of a replay.
 pub struct Report {
-    /// What the buyers have seen.
+    /// The merged tally of all buyers.
     pub tally: Tally,
-    /// Lines of the file.
+    /// The number of lines read from the file.
     pub lines: u64,
-    /// Lines that cannot be sold.
+    /// The number of invalid lines.
     pub lines_rejected: u64,
-    /// Baskets that were played.
+    /// The number of baskets played.
     pub baskets: u64,
-    /// Baskets with nothing that can be sold.
+    /// The number of baskets without any valid line.
     pub baskets_rejected: u64,
-    /// How long all buyers took together.
+    /// The wall-clock time from the start of the first buyer to the end of the last.
     pub elapsed: Duration,
-    /// What baskets were.
+    /// Whether baskets were played as holds or as orders.
     pub trade: BasketKind,
 }
 
@@ -178,7 +177,7 @@ impl Report {
         self.tally.all_micros().len() as f64 / self.elapsed.as_secs_f64().max(f64::EPSILON)
     }
 
-    /// For programs.
+    /// Returns the report as JSON.
     pub fn value(&self) -> Value {
         let Self { tally, .. } = self;
         let missed: Vec<Value> =
@@ -200,7 +199,7 @@ impl Report {
         })
     }
 
-    /// For people.
+    /// Returns the report as tables of counts, shortages and latencies.
     pub fn tables(&self) -> [Table; 3] {
         [self.count_table(), self.missed_table(), self.latency_table()]
     }

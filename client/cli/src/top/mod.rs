@@ -1,4 +1,4 @@
-//! `holdfast top`: how the cluster stands, live. It asks and shows; it changes nothing.
+//! `holdfast top`: a live, read-only terminal view of the cluster.
 
 mod sample;
 mod screen;
@@ -14,12 +14,12 @@ use self::screen::{Renderer, Size};
 use crate::CliResult;
 use crate::output::Output;
 
-/// Takes another screen than the one with what was printed before, and hides the cursor.
+/// Switches to the terminal's alternate screen and hides the cursor.
 const ENTER_SCREEN: &str = "\u{1b}[?1049h\u{1b}[?25l";
-/// Gives both back.
+/// Shows the cursor and returns to the main screen.
 const LEAVE_SCREEN: &str = "\u{1b}[?25h\u{1b}[?1049l";
 
-/// The cluster, live.
+/// Arguments of `holdfast top`.
 #[derive(Debug, Args)]
 pub struct Top {
     /// Seconds between refreshes
@@ -36,7 +36,6 @@ fn interval(text: &str) -> Result<f64, String> {
 }
 
 impl Top {
-    /// Does it.
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let is_live = std::io::stdout().is_terminal() && !self.once && !out.is_json();
         if !is_live {

@@ -1,4 +1,4 @@
-//! What is asked of the cluster for one look.
+//! Fetches the data for one refresh of `holdfast top`.
 
 use std::time::Duration;
 
@@ -10,30 +10,30 @@ use serde_json::{Value, json};
 
 use crate::status::{NodeResponse, fetch_statuses};
 
-/// A look does not wait longer for a part of it.
+/// The timeout for fetching each list.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The most of each list that is asked for: more than any screen has room for.
+/// The number of entries requested for each list, which is more than a screen shows.
 const LIST_LIMIT: u64 = 50;
 
-/// What a look at the cluster found. What could not be had is none.
+/// The cluster's state at one refresh. A part that could not be fetched is `None` or empty.
 pub struct ClusterSample {
-    /// Each endpoint, and what it said of itself.
+    /// Each endpoint with its status.
     pub nodes: Vec<NodeResponse<Status>>,
     /// Open holds, the earliest deadline first.
     pub holds: Option<HoldList>,
-    /// What was refused.
+    /// Counts of refused requests.
     pub refusals: Option<Refusals>,
-    /// How far the stores are, as the sync service says it.
+    /// The webhook delivery progress of each store, as reported by the sync service.
     pub stores: Option<Value>,
-    /// Dead letters.
+    /// Webhook messages that could not be delivered.
     pub letters: Option<DeadLetterPage>,
-    /// The last records, newest first.
+    /// The latest ledger records, newest first.
     pub records: Vec<Record>,
 }
 
 impl ClusterSample {
-    /// Looks.
+    /// Fetches the status of every node, then all lists concurrently.
     pub async fn fetch(client: &Client) -> Self {
         let nodes = fetch_statuses(client).await;
         let after = last_seq(&nodes).unwrap_or_default().saturating_sub(LIST_LIMIT);
@@ -55,12 +55,12 @@ impl ClusterSample {
         Self { nodes, holds, refusals, stores, letters, records }
     }
 
-    /// The last record of all who answered.
+    /// Returns the highest sequence number that any responding node has applied.
     pub fn seq(&self) -> Option<u64> {
         last_seq(&self.nodes)
     }
 
-    /// All of it, for programs.
+    /// Returns the sample as JSON.
     pub fn value(&self) -> Value {
         let nodes = self.nodes.iter().map(|(endpoint, status)| match status {
             Ok(status) => json!({"endpoint": endpoint, "status": status}),

@@ -1,11 +1,11 @@
-//! One look as text, as much of it as there is room for.
+//! Renders a sample of the cluster for `holdfast top`, truncated to the size of the terminal.
 
 use holdfast_sdk::api::{Record, Status};
 use serde_json::Value;
 
 use super::sample::ClusterSample;
 
-/// How text is set off.
+/// An ANSI text style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Style {
     Plain,
@@ -29,10 +29,10 @@ impl Style {
     }
 }
 
-/// A line: parts of text, each in a tone.
+/// A line of output, as a sequence of styled spans.
 type Line = Vec<(Style, String)>;
 
-/// How much room there is, in characters.
+/// The size of the screen, in characters.
 #[derive(Debug, Clone, Copy)]
 pub struct Size {
     width: usize,
@@ -40,14 +40,14 @@ pub struct Size {
 }
 
 impl Default for Size {
-    /// Of a page that nobody sees as a screen.
+    /// The size to use when the output is not a terminal.
     fn default() -> Self {
         Self { width: 120, height: 60 }
     }
 }
 
 impl Size {
-    /// Of this terminal.
+    /// Returns the terminal's size, or the default if it is unknown.
     pub fn of_terminal() -> Self {
         terminal_size::terminal_size().map_or_else(Self::default, |(width, height)| Self {
             width: usize::from(width.0),
@@ -56,22 +56,22 @@ impl Size {
     }
 }
 
-/// How a look is shown.
+/// The settings for rendering one frame.
 #[derive(Debug, Clone, Copy)]
 pub struct Renderer {
-    /// How much room there is.
+    /// The size to which the output is truncated.
     pub size: Size,
-    /// Whether tones are shown.
+    /// Whether to emit ANSI escape sequences.
     pub has_colours: bool,
-    /// Records a second, once they can be told.
+    /// Ledger records per second, which is known from the second sample onwards.
     pub rate: Option<f64>,
 }
 
-/// Lines of a short list.
+/// The maximum number of lines in each list above the movements.
 const MAX_LIST_LINES: usize = 6;
 
 impl Renderer {
-    /// The text of a look.
+    /// Renders one frame.
     pub fn text(&self, seen: &ClusterSample) -> String {
         let mut lines = vec![health(seen), figures(seen, self.rate), Vec::new()];
         lines.extend(nodes(seen));
@@ -83,7 +83,7 @@ impl Renderer {
         lines.push(Vec::new());
         lines.push(title("movements"));
         lines.extend(seen.records.iter().map(record));
-        // The last line of a terminal stays free, so that nothing moves up.
+        // The terminal's last line stays empty, so that the screen does not scroll.
         lines.truncate(self.size.height.saturating_sub(1));
         lines.iter().map(|line| self.line(line)).collect()
     }
@@ -99,7 +99,7 @@ impl Renderer {
                 text.push_str(&part);
             }
         }
-        // What an earlier look left behind on the line goes.
+        // Erase the rest of the line, which may still show the previous frame.
         let rest = if self.has_colours { "\u{1b}[K" } else { "" };
         format!("{}{rest}\n", if self.has_colours { text.as_str() } else { text.trim_end() })
     }
@@ -197,7 +197,7 @@ fn nodes(seen: &ClusterSample) -> Vec<Line> {
     lines
 }
 
-/// A list with its name, or with why there is nothing in it.
+/// Renders a titled list, with a placeholder if it is empty or could not be fetched.
 fn list(name: &str, lines: Option<Vec<Line>>) -> Vec<Line> {
     let lines = lines.unwrap_or_else(|| vec![vec![(Style::Dim, "  cannot be had now".to_owned())]]);
     let nothing = || vec![vec![(Style::Dim, "  none".to_owned())]];
