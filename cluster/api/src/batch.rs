@@ -7,9 +7,11 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, StoreId, SubscriptionAction,
-    TransferId, codec,
+    Command, DeadLetterId, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, StoreId,
+    SubscriptionAction, SubscriptionId, TransferId, codec,
 };
+#[cfg(feature = "openapi")]
+use schemars::{Schema, SchemaGenerator};
 use serde::de::value::MapDeserializer;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -17,7 +19,6 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::body::{Hold, Row, Transfer, settings};
-use crate::request::{lines_of, ttl_ms};
 use crate::{
     Adjust, Cancel, Close, ConfirmHold, Count, Extend, NewDeadLetter, NewHold, NewSku, NewSubscription,
     NewTransfer, Order, PayOrder, PlaceOrder, Policy, Problem, Receive, ReceiveTransfer, RefundOrder,
@@ -84,105 +85,145 @@ impl Members<'_> {
         serde_json::from_str(value.get()).map_err(|error| format!("{name}: {}", without_place(&error)))
     }
 
-    fn row(&mut self) -> Result<(StoreId, ItemId), String> {
-        Ok((self.take("storeId")?, self.take("itemId")?))
-    }
-
     /// What is left, as the body of the command's own route, which knows all its fields.
     fn rest<T: DeserializeOwned>(&mut self) -> Result<T, String> {
         let members = std::mem::take(&mut self.0).into_iter().map(|(Name(name), value)| (name, value));
         T::deserialize(MapDeserializer::new(members)).map_err(|error| without_place(&error))
     }
+}
 
-    fn command(&mut self, op: &str) -> Result<Command, String> {
-        match op {
-            "createSku" => Ok(self.rest::<NewSku>()?.into_command()),
-            "reserve" => Ok(self.rest::<NewHold>()?.into_command()),
-            "confirm" => Ok(self.hold_and::<ConfirmHold>()?).map(|(hold, body)| Command::Confirm {
-                hold,
-                lines: body.lines.map(lines_of),
-                reacquire: body.reacquire,
-            }),
-            "release" => Ok(self.hold_and::<ReleaseHold>()?).map(|(hold, body)| Command::Release {
-                hold,
-                lines: body.lines.map(lines_of),
-                reason: body.reason,
-            }),
-            "extend" => Ok(self.hold_and::<Extend>()?).map(|(hold, body)| Command::Extend {
-                hold,
-                ttl_ms: ttl_ms(Some(body.ttl_seconds)).unwrap_or_default(),
-            }),
-            "transfer" => Ok(self.rest::<NewTransfer>()?.into_command()),
-            "placeOrder" => Ok(self.rest::<PlaceOrder>()?.into_command()),
-            "replaceOrderLines" | "payOrder" | "cancelOrder" | "refundOrder" => self.order_command(op),
-            "subscribe" => Ok(self.rest::<NewSubscription>()?.into_command()),
-            "deadLetter" => self.rest::<NewDeadLetter>()?.into_command(),
-            "unsubscribe" | "requeueDeadLetter" | "removeDeadLetter" => self.registry_command(op),
-            "receiveTransfer" | "closeTransfer" | "cancelTransfer" => self.transfer_command(op),
-            _ => self.row_command(op),
-        }
-    }
+/// The parts of one operation's schema.
+#[cfg(feature = "openapi")]
+pub(crate) struct OperationSchema {
+    pub op: &'static str,
+    /// The members that stand in for the path parameters of the command's own route.
+    pub ids: Vec<(&'static str, Schema)>,
+    pub body: Schema,
+}
 
-    fn hold_and<T: DeserializeOwned>(&mut self) -> Result<(HoldId, T), String> {
-        Ok((self.take("holdId")?, self.rest()?))
-    }
-
-    fn order_command(&mut self, op: &str) -> Result<Command, String> {
-        let order: OrderId = self.take("orderId")?;
-        match op {
-            "replaceOrderLines" => Ok(self.rest::<ReplaceOrderLines>()?.into_command(order)),
-            "payOrder" => self.rest::<PayOrder>()?.into_command(order),
-            "refundOrder" => Ok(self.rest::<RefundOrder>()?.into_command(order)),
-            _ => {
-                let reason = self.rest::<Cancel>()?.reason;
-                Ok(Command::Order { order, action: OrderAction::Cancel { reason } })
+/// Generates the parser and the schemas of the batch operations from one table. A row has this form:
+///
+/// ```text
+/// pattern of the command => "op" ["idMember" variable: IdType, ...] (variable: BodyType) => the command;
+/// ```
+///
+/// The patterns form an exhaustive match, so a new command does not compile until it has a row or is listed in `no_row`.
+macro_rules! operations {
+    (
+        no_row: $no_row:pat,
+        $(
+            $pattern:pat => $op:literal [$($member:literal $id:ident: $id_type:ty),*] ($body:tt: $body_type:ty)
+                => $command:expr;
+        )*
+    ) => {
+        impl Members<'_> {
+            fn command(&mut self, op: &str) -> Result<Command, String> {
+                let command = match op {
+                    $($op => {
+                        $(let $id: $id_type = self.take($member)?;)*
+                        let $body: $body_type = self.rest()?;
+                        $command
+                    })*
+                    _ => return Err(format!("there is no op {op:?}")),
+                };
+                Ok(command)
             }
         }
-    }
 
-    fn registry_command(&mut self, op: &str) -> Result<Command, String> {
-        let command = if op == "unsubscribe" {
-            let subscription = self.take("subscriptionId")?;
-            Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe }
-        } else {
-            let (letter, is_requeued) = (self.take("deadLetterId")?, op == "requeueDeadLetter");
-            let action = if is_requeued { LetterAction::Requeue } else { LetterAction::Remove };
-            Command::DeadLetter { letter, action }
+        #[cfg(feature = "openapi")]
+        pub(crate) fn operation_schemas(generator: &mut SchemaGenerator) -> Vec<OperationSchema> {
+            vec![$(OperationSchema {
+                op: $op,
+                ids: vec![$(($member, generator.subschema_for::<$id_type>())),*],
+                body: <$body_type as schemars::JsonSchema>::json_schema(generator),
+            }),*]
+        }
+
+        const _: fn(&Command) = |command| match command {
+            $($pattern => {})*
+            $no_row => {}
         };
-        self.rest::<Retire>().map(|Retire {}| command)
-    }
+    };
+}
 
-    fn transfer_command(&mut self, op: &str) -> Result<Command, String> {
-        let transfer: TransferId = self.take("transferId")?;
-        Ok(match op {
-            "receiveTransfer" => {
-                Command::ReceiveTransfer { transfer, qty: self.rest::<ReceiveTransfer>()?.qty }
-            }
-            "closeTransfer" => Command::CloseTransfer { transfer, reason: self.rest::<Close>()?.reason },
-            _ => Command::CancelTransfer { transfer, reason: self.rest::<Cancel>()?.reason },
-        })
-    }
+operations! {
+    // `Fact` is another form of `count`, `sale` and `receive`. The others are not batchable.
+    no_row: Command::Fact(_)
+        | Command::Tick
+        | Command::Configure { .. }
+        | Command::TrimLedger { .. }
+        | Command::RaiseModelVersion { .. }
+        | Command::ApiKey { .. },
 
-    fn row_command(&mut self, op: &str) -> Result<Command, String> {
-        let known = ["adjust", "count", "sale", "receive", "policy", "retire", "reactivate", "remove"];
-        if !known.contains(&op) {
-            return Err(format!("there is no op {op:?}"));
-        }
-        let (store, item) = self.row()?;
-        match op {
-            "adjust" => Ok(self.rest::<Adjust>()?.into_command(store, item)),
-            "count" => self.rest::<Count>()?.into_command(store, item),
-            "sale" => self.rest::<Sale>()?.into_command(store, item),
-            "receive" => self.rest::<Receive>()?.into_command(store, item),
-            "policy" => Ok(self.rest::<Policy>()?.into_command(store, item)),
-            "reactivate" => self.rest::<Retire>().map(|Retire {}| Command::ReactivateSku { store, item }),
-            _ => self.rest::<Retire>().map(|Retire {}| Command::RetireSku {
-                store,
-                item,
-                remove: op == "remove",
-            }),
-        }
-    }
+    Command::CreateSku { .. } =>
+        "createSku" [] (body: NewSku) => body.into_command();
+    Command::Reserve { .. } =>
+        "reserve" [] (body: NewHold) => body.into_command();
+    Command::Confirm { .. } =>
+        "confirm" ["holdId" hold: HoldId] (body: ConfirmHold) => body.into_command(hold);
+    Command::Release { .. } =>
+        "release" ["holdId" hold: HoldId] (body: ReleaseHold) => body.into_command(hold);
+    Command::Extend { .. } =>
+        "extend" ["holdId" hold: HoldId] (body: Extend) => body.into_command(hold);
+    Command::Adjust { .. } =>
+        "adjust" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Adjust) =>
+        body.into_command(store, item);
+    Command::Count { .. } =>
+        "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Count) =>
+        body.into_command(store, item)?;
+    Command::RecordSale { .. } =>
+        "sale" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Sale) =>
+        body.into_command(store, item)?;
+    Command::Receive { .. } =>
+        "receive" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Receive) =>
+        body.into_command(store, item)?;
+    Command::SetPolicy { .. } =>
+        "policy" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Policy) =>
+        body.into_command(store, item);
+    Command::RetireSku { remove: false, .. } =>
+        "retire" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
+        Command::RetireSku { store, item, remove: false };
+    Command::ReactivateSku { .. } =>
+        "reactivate" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
+        Command::ReactivateSku { store, item };
+    Command::RetireSku { remove: true, .. } =>
+        "remove" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
+        Command::RetireSku { store, item, remove: true };
+    Command::Transfer { .. } =>
+        "transfer" [] (body: NewTransfer) => body.into_command();
+    Command::ReceiveTransfer { .. } =>
+        "receiveTransfer" ["transferId" transfer: TransferId] (body: ReceiveTransfer) =>
+        Command::ReceiveTransfer { transfer, qty: body.qty };
+    Command::CloseTransfer { .. } =>
+        "closeTransfer" ["transferId" transfer: TransferId] (body: Close) =>
+        Command::CloseTransfer { transfer, reason: body.reason };
+    Command::CancelTransfer { .. } =>
+        "cancelTransfer" ["transferId" transfer: TransferId] (body: Cancel) =>
+        Command::CancelTransfer { transfer, reason: body.reason };
+    Command::Order { action: OrderAction::Place { .. }, .. } =>
+        "placeOrder" [] (body: PlaceOrder) => body.into_command();
+    Command::Order { action: OrderAction::ReplaceLines { .. }, .. } =>
+        "replaceOrderLines" ["orderId" order: OrderId] (body: ReplaceOrderLines) => body.into_command(order);
+    Command::Order { action: OrderAction::Pay { .. }, .. } =>
+        "payOrder" ["orderId" order: OrderId] (body: PayOrder) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Cancel { .. }, .. } =>
+        "cancelOrder" ["orderId" order: OrderId] (body: Cancel) =>
+        Command::Order { order, action: OrderAction::Cancel { reason: body.reason } };
+    Command::Order { action: OrderAction::Refund { .. }, .. } =>
+        "refundOrder" ["orderId" order: OrderId] (body: RefundOrder) => body.into_command(order);
+    Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. } =>
+        "subscribe" [] (body: NewSubscription) => body.into_command();
+    Command::Subscription { action: SubscriptionAction::Unsubscribe, .. } =>
+        "unsubscribe" ["subscriptionId" subscription: SubscriptionId] (_: Retire) =>
+        Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe };
+    Command::DeadLetter { action: LetterAction::Keep { .. }, .. } =>
+        "deadLetter" [] (body: NewDeadLetter) => body.into_command()?;
+    Command::DeadLetter { action: LetterAction::Requeue, .. } =>
+        "requeueDeadLetter" ["deadLetterId" letter: DeadLetterId] (_: Retire) =>
+        Command::DeadLetter { letter, action: LetterAction::Requeue };
+    Command::DeadLetter { action: LetterAction::Remove, .. } =>
+        "removeDeadLetter" ["deadLetterId" letter: DeadLetterId] (_: Retire) =>
+        Command::DeadLetter { letter, action: LetterAction::Remove };
 }
 
 /// What is wrong with a member. The place that the error names is one within that member, where nobody would look.

@@ -43,22 +43,12 @@ pub use cursor::{Cursor, CursorError, Epoch};
 pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
 pub use hold_json::hold_json;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
-pub use order::{
-    Order, OrderFilter, OrderPage, PayOrder, Payment, PlaceOrder, RefundOrder, ReplaceOrderLines,
-    order_event_name, order_status_name, payment_state_name,
-};
+pub use order::*;
 pub use post_url::{PostUrlError, check_post_url, check_post_url_in, read_post_url};
 pub use problem::{PROBLEM_JSON, Problem};
 pub use record::{OrderEvent, Record, record_kind_name};
-pub use registry::{
-    DeadLetter, DeadLetterPage, NewDeadLetter, NewSubscription, Subscription, SubscriptionPage,
-    direction_name, letter_status, letter_status_name,
-};
-pub use request::{
-    AddMember, Adjust, Cancel, Close, Confirm, ConfirmHold, Count, Extend, LineBody, NewHold, NewSku,
-    NewTransfer, Policy, RaiseModelVersion, Receive, ReceiveTransfer, Release, ReleaseHold, Reserve, Retire,
-    Sale, TransferLeadership, TrimLedger, event, lines_of, ttl_ms,
-};
+pub use registry::*;
+pub use request::*;
 pub use seen::{HoldList, NodeState, Nodes, Refusals, RefusedCode, RefusedRow};
 
 /// Names of headers.

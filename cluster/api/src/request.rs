@@ -371,6 +371,30 @@ impl Reserve {
     }
 }
 
+impl ConfirmHold {
+    /// The command for a hold.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
+    }
+}
+
+impl ReleaseHold {
+    /// The command for a hold.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        Command::Release { hold, lines: self.lines.map(lines_of), reason: self.reason }
+    }
+}
+
+impl Extend {
+    /// The command for a hold.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        Command::Extend { hold, ttl_ms: ttl_ms(Some(self.ttl_seconds)).unwrap_or_default() }
+    }
+}
+
 impl Sale {
     /// The command for a row.
     ///

@@ -2,17 +2,13 @@
 
 use std::borrow::Cow;
 
-use holdfast_model::{DeadLetterId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
 use super::Document;
+use crate::batch::{OperationSchema, operation_schemas};
 use crate::routes::{BatchRoute, Route};
-use crate::{
-    Adjust, BatchBody, BatchCommand, BatchResult, Cancel, Close, ConfirmHold, Count, ErrorCode, Extend,
-    MAX_BATCH_COMMANDS, NewDeadLetter, NewHold, NewSku, NewSubscription, NewTransfer, OCTET_STREAM, PayOrder,
-    PlaceOrder, Policy, Receive, ReceiveTransfer, RefundOrder, ReleaseHold, ReplaceOrderLines, Retire, Sale,
-};
+use crate::{BatchBody, BatchCommand, BatchResult, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM};
 
 /// Many commands at once.
 pub(super) fn describe_batch(document: &mut Document) {
@@ -62,76 +58,23 @@ impl JsonSchema for BatchCommand {
     }
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
-        let mut commands = Commands { generator, found: Vec::new() };
-        commands.add::<NewSku>("createSku");
-        commands.add::<NewHold>("reserve");
-        commands.of_hold::<ConfirmHold>("confirm");
-        commands.of_hold::<ReleaseHold>("release");
-        commands.of_hold::<Extend>("extend");
-        commands.of_row::<Adjust>("adjust");
-        commands.of_row::<Count>("count");
-        commands.of_row::<Sale>("sale");
-        commands.of_row::<Receive>("receive");
-        commands.of_row::<Policy>("policy");
-        commands.of_row::<Retire>("retire");
-        commands.of_row::<Retire>("reactivate");
-        commands.of_row::<Retire>("remove");
-        commands.add::<NewTransfer>("transfer");
-        commands.of::<TransferId, ReceiveTransfer>("receiveTransfer", "transferId");
-        commands.of::<TransferId, Close>("closeTransfer", "transferId");
-        commands.of::<TransferId, Cancel>("cancelTransfer", "transferId");
-        commands.add::<PlaceOrder>("placeOrder");
-        commands.of::<OrderId, ReplaceOrderLines>("replaceOrderLines", "orderId");
-        commands.of::<OrderId, PayOrder>("payOrder", "orderId");
-        commands.of::<OrderId, Cancel>("cancelOrder", "orderId");
-        commands.of::<OrderId, RefundOrder>("refundOrder", "orderId");
-        commands.add::<NewSubscription>("subscribe");
-        commands.of::<SubscriptionId, Retire>("unsubscribe", "subscriptionId");
-        commands.add::<NewDeadLetter>("deadLetter");
-        commands.of::<DeadLetterId, Retire>("requeueDeadLetter", "deadLetterId");
-        commands.of::<DeadLetterId, Retire>("removeDeadLetter", "deadLetterId");
-        json_schema!({"oneOf": commands.found})
+        let commands: Vec<Value> = operation_schemas(generator).into_iter().map(command_schema).collect();
+        json_schema!({"oneOf": commands})
     }
 }
 
-struct Commands<'a> {
-    generator: &'a mut SchemaGenerator,
-    found: Vec<Value>,
-}
-
-impl Commands<'_> {
-    fn add<T: JsonSchema>(&mut self, op: &str) {
-        self.with::<T>(op, &[]);
+/// The body of the command's own route with more members.
+fn command_schema(OperationSchema { op, ids, body }: OperationSchema) -> Value {
+    let mut schema = json!(body);
+    let mut required = schema["required"].as_array().cloned().unwrap_or_default();
+    schema["properties"]["op"] = json!({"const": op});
+    schema["properties"]["idempotencyKey"] =
+        json!({"type": ["string", "null"], "minLength": 1, "maxLength": 255, "pattern": "^[ -~]+$"});
+    required.push(json!("op"));
+    for (name, id) in ids {
+        schema["properties"][name] = json!(id);
+        required.push(json!(name));
     }
-
-    fn of_hold<T: JsonSchema>(&mut self, op: &str) {
-        self.of::<HoldId, T>(op, "holdId");
-    }
-
-    fn of_row<T: JsonSchema>(&mut self, op: &str) {
-        let store = json!(self.generator.subschema_for::<StoreId>());
-        let item = json!(self.generator.subschema_for::<ItemId>());
-        self.with::<T>(op, &[("storeId", store), ("itemId", item)]);
-    }
-
-    fn of<I: JsonSchema, T: JsonSchema>(&mut self, op: &str, name: &str) {
-        let id = json!(self.generator.subschema_for::<I>());
-        self.with::<T>(op, &[(name, id)]);
-    }
-
-    /// The body of the command's own route with more members.
-    fn with<T: JsonSchema>(&mut self, op: &str, named: &[(&str, Value)]) {
-        let mut schema = json!(T::json_schema(self.generator));
-        let mut required = schema["required"].as_array().cloned().unwrap_or_default();
-        schema["properties"]["op"] = json!({"const": op});
-        schema["properties"]["idempotencyKey"] =
-            json!({"type": ["string", "null"], "minLength": 1, "maxLength": 255, "pattern": "^[ -~]+$"});
-        required.push(json!("op"));
-        for (name, id) in named {
-            schema["properties"][name] = id.clone();
-            required.push(json!(name));
-        }
-        schema["required"] = json!(required);
-        self.found.push(schema);
-    }
+    schema["required"] = json!(required);
+    schema
 }

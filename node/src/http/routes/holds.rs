@@ -3,9 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::HoldRoute;
-use holdfast_api::{
-    ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold, lines_of, ttl_ms,
-};
+use holdfast_api::{ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold};
 use holdfast_http::query::id;
 use holdfast_http::response::{json, malformed};
 use holdfast_http::{Routes, endpoint};
@@ -110,27 +108,13 @@ async fn on_hold<B: DeserializeOwned>(
 }
 
 async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ConfirmHold, hold| Command::Confirm {
-        hold,
-        lines: body.lines.map(lines_of),
-        reacquire: body.reacquire,
-    };
-    on_hold(&app, &hold, request, "holds/confirm", command).await
+    on_hold(&app, &hold, request, "holds/confirm", ConfirmHold::into_command).await
 }
 
 async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ReleaseHold, hold| Command::Release {
-        hold,
-        lines: body.lines.map(lines_of),
-        reason: body.reason,
-    };
-    on_hold(&app, &hold, request, "holds/release", command).await
+    on_hold(&app, &hold, request, "holds/release", ReleaseHold::into_command).await
 }
 
 async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Extend, hold| Command::Extend {
-        hold,
-        ttl_ms: ttl_ms(Some(body.ttl_seconds)).unwrap_or_default(),
-    };
-    on_hold(&app, &hold, request, "holds/extend", command).await
+    on_hold(&app, &hold, request, "holds/extend", Extend::into_command).await
 }
