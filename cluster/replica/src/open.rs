@@ -72,7 +72,7 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
 pub fn recover_alone(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
     let _lock = lock_dir(dir)?;
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
-    crate::membership::force_new_cluster::alone::<ProductionHost>(
+    crate::membership::force_new_cluster::force_single_member::<ProductionHost>(
         &disk,
         &dir.join(LEDGER_DIR),
         me,

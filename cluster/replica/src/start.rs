@@ -27,7 +27,7 @@ use crate::storage::identity::Identity;
 use crate::storage::ledger::{Ledger, Place};
 use crate::storage::log::{Limits, Log};
 use crate::storage::snapshot::Snapshots;
-use crate::transport::follower_acks::Followers;
+use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::{self, Peers};
 use crate::types::{Options, Peer, StartError, Stop};
@@ -88,7 +88,7 @@ impl<H: Host> Replica<H> {
             bulk_timeout: options.timing.bulk_timeout(),
             snapshot_part_bytes: parts.snapshot_part_bytes,
             refusals: Mutex::default(),
-            followers: Followers::default(),
+            followers: FollowerAcks::default(),
         });
         let machine = Machine {
             state: state.clone(),
@@ -121,7 +121,7 @@ impl<H: Host> Replica<H> {
             disk: disk.clone(),
             suspect: suspect.clone(),
             stop: stop.clone(),
-            part_patience: options.timing.part_patience(),
+            snapshot_part_timeout: options.timing.snapshot_part_timeout(),
             incoming: Mutex::default(),
         });
         let proposer = Proposer {
@@ -132,7 +132,7 @@ impl<H: Host> Replica<H> {
             clock: clock.clone(),
             wall: parts.wall,
             max_entry_commands: options.max_entry_commands,
-            places: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
+            inflight: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
         };
         let files = Files { disk, identity, snapshots, log };
         let replica =
@@ -150,7 +150,7 @@ impl<H: Host> Replica<H> {
         let node = &self.0;
         detach::<H>(proposer.run());
         detach::<H>(node.reads.clone().run(node.raft.clone()));
-        detach::<H>(watch_for_end(node.clone()));
+        detach::<H>(watch_raft_exit(node.clone()));
         detach::<H>(compaction::compaction_loop(node.clone(), options.snapshot_min_log_bytes));
         detach::<H>(ledger_repair::run(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));
@@ -161,7 +161,7 @@ impl<H: Host> Replica<H> {
         if suspect.load(Ordering::Acquire) {
             detach::<H>(clear_suspicion(node.clone(), suspect));
         }
-        detach::<H>(bootstrap::find_cluster(node.clone(), options, random));
+        detach::<H>(bootstrap::bootstrap_or_join(node.clone(), options, random));
     }
 }
 
@@ -259,7 +259,7 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
 }
 
 /// Tells why, when the consensus library ends by itself; counts leaders until then.
-async fn watch_for_end<H: Host>(node: Arc<RaftNode<H>>) {
+async fn watch_raft_exit<H: Host>(node: Arc<RaftNode<H>>) {
     let mut metrics = node.raft.metrics();
     let mut last_leader = None;
     loop {

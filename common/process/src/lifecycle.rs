@@ -60,10 +60,10 @@ pub fn run_process<C, Running: Future<Output = Outcome>>(
     process: impl FnOnce(&C) -> &Process,
     run: impl FnOnce(C) -> Running,
 ) -> ExitCode {
-    run_to_its_end(program, config, process, run).unwrap_or_else(Outcome::CannotStart).report(program)
+    run_to_completion(program, config, process, run).unwrap_or_else(Outcome::CannotStart).report(program)
 }
 
-fn run_to_its_end<C, Running: Future<Output = Outcome>>(
+fn run_to_completion<C, Running: Future<Output = Outcome>>(
     program: &str,
     config: Result<C, ConfigError>,
     process: impl FnOnce(&C) -> &Process,

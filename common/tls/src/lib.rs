@@ -5,13 +5,13 @@
 
 mod error;
 mod files;
-mod fresh;
+mod reload;
 mod tls;
 mod trust;
 
 pub use error::TlsError;
 pub use files::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
-pub use fresh::keep_fresh;
+pub use reload::keep_fresh;
 pub use rustls::ClientConfig;
 pub use tls::{Tls, Use};
 pub use tokio_rustls::{TlsStream, client, server};

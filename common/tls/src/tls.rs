@@ -15,7 +15,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use crate::TlsError;
 use crate::files::Files;
-use crate::fresh::keep_fresh;
+use crate::reload::keep_fresh;
 
 /// What certificates are for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,14 +144,14 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
 }
 
 /// What is spoken with clients, which may be older than this.
-static WITH_CLIENTS: [&SupportedProtocolVersion; 2] = [&version::TLS13, &version::TLS12];
+static CLIENT_VERSIONS: [&SupportedProtocolVersion; 2] = [&version::TLS13, &version::TLS12];
 /// What members speak with each other: they are of one release or the next.
-static WITH_PEERS: [&SupportedProtocolVersion; 1] = [&version::TLS13];
+static PEER_VERSIONS: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
 pub(crate) fn versions(purpose: Use) -> &'static [&'static SupportedProtocolVersion] {
     match purpose {
-        Use::Clients => &WITH_CLIENTS,
-        Use::Peers => &WITH_PEERS,
+        Use::Clients => &CLIENT_VERSIONS,
+        Use::Peers => &PEER_VERSIONS,
     }
 }
 

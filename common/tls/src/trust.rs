@@ -9,18 +9,18 @@ use rustls::{ClientConfig, RootCertStore};
 
 use crate::TlsError;
 use crate::files::{AUTHORITY_FILE, read, roots};
-use crate::fresh::LOOK_EVERY;
+use crate::reload::RELOAD_INTERVAL;
 use crate::tls::{Use, provider, versions};
 
 /// The authorities in a file, whose word is taken for who others are. The file is read again when it changes.
 #[derive(Debug)]
 pub struct Trust {
     path: Option<PathBuf>,
-    seen: Mutex<Seen>,
+    loaded: Mutex<LoadedRoots>,
 }
 
 #[derive(Debug)]
-struct Seen {
+struct LoadedRoots {
     /// What the file had, whether it could be used or not.
     pem: Vec<u8>,
     at: Instant,
@@ -38,34 +38,34 @@ impl Trust {
             Some(path) => trusting(roots(&pem, path)?, path)?,
             None => trusting(RootCertStore::empty(), Path::new(AUTHORITY_FILE))?,
         };
-        let seen = Mutex::new(Seen { pem, at: Instant::now(), config: Arc::new(config) });
-        Ok(Self { path: path.map(Path::to_owned), seen })
+        let loaded = Mutex::new(LoadedRoots { pem, at: Instant::now(), config: Arc::new(config) });
+        Ok(Self { path: path.map(Path::to_owned), loaded })
     }
 
     /// How others are reached; another one after a change of the file, which is looked at every few seconds at most. What
     /// cannot be used is told, and those from before stay.
     #[must_use]
     pub fn client(&self) -> Arc<ClientConfig> {
-        let mut seen = self.seen.lock();
+        let mut loaded = self.loaded.lock();
         if let Some(path) = &self.path
-            && seen.at.elapsed() >= LOOK_EVERY
+            && loaded.at.elapsed() >= RELOAD_INTERVAL
         {
-            seen.at = Instant::now();
+            loaded.at = Instant::now();
             // One that is being replaced may not be there.
-            if let Some(pem) = read(path).ok().filter(|pem| *pem != seen.pem) {
+            if let Some(pem) = read(path).ok().filter(|pem| *pem != loaded.pem) {
                 match roots(&pem, path).and_then(|roots| trusting(roots, path)) {
                     Ok(config) => {
                         tracing::info!(file = %path.display(), "new CA certificates are in use");
-                        seen.config = Arc::new(config);
+                        loaded.config = Arc::new(config);
                     }
                     Err(error) => {
                         tracing::warn!(%error, "new CA certificates cannot be used; the old ones stay in use")
                     }
                 }
-                seen.pem = pem;
+                loaded.pem = pem;
             }
         }
-        seen.config.clone()
+        loaded.config.clone()
     }
 }
 

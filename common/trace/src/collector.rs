@@ -16,13 +16,13 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
 /// Spans that may wait to be sent: some megabytes.
-pub const MAX_WAITING: usize = 10_000;
+pub const MAX_QUEUED_SPANS: usize = 10_000;
 
 /// Most spans that are sent together.
 const MAX_BATCH: usize = 500;
 
 /// How long spans are gathered before they are sent.
-const GATHERING: Duration = Duration::from_secs(1);
+const BATCH_DELAY: Duration = Duration::from_secs(1);
 
 /// How long the collector may take to answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -55,7 +55,7 @@ pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Resul
 pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
     let mut is_failing = false;
     while let Some(first) = items.recv().await {
-        let (batch, flushed) = gather(first, &mut items).await;
+        let (batch, flushed) = collect_batch(first, &mut items).await;
         if !batch.is_empty() {
             let sent = exporter.export(batch).await;
             if let Err(error) = &sent
@@ -69,11 +69,11 @@ pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
     }
 }
 
-async fn gather(
+async fn collect_batch(
     first: Item,
     items: &mut mpsc::Receiver<Item>,
 ) -> (Vec<SpanData>, Option<oneshot::Sender<()>>) {
-    let (mut batch, mut next, until) = (Vec::new(), Some(first), Instant::now() + GATHERING);
+    let (mut batch, mut next, until) = (Vec::new(), Some(first), Instant::now() + BATCH_DELAY);
     while let Some(item) = next {
         match item {
             Item::Span(span) => batch.push(*span),

@@ -41,7 +41,7 @@ impl Tracer {
         let Some(endpoint) = endpoint else { return Ok(Self(None)) };
         let exporter = collector::connect(endpoint, service, instance);
         let exporter = exporter.map_err(|error| format!("otlp_endpoint: {error}"))?;
-        let (items, waiting) = mpsc::channel(collector::MAX_WAITING);
+        let (items, waiting) = mpsc::channel(collector::MAX_QUEUED_SPANS);
         tokio::spawn(collector::send(exporter, waiting));
         Ok(Self(Some(items)))
     }
@@ -54,17 +54,17 @@ impl Tracer {
 
     /// The first span about an order, which the others are within.
     pub fn begin(&self, order: Uuid, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
-        self.span(first_of(order), SpanId::INVALID, kind, name.into())
+        self.span(root_context(order), SpanId::INVALID, kind, name.into())
     }
 
     /// A further span about an order.
     pub fn about(&self, order: Uuid, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
-        self.inside(&first_of(order), kind, name.into())
+        self.inside(&root_context(order), kind, name.into())
     }
 
     /// A span within that of whoever sent these headers; none when that one makes no trace.
     pub fn within(&self, caller: &HeaderMap, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
-        match sender_of(caller) {
+        match caller_context(caller) {
             Some(sender) if self.is_on() => self.inside(&sender, kind, name.into()),
             _ => Span::default(),
         }
@@ -94,11 +94,11 @@ impl Tracer {
             status: Status::Unset,
             instrumentation_scope: InstrumentationScope::default(),
         };
-        Span(Some(Box::new(Live { data, items: items.clone() })))
+        Span(Some(Box::new(ActiveSpan { data, items: items.clone() })))
     }
 
     /// Waits until the collector has all spans that have ended, or `patience` is over: before a process ends.
-    pub async fn flush(&self, patience: Duration) {
+    pub async fn flush(&self, max_wait: Duration) {
         let Some(items) = &self.0 else { return };
         let (done, sent) = oneshot::channel();
         let flushed = async {
@@ -108,19 +108,19 @@ impl Tracer {
             }
         };
         // What the collector does not take in time is lost, as it says itself.
-        let _ = timeout(patience, flushed).await;
+        let _ = timeout(max_wait, flushed).await;
     }
 }
 
 /// The first span about an order: everybody knows it who knows the order.
-fn first_of(order: Uuid) -> SpanContext {
+fn root_context(order: Uuid) -> SpanContext {
     let (_, id) = order.as_u64_pair();
     let trace = TraceId::from(order.as_u128());
     SpanContext::new(trace, SpanId::from(id), TraceFlags::SAMPLED, true, TraceState::default())
 }
 
 /// The span that a request was sent within, when it is recorded.
-fn sender_of(headers: &HeaderMap) -> Option<SpanContext> {
+fn caller_context(headers: &HeaderMap) -> Option<SpanContext> {
     headers.get(TRACEPARENT)?;
     let context = TraceContextPropagator::new().extract(&HeaderExtractor(headers));
     let sender = context.span().span_context().clone();
@@ -129,9 +129,9 @@ fn sender_of(headers: &HeaderMap) -> Option<SpanContext> {
 
 /// A piece of work: it lasts until it is dropped. The default is none, which costs nothing.
 #[derive(Default)]
-pub struct Span(Option<Box<Live>>);
+pub struct Span(Option<Box<ActiveSpan>>);
 
-struct Live {
+struct ActiveSpan {
     data: SpanData,
     items: mpsc::Sender<Item>,
 }
@@ -140,8 +140,8 @@ impl Span {
     /// Says that it began earlier than it was made.
     #[must_use]
     pub fn since(mut self, start: SystemTime) -> Self {
-        if let Some(live) = &mut self.0 {
-            live.data.start_time = start;
+        if let Some(active) = &mut self.0 {
+            active.data.start_time = start;
         }
         self
     }
@@ -149,18 +149,18 @@ impl Span {
     /// Says that whoever sent these headers has caused it, in a trace of its own.
     #[must_use]
     pub fn caused_by(mut self, headers: &HeaderMap) -> Self {
-        if let Some(live) = &mut self.0
-            && let Some(sender) = sender_of(headers)
+        if let Some(active) = &mut self.0
+            && let Some(sender) = caller_context(headers)
         {
-            live.data.links.links.push(Link::new(sender, Vec::new(), 0));
+            active.data.links.links.push(Link::new(sender, Vec::new(), 0));
         }
         self
     }
 
     /// Notes something about it.
     pub fn note(&mut self, name: &'static str, value: impl Into<Value>) {
-        if let Some(live) = &mut self.0 {
-            live.data.attributes.push(KeyValue::new(name, value));
+        if let Some(active) = &mut self.0 {
+            active.data.attributes.push(KeyValue::new(name, value));
         }
     }
 
@@ -174,8 +174,8 @@ impl Span {
 
     /// Says that it came to nothing.
     pub fn fail(&mut self, why: &str) {
-        if let Some(live) = &mut self.0 {
-            live.data.status = Status::error(why.to_owned());
+        if let Some(active) = &mut self.0 {
+            active.data.status = Status::error(why.to_owned());
         }
     }
 
@@ -189,8 +189,8 @@ impl Span {
 
 impl Drop for Span {
     fn drop(&mut self) {
-        if let Some(live) = self.0.take() {
-            let Live { mut data, items } = *live;
+        if let Some(active) = self.0.take() {
+            let ActiveSpan { mut data, items } = *active;
             data.end_time = SystemTime::now();
             // There is no room while the collector does not keep up: then it is lost.
             let _ = items.try_send(Item::Span(Box::new(data)));

@@ -19,19 +19,19 @@ use crate::transport::peer_client::{CallError, Peers};
 use crate::types::{ClusterId, Member, NodeId, Options, Peer, Types};
 
 /// Between two rounds of asking.
-const ROUND: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long one peer may take to answer.
-const PATIENCE: Duration = Duration::from_secs(2);
+const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// What the listed peers answered.
-enum Round {
+enum ProbeOutcome {
     /// All are empty: these are they.
     AllEmpty(BTreeMap<NodeId, Peer>),
     /// Some have not answered, or a cluster is there that knows this member: ask again.
     Wait(String),
     /// There will never be a cluster this way; why, in one line.
-    Never(String),
+    Fatal(String),
 }
 
 /// Asks the listed peers until all are empty; returns them. None when this member has been taken into a cluster
@@ -39,7 +39,7 @@ enum Round {
 ///
 /// # Errors
 /// When no cluster can come to be this way, in one line.
-pub async fn await_founders<H: Host>(
+pub async fn await_initial_members<H: Host>(
     peers: &Peers<H>,
     founders: &[Member],
     taken: impl Fn() -> bool,
@@ -47,35 +47,35 @@ pub async fn await_founders<H: Host>(
     let mut said = String::new();
     let is_founder = founders.first().is_some_and(|first| first.id == peers.me().member.id);
     while !taken() {
-        match ask_all(peers, founders).await {
-            Round::AllEmpty(members) if is_founder => return Ok(Some(members)),
+        match probe_all(peers, founders).await {
+            ProbeOutcome::AllEmpty(members) if is_founder => return Ok(Some(members)),
             // The first of the list will found the cluster, and tell.
-            Round::AllEmpty(_) => {}
-            Round::Never(why) => return Err(why),
-            Round::Wait(why) => {
+            ProbeOutcome::AllEmpty(_) => {}
+            ProbeOutcome::Fatal(why) => return Err(why),
+            ProbeOutcome::Wait(why) => {
                 if why != said {
                     tracing::info!(reason = %why, "waiting for the peers of a new cluster");
                     said = why;
                 }
             }
         }
-        H::Runtime::sleep(ROUND).await;
+        H::Runtime::sleep(RETRY_INTERVAL).await;
     }
     Ok(None)
 }
 
-async fn ask_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> Round {
+async fn probe_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> ProbeOutcome {
     let me = peers.me();
     let mut members = BTreeMap::from([(me.member.id, me.clone())]);
     let mut waiting = Vec::new();
     for member in founders.iter().filter(|member| member.id != me.member.id) {
-        match peers.probe(&member.peer, founders.to_vec(), PATIENCE).await {
-            Ok(answer) => match judge(&me.member, me.incarnation, member, founders, &answer) {
+        match peers.probe(&member.peer, founders.to_vec(), RPC_TIMEOUT).await {
+            Ok(answer) => match check_peer_is_empty(&me.member, me.incarnation, member, founders, &answer) {
                 Ok(true) => {
                     members.insert(member.id, Peer { member: member.clone(), ..answer.me });
                 }
                 Ok(false) => waiting.push(format!("member {} already belongs to a cluster", member.id)),
-                Err(why) => return Round::Never(why),
+                Err(why) => return ProbeOutcome::Fatal(why),
             },
             Err(CallError::Io(_)) => {
                 waiting.push(format!("member {} does not respond at {}", member.id, member.peer));
@@ -83,11 +83,11 @@ async fn ask_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> Round {
             Err(error) => waiting.push(format!("member {} at {}: {error}", member.id, member.peer)),
         }
     }
-    if waiting.is_empty() { Round::AllEmpty(members) } else { Round::Wait(waiting.join("; ")) }
+    if waiting.is_empty() { ProbeOutcome::AllEmpty(members) } else { ProbeOutcome::Wait(waiting.join("; ")) }
 }
 
 /// Whether the peer is empty; an error when this member can never be part of a cluster with it.
-fn judge(
+fn check_peer_is_empty(
     me: &Member,
     incarnation: u128,
     expected: &Member,
@@ -133,7 +133,7 @@ fn wiped(id: NodeId, cluster: ClusterId) -> String {
 ///
 /// # Errors
 /// What the consensus library says, in one line.
-pub async fn found<H: Host>(
+pub async fn initialize_cluster<H: Host>(
     raft: &Raft<Types<H>, Machine<H>>,
     members: BTreeMap<NodeId, Peer>,
 ) -> Result<(), String> {
@@ -155,7 +155,7 @@ pub async fn join<H: Host>(
         let mut why = Vec::new();
         let mut leader = None;
         for address in &candidates {
-            match peers.ask_to_join(address, PATIENCE).await {
+            match peers.request_join(address, RPC_TIMEOUT).await {
                 Ok(PeerResponse::Admitted) => {
                     leader = Some(address.clone());
                     break;
@@ -180,15 +180,15 @@ pub async fn join<H: Host>(
         }
         // The leader is asked first next time, and the given addresses stay as a way back when it changes.
         candidates = leader.into_iter().chain(addresses.iter().cloned()).collect();
-        H::Runtime::sleep(ROUND).await;
+        H::Runtime::sleep(RETRY_INTERVAL).await;
     }
     Ok(())
 }
 
 /// Founds or joins a cluster when this member has none.
-pub async fn find_cluster<H: Host>(node: Arc<RaftNode<H>>, options: Options, random: Random) {
+pub async fn bootstrap_or_join<H: Host>(node: Arc<RaftNode<H>>, options: Options, random: Random) {
     let outcome = if options.join.is_empty() {
-        found_with_peers(&node, &options, &random).await
+        bootstrap_with_peers(&node, &options, &random).await
     } else {
         let me = options.me.id;
         let is_voter = || node.state.look(|at| at.membership.voters.iter().any(|set| set.contains(&me)));
@@ -200,7 +200,7 @@ pub async fn find_cluster<H: Host>(node: Arc<RaftNode<H>>, options: Options, ran
     }
 }
 
-async fn found_with_peers<H: Host>(
+async fn bootstrap_with_peers<H: Host>(
     node: &RaftNode<H>,
     options: &Options,
     random: &Random,
@@ -217,7 +217,7 @@ async fn found_with_peers<H: Host>(
     }
     let is_founder = options.cluster[0].id == options.me.id;
     let taken = || !is_founder && node.files.identity.cluster().is_some();
-    let Some(members) = await_founders(&node.peers, &options.cluster, taken).await? else {
+    let Some(members) = await_initial_members(&node.peers, &options.cluster, taken).await? else {
         return Ok(());
     };
     if node.files.identity.cluster().is_none() {
@@ -225,5 +225,5 @@ async fn found_with_peers<H: Host>(
         node.files.disk.run(move || identity.found(cluster)).await.map_err(|error| error.to_string())?;
         tracing::info!(%cluster, "bootstrapped a new cluster");
     }
-    found(&node.raft, members).await
+    initialize_cluster(&node.raft, members).await
 }

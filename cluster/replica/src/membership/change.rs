@@ -15,11 +15,11 @@ use crate::transport::message::{PeerResponse, Refused};
 use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
 
 /// Between two looks at whether a change has come about.
-const POLL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Another member leads within so many leases, or none can: the voters wait for one of them, and then for as long at most
 /// before each of their elections.
-const ELECTIONS: u32 = 4;
+const TRANSFER_LEASES: u32 = 4;
 
 /// Admits an empty member that waits at `member.peer`.
 pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
@@ -52,7 +52,7 @@ pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Re
             Ok(_) | Err(Refused::Stopped) => {}
             Err(refused) => return Err(AdminError::Invalid(refused.to_string())),
         }
-        H::Runtime::sleep(POLL).await;
+        H::Runtime::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -136,15 +136,15 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     // Whoever begins to hand over leads no more: not for an election that nobody can win.
     let lease = Duration::from_millis(node.raft.config().election_timeout_max);
     let asked = Moment::<H>::now();
-    while !hears_a_majority(node, lease) {
+    while !has_recent_quorum(node, lease) {
         // It may have stood still itself, and not have heard them yet.
         if asked.elapsed() > lease {
             return Err(AdminError::NoLeader);
         }
-        H::Runtime::sleep(POLL).await;
+        H::Runtime::sleep(POLL_INTERVAL).await;
     }
     let began = Moment::<H>::now();
-    while began.elapsed() < lease * ELECTIONS {
+    while began.elapsed() < lease * TRANSFER_LEASES {
         node.raft
             .trigger()
             .transfer_leader(to)
@@ -160,14 +160,14 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
                 Some(_) => return Ok(()),
                 None => {}
             }
-            H::Runtime::sleep(POLL).await;
+            H::Runtime::sleep(POLL_INTERVAL).await;
         }
     }
     Err(AdminError::OutcomeUnknown)
 }
 
 /// Whether a majority of the voters has answered this leader within the last `lease`, or it is new and has asked nobody yet.
-fn hears_a_majority<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
+fn has_recent_quorum<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
     let answered = node.raft.metrics().borrow_watched().last_quorum_acked;
     answered.is_none_or(|at| at.elapsed() <= lease)
 }
@@ -185,7 +185,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
             let why = format!("the model version is {current} and cannot be lowered");
             return Err(AdminError::ModelVersion(why));
         }
-        check_all_know(node, to).await?;
+        check_all_support(node, to).await?;
         let request = Request { command: Command::RaiseModelVersion { to }, key: None, actor: None };
         match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
             Ok(_) => continue,
@@ -195,12 +195,12 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
             Err(SubmitError::NoLeader) => return Err(AdminError::NoLeader),
             Err(SubmitError::Stopped(reason)) => return Err(AdminError::Stopped(reason)),
         }
-        H::Runtime::sleep(POLL).await;
+        H::Runtime::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Whether every member knows the rules of a version: one that does not would decide otherwise, or stop.
-async fn check_all_know<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
+async fn check_all_support<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
     let peers = &node.peers;
     let knows = |known: u32| format!("supports model versions up to {known}");
     let mut without = BTreeMap::new();

@@ -19,7 +19,7 @@ use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer, Start
 ///
 /// # Errors
 /// When the files do not allow it, in one line.
-pub fn alone<H: Host>(
+pub fn force_single_member<H: Host>(
     disk: &H::Disk,
     ledger_dir: &std::path::Path,
     me: &Member,

@@ -14,10 +14,10 @@ use crate::transport::message::ClockReading;
 
 /// Reads cluster time. No wall clock takes part, so no jump of one moves it.
 pub struct Clock<I> {
-    seen: Mutex<Seen<I>>,
+    state: Mutex<ClockState<I>>,
 }
 
-struct Seen<I> {
+struct ClockState<I> {
     stamp: ClusterTime,
     at: I,
     /// The latest stamp that was applied, whichever member made it.
@@ -29,36 +29,38 @@ struct Seen<I> {
 impl<I: Instant> Clock<I> {
     /// A clock that stands at `stamp` now. Time in which this process did not run does not count.
     pub fn starting_at(stamp: ClusterTime) -> Self {
-        Self { seen: Mutex::new(Seen { stamp, at: I::now(), latest_stamp: stamp, has_stamped: false }) }
+        Self {
+            state: Mutex::new(ClockState { stamp, at: I::now(), latest_stamp: stamp, has_stamped: false }),
+        }
     }
 
     /// Cluster time now.
     pub fn now(&self) -> ClusterTime {
-        let seen = self.seen.lock();
-        reading(&seen)
+        let state = self.state.lock();
+        reading(&state)
     }
 
     /// The stamp for a new entry.
     pub fn stamp(&self) -> ClusterTime {
-        let mut seen = self.seen.lock();
-        seen.has_stamped = true;
-        reading(&seen)
+        let mut state = self.state.lock();
+        state.has_stamped = true;
+        reading(&state)
     }
 
     /// The current time, for a peer's [`Self::catch_up`].
     pub fn reading(&self) -> ClockReading {
-        let seen = self.seen.lock();
-        ClockReading { latest_stamp: seen.latest_stamp, now: reading(&seen) }
+        let state = self.state.lock();
+        ClockReading { latest_stamp: state.latest_stamp, now: reading(&state) }
     }
 
     /// Moves forward to a peer's reading, and returns whether the two were comparable.
     ///
     /// They are if both have applied the same latest stamp. The peer has then measured time that really passed since that stamp.
     pub fn catch_up(&self, peer: ClockReading) -> bool {
-        let mut seen = self.seen.lock();
-        let is_comparable = peer.latest_stamp == seen.latest_stamp;
-        if is_comparable && !seen.has_stamped && peer.now > reading(&seen) {
-            (seen.stamp, seen.at) = (peer.now, I::now());
+        let mut state = self.state.lock();
+        let is_comparable = peer.latest_stamp == state.latest_stamp;
+        if is_comparable && !state.has_stamped && peer.now > reading(&state) {
+            (state.stamp, state.at) = (peer.now, I::now());
         }
         is_comparable
     }
@@ -66,11 +68,11 @@ impl<I: Instant> Clock<I> {
     /// Takes note of a stamp of the log; `is_own` when this clock gave it. One that is older than another seen before changes
     /// nothing.
     pub fn observe(&self, stamp: ClusterTime, is_own: bool) {
-        let mut seen = self.seen.lock();
-        if (!is_own && stamp >= seen.latest_stamp) || stamp > reading(&seen) {
-            *seen = Seen { stamp, at: I::now(), has_stamped: is_own, ..*seen };
+        let mut state = self.state.lock();
+        if (!is_own && stamp >= state.latest_stamp) || stamp > reading(&state) {
+            *state = ClockState { stamp, at: I::now(), has_stamped: is_own, ..*state };
         }
-        seen.latest_stamp = seen.latest_stamp.max(stamp);
+        state.latest_stamp = state.latest_stamp.max(stamp);
     }
 
     /// The cluster time at which `duration` will have passed.
@@ -84,9 +86,9 @@ impl<I: Instant> Clock<I> {
     }
 }
 
-fn reading<I: Instant>(seen: &Seen<I>) -> ClusterTime {
-    let elapsed = I::now().saturating_duration_since(seen.at);
-    seen.stamp.plus(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX))
+fn reading<I: Instant>(state: &ClockState<I>) -> ClusterTime {
+    let elapsed = I::now().saturating_duration_since(state.at);
+    state.stamp.plus(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX))
 }
 
 #[cfg(test)]

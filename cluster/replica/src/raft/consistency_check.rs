@@ -13,34 +13,34 @@ use crate::raft::RaftNode;
 use crate::types::NodeId;
 
 /// How long a peer may take to answer.
-const PATIENCE: Duration = Duration::from_secs(2);
+const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// What a comparison comes to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     /// Nothing speaks against this member.
-    Fine,
+    Consistent,
     /// Some differ, and those who could tell who is right have not answered.
-    Open,
+    Undecided,
     /// A majority has another state.
     Minority,
     /// All have answered, and no majority has one state.
-    Torn,
+    NoMajority,
 }
 
 /// `mine` counts among the voters' digests when this member is a voter.
-fn judge(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
+fn classify(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
     let voters = others.len() + usize::from(is_voter);
     let known = || others.iter().copied().flatten().chain(is_voter.then_some(mine));
     if known().all(|digest| digest == mine) {
-        return Verdict::Fine;
+        return Verdict::Consistent;
     }
     let agreeing = |digest: u128| known().filter(|other| *other == digest).count();
     match known().find(|digest| agreeing(*digest) * 2 > voters) {
-        Some(digest) if digest == mine => Verdict::Fine,
+        Some(digest) if digest == mine => Verdict::Consistent,
         Some(_) => Verdict::Minority,
-        None if known().count() == voters => Verdict::Torn,
-        None => Verdict::Open,
+        None if known().count() == voters => Verdict::NoMajority,
+        None => Verdict::Undecided,
     }
 }
 
@@ -53,9 +53,9 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
         if let Some(index) = last
             && let Some((verdict, reason)) = compare(&node, index).await
         {
-            if verdict == Verdict::Torn {
+            if verdict == Verdict::NoMajority {
                 // The others find that out by this member's answers as well.
-                H::Runtime::sleep(every * 2 + PATIENCE).await;
+                H::Runtime::sleep(every * 2 + RPC_TIMEOUT).await;
             }
             node.stop.halt(reason);
             // Its own tasks do not fail by being asked to stop.
@@ -74,7 +74,7 @@ async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, St
     let me = node.peers.me().member.id;
     let mut answers = Vec::new();
     for peer in node.peers.others().into_iter().filter(|peer| voters.contains(&peer.member.id)) {
-        answers.push((peer.member.id, node.peers.digest_at(&peer, index, PATIENCE).await));
+        answers.push((peer.member.id, node.peers.digest_at(&peer, index, RPC_TIMEOUT).await));
     }
     let digests: Vec<Option<u128>> = answers.iter().map(|(_, digest)| *digest).collect();
     let differing: Vec<NodeId> = answers
@@ -82,14 +82,14 @@ async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, St
         .filter(|(_, digest)| digest.is_some_and(|digest| digest != mine))
         .map(|(id, _)| *id)
         .collect();
-    let verdict = judge(mine, voters.contains(&me), &digests);
+    let verdict = classify(mine, voters.contains(&me), &digests);
     let reason = match verdict {
-        Verdict::Fine if differing.is_empty() => None,
-        Verdict::Fine => {
+        Verdict::Consistent if differing.is_empty() => None,
+        Verdict::Consistent => {
             tracing::error!(index, members = ?differing, "some members have diverged from the majority and will stop themselves");
             None
         }
-        Verdict::Open => {
+        Verdict::Undecided => {
             tracing::error!(index, members = ?differing, "the state differs from that of other members; too few have responded to tell which is correct");
             None
         }
@@ -97,7 +97,7 @@ async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, St
             "the state of member {me} differs from that of a majority at entry {index}: restart it, and if this happens \
              again, remove it and start a replacement with an empty directory, a new id and --join"
         )),
-        Verdict::Torn => Some(format!(
+        Verdict::NoMajority => Some(format!(
             "no majority has the same state at entry {index}: all members stop because the correct state is unknown; \
              restore a backup"
         )),
@@ -112,22 +112,22 @@ mod tests {
     #[test]
     fn the_minority_stops_and_without_a_majority_all_do() {
         let cases = [
-            (&[Some(7), Some(7)][..], Verdict::Fine),
-            (&[None, None], Verdict::Fine),
-            (&[Some(7), Some(8)], Verdict::Fine),
+            (&[Some(7), Some(7)][..], Verdict::Consistent),
+            (&[None, None], Verdict::Consistent),
+            (&[Some(7), Some(8)], Verdict::Consistent),
             (&[Some(8), Some(8)], Verdict::Minority),
-            (&[Some(8), None], Verdict::Open),
-            (&[Some(8), Some(9)], Verdict::Torn),
-            (&[Some(8)], Verdict::Torn),
-            (&[Some(8), Some(8), Some(7), None], Verdict::Open),
+            (&[Some(8), None], Verdict::Undecided),
+            (&[Some(8), Some(9)], Verdict::NoMajority),
+            (&[Some(8)], Verdict::NoMajority),
+            (&[Some(8), Some(8), Some(7), None], Verdict::Undecided),
             (&[Some(8), Some(8), Some(8), None], Verdict::Minority),
-            (&[Some(8), Some(8), Some(7), Some(9)], Verdict::Torn),
-            (&[], Verdict::Fine),
+            (&[Some(8), Some(8), Some(7), Some(9)], Verdict::NoMajority),
+            (&[], Verdict::Consistent),
         ];
         for (others, verdict) in cases {
-            assert_eq!(judge(7, true, others), verdict, "{others:?}");
+            assert_eq!(classify(7, true, others), verdict, "{others:?}");
         }
-        assert_eq!(judge(7, false, &[Some(8), Some(8), None]), Verdict::Minority);
-        assert_eq!(judge(7, false, &[Some(8), None, None]), Verdict::Open);
+        assert_eq!(classify(7, false, &[Some(8), Some(8), None]), Verdict::Minority);
+        assert_eq!(classify(7, false, &[Some(8), None, None]), Verdict::Undecided);
     }
 }

@@ -15,28 +15,28 @@ use crate::host::disk::Disk;
 use crate::raft::RaftNode;
 
 /// Between two looks at whether something is missing that can be had.
-const ROUND: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// What came of asking all other members for what is missing.
-enum Asked {
+enum FetchOutcome {
     /// Less is missing than before.
     Filled,
     /// All have answered, and none has the next movement; the first after it that one of them has.
-    Nowhere(Option<Seq>),
+    NoPeerHasIt(Option<Seq>),
     /// Who does not have it and who may, in words.
-    Later(String),
+    RetryLater(String),
 }
 
 /// Fills what is missing for as long as the member runs.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     let mut said = String::new();
     while node.stop.reason().is_none() {
-        H::Runtime::sleep(ROUND).await;
+        H::Runtime::sleep(POLL_INTERVAL).await;
         while let Some((after, upto)) = node.state.ledger.gap() {
-            let why = match ask_all(&node, after, upto).await {
-                Asked::Filled => None,
-                Asked::Nowhere(next) => give_up(&node, next).await,
-                Asked::Later(why) => Some(why),
+            let why = match fetch_from_peers(&node, after, upto).await {
+                FetchOutcome::Filled => None,
+                FetchOutcome::NoPeerHasIt(next) => give_up(&node, next).await,
+                FetchOutcome::RetryLater(why) => Some(why),
             };
             if let Some(why) = why {
                 if why != said {
@@ -54,7 +54,7 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
 }
 
 /// A member that cannot be reached may have what no other has, so nothing is given up before all have answered.
-async fn ask_all<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> Asked {
+async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> FetchOutcome {
     let (mut next, mut open) = (None::<Seq>, Vec::new());
     for peer in node.peers.others() {
         let failed = match node.peers.ledger_blocks(&peer, after, upto).await {
@@ -63,7 +63,7 @@ async fn ask_all<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> Asked {
                 Some(&(first, _)) if first <= after.next() => {
                     let ledger = node.state.ledger.clone();
                     match node.files.disk.run(move || ledger.fill(&blocks)).await {
-                        Ok(()) => return Asked::Filled,
+                        Ok(()) => return FetchOutcome::Filled,
                         Err(error) => error.to_string(),
                     }
                 }
@@ -76,7 +76,7 @@ async fn ask_all<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> Asked {
         };
         open.push(format!("member {}: {failed}", peer.member.id));
     }
-    if open.is_empty() { Asked::Nowhere(next) } else { Asked::Later(open.join("; ")) }
+    if open.is_empty() { FetchOutcome::NoPeerHasIt(next) } else { FetchOutcome::RetryLater(open.join("; ")) }
 }
 
 /// Gives up what no member has; says why, when that cannot be done.

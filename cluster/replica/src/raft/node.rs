@@ -49,7 +49,7 @@ impl<H: Host> RaftNode<H> {
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
         let mut ticket = None;
-        let attempt = self.submit_until_handed(requests, &mut ticket, timeout);
+        let attempt = self.submit_with_retries(requests, &mut ticket, timeout);
         match H::Runtime::timeout(timeout, attempt).await {
             Ok(done) => done,
             Err(_) => match ticket.as_ref().map(Ticket::cancel) {
@@ -59,7 +59,7 @@ impl<H: Host> RaftNode<H> {
         }
     }
 
-    async fn submit_until_handed(
+    async fn submit_with_retries(
         &self,
         requests: &mut Vec<Request>,
         ticket: &mut Option<Ticket>,
@@ -78,7 +78,7 @@ impl<H: Host> RaftNode<H> {
                     let queued = self.queue.push(std::mem::take(requests), bytes, deadline);
                     let mine =
                         ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
-                    match mine.fate().await {
+                    match mine.result().await {
                         ProposalResult::Applied(replies) => {
                             return Ok(Submitted { replies, applied_seq: self.state.applied_seq() });
                         }

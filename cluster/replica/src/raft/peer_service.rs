@@ -30,7 +30,7 @@ use crate::types::{
 };
 
 /// How much of the ledger travels in one answer, in bytes.
-const LEDGER_ANSWER_BYTES: usize = 4 << 20;
+const LEDGER_RESPONSE_BYTES: usize = 4 << 20;
 
 /// A learner that is at most this many entries behind the leader may become a voter.
 const CAUGHT_UP_ENTRIES: u64 = 100;
@@ -69,13 +69,13 @@ pub struct Inner<H: Host> {
     /// Whether, and why, this member has stopped.
     pub stop: Arc<Stop>,
     /// How long the next part of a snapshot is waited for.
-    pub part_patience: Duration,
+    pub snapshot_part_timeout: Duration,
     /// The snapshot that is being received.
-    pub incoming: Mutex<Option<Received<H>>>,
+    pub incoming: Mutex<Option<IncomingSnapshot<H>>>,
 }
 
 /// A snapshot that is being received, and when its last part came.
-type Received<H> = (Incoming<<H as Host>::Disk>, InstantOf<Types<H>>);
+type IncomingSnapshot<H> = (Incoming<<H as Host>::Disk>, InstantOf<Types<H>>);
 
 impl<H: Host> Service<H> {
     /// The service of a member.
@@ -97,22 +97,24 @@ impl<H: Host> Service<H> {
             return Err(Refused::Stopped);
         }
         if let PeerRequest::Probe { .. } = envelope.ask {
-            return Ok(PeerResponse::Probe(self.placement()));
+            return Ok(PeerResponse::Probe(self.probe_response()));
         }
-        self.check(&envelope).await?;
+        self.validate_envelope(&envelope).await?;
         match envelope.ask {
-            PeerRequest::Probe { .. } => Ok(PeerResponse::Probe(self.placement())),
+            PeerRequest::Probe { .. } => Ok(PeerResponse::Probe(self.probe_response())),
             PeerRequest::Join => self.admit(envelope.from, true).await,
             PeerRequest::Append(append) => self.append(append).await,
             PeerRequest::PreVote(ask) => self.vote(ask, false).await,
             PeerRequest::Vote(ask) => self.vote(ask, true).await,
-            PeerRequest::TransferLeader { from_leader, last } => self.take_over(from_leader, last).await,
+            PeerRequest::TransferLeader { from_leader, last } => {
+                self.accept_leadership(from_leader, last).await
+            }
             PeerRequest::ReadIndex => Ok(match self.0.reads.leader_index(&self.0.raft).await {
                 Some(index) => PeerResponse::ReadIndex(index),
                 None => PeerResponse::NotLeader(self.leader()),
             }),
             PeerRequest::SnapshotPart { name, offset, bytes, install } => {
-                self.take_part(name, offset, bytes.0, install).await
+                self.receive_snapshot_part(name, offset, bytes.0, install).await
             }
             PeerRequest::LedgerBlocks { after, upto } => self.ledger_blocks(after, upto).await,
             PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
@@ -126,7 +128,7 @@ impl<H: Host> Service<H> {
         // Looked at first: what is not in the ledger then will not come from the log any more.
         let applied = self.0.state.applied_seq();
         let ledger = self.0.state.ledger.clone();
-        let read = move || ledger.blocks(after, upto, LEDGER_ANSWER_BYTES);
+        let read = move || ledger.blocks(after, upto, LEDGER_RESPONSE_BYTES);
         let blocks = self.0.disk.run(read).await.map_err(invalid)?;
         let has_next = blocks.first().is_some_and(|(first, _)| *first <= after.next());
         if !has_next && applied < upto {
@@ -135,7 +137,7 @@ impl<H: Host> Service<H> {
         Ok(PeerResponse::LedgerBlocks(blocks.into_iter().map(|(seq, bytes)| (seq, Blob(bytes))).collect()))
     }
 
-    fn placement(&self) -> ProbeAnswer {
+    fn probe_response(&self) -> ProbeAnswer {
         let membership = self.0.state.look(|at| at.membership.clone());
         ProbeAnswer {
             me: self.0.me.clone(),
@@ -147,7 +149,7 @@ impl<H: Host> Service<H> {
 
     /// Whether the sender may ask this of this member. A member without a cluster takes on that of the first peer
     /// that knows it by its number and its directory.
-    async fn check(&self, envelope: &Envelope) -> Result<(), Refused> {
+    async fn validate_envelope(&self, envelope: &Envelope) -> Result<(), Refused> {
         let inner = &self.0;
         let me = &inner.me;
         if envelope.to != 0 && envelope.to != me.member.id {
@@ -212,7 +214,7 @@ impl<H: Host> Service<H> {
         })
     }
 
-    async fn take_over(
+    async fn accept_leadership(
         &self,
         from_leader: VoteRecord,
         last: Option<LogIdRecord>,
@@ -231,7 +233,7 @@ impl<H: Host> Service<H> {
         }
     }
 
-    async fn take_part(
+    async fn receive_snapshot_part(
         &self,
         name: String,
         offset: u64,
@@ -270,7 +272,10 @@ impl<H: Host> Service<H> {
     }
 
     /// The snapshot that is being received, when it is the one that is meant.
-    fn take_incoming(&self, is_meant: impl FnOnce(&Received<H>) -> bool) -> Option<Incoming<H::Disk>> {
+    fn take_incoming(
+        &self,
+        is_meant: impl FnOnce(&IncomingSnapshot<H>) -> bool,
+    ) -> Option<Incoming<H::Disk>> {
         let mut slot = self.0.incoming.lock();
         let is_meant = slot.as_ref().is_some_and(is_meant);
         slot.take_if(|_| is_meant).map(|(incoming, _)| incoming)
@@ -278,7 +283,7 @@ impl<H: Host> Service<H> {
 
     /// Gives up a snapshot of which no part has come for so long that its sender must have given up too.
     pub async fn drop_stale_incoming(&self) {
-        let is_stale = |(_, at): &Received<H>| at.elapsed() > self.0.part_patience;
+        let is_stale = |(_, at): &IncomingSnapshot<H>| at.elapsed() > self.0.snapshot_part_timeout;
         if let Some(stale) = self.take_incoming(is_stale) {
             tracing::info!(received_bytes = stale.size_bytes(), "discarding a partially received snapshot");
             self.0.disk.run(move || drop(stale)).await;

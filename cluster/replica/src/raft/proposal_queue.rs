@@ -31,17 +31,17 @@ pub enum ProposalResult {
 }
 
 /// Commands of one caller.
-pub struct Waiting {
+pub struct QueuedCommands {
     /// The commands, until they are made an entry of.
     pub requests: Vec<Request>,
     commands: usize,
     bytes: usize,
     deadline: ClusterTime,
     stage: Arc<AtomicU8>,
-    fate: oneshot::Sender<ProposalResult>,
+    result: oneshot::Sender<ProposalResult>,
 }
 
-impl Waiting {
+impl QueuedCommands {
     /// Takes them for the log, unless their caller has given up.
     pub fn hand_over(&self) -> bool {
         self.stage.compare_exchange(WAITING, HANDED, Ordering::AcqRel, Ordering::Acquire).is_ok()
@@ -69,22 +69,22 @@ impl Waiting {
     }
 
     /// Tells their caller.
-    pub fn settle(self, fate: ProposalResult) {
+    pub fn settle(self, result: ProposalResult) {
         // A caller that has stopped waiting needs no answer.
-        let _ = self.fate.send(fate);
+        let _ = self.result.send(result);
     }
 }
 
 /// The caller's end.
 pub struct Ticket {
     stage: Arc<AtomicU8>,
-    fate: oneshot::Receiver<ProposalResult>,
+    result: oneshot::Receiver<ProposalResult>,
 }
 
 impl Ticket {
     /// What became of the commands.
-    pub async fn fate(&mut self) -> ProposalResult {
-        (&mut self.fate).await.unwrap_or(ProposalResult::Unknown)
+    pub async fn result(&mut self) -> ProposalResult {
+        (&mut self.result).await.unwrap_or(ProposalResult::Unknown)
     }
 
     /// Gives up. True when the commands were not handed to the log, and now never will be.
@@ -109,7 +109,7 @@ pub struct Queue {
 
 #[derive(Default)]
 struct Inner {
-    callers: VecDeque<Waiting>,
+    callers: VecDeque<QueuedCommands>,
     commands: usize,
     bytes: usize,
 }
@@ -117,8 +117,8 @@ struct Inner {
 impl Inner {
     fn forget_cancelled(&mut self) {
         self.callers.retain(|caller| caller.stage.load(Ordering::Acquire) != CANCELLED);
-        self.commands = self.callers.iter().map(Waiting::commands).sum();
-        self.bytes = self.callers.iter().map(Waiting::bytes).sum();
+        self.commands = self.callers.iter().map(QueuedCommands::commands).sum();
+        self.bytes = self.callers.iter().map(QueuedCommands::bytes).sum();
     }
 }
 
@@ -151,22 +151,22 @@ impl Queue {
         inner.bytes += bytes;
         let stage = Arc::new(AtomicU8::new(WAITING));
         let (sender, receiver) = oneshot::channel();
-        inner.callers.push_back(Waiting {
+        inner.callers.push_back(QueuedCommands {
             requests,
             commands,
             bytes,
             deadline,
             stage: stage.clone(),
-            fate: sender,
+            result: sender,
         });
         drop(inner);
         self.arrived.notify_one();
-        Ok(Ticket { stage, fate: receiver })
+        Ok(Ticket { stage, result: receiver })
     }
 
     /// Takes callers in order, until they have `limit` commands or as many bytes as an entry may have between them; at least
     /// one when any waits.
-    pub fn take(&self, limit: usize) -> Vec<Waiting> {
+    pub fn take(&self, limit: usize) -> Vec<QueuedCommands> {
         let mut inner = self.waiting.lock();
         let (mut taken, mut commands, mut bytes) = (Vec::new(), 0, 0);
         while let Some(next) = inner.callers.front() {

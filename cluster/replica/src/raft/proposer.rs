@@ -22,7 +22,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use crate::host::{Host, WallClock, detach};
 use crate::raft::cluster_clock::Clock;
-use crate::raft::proposal_queue::{ProposalResult, Queue, Waiting};
+use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
 use crate::raft::state_machine::Machine;
 use crate::storage::applied_state::State;
 use crate::transport::PROBE_TIMEOUT;
@@ -38,7 +38,7 @@ const UTC_TOLERANCE_MS: u64 = 1000;
 const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
 /// How long the proposer waits at most before it looks again whether a hold is due.
-const LOOK_AGAIN: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// How long an entry waits at most until those before it are committed. Each costs every member something, whatever it carries,
 /// so commands that come meanwhile had better travel together; where the network or a disk is slow, several are under way.
@@ -46,11 +46,11 @@ const LOOK_AGAIN: Duration = Duration::from_millis(250);
 ///
 /// While more holds are over than an entry ends, they go one by one: each ends as many as it may, and what it carries beside
 /// that would wait for all those before it.
-const PACE: Duration = Duration::from_micros(10);
+const MAX_BATCH_DELAY: Duration = Duration::from_micros(10);
 
 /// How often the callers are heard once more before an entry is made, as long as more commands come each time. Those that were just
 /// answered have more to ask: what the leader and both followers did for a reservation fell by a tenth.
-const HEARD_AGAIN: usize = 3;
+const MAX_YIELDS: usize = 3;
 
 /// What a new cluster has in place of a default of the model. Those can never change, since members that replay an old log
 /// begin with them. So few holds take an entry little longer; to end a million takes longer for it, which costs no sale.
@@ -73,18 +73,18 @@ pub struct Proposer<H: Host> {
     /// The most commands in one entry.
     pub max_entry_commands: usize,
     /// Permits for entries that are proposed and not committed yet.
-    pub places: InflightLimiter,
+    pub inflight: InflightLimiter,
 }
 
 /// What the consensus library says of an entry.
-type Written<H> = Result<ClientWriteResponse<Types<H>>, ClientWriteError<Types<H>>>;
+type WriteResult<H> = Result<ClientWriteResponse<Types<H>>, ClientWriteError<Types<H>>>;
 
 /// What became of an entry.
-enum Ended {
+enum EntryOutcome {
     /// It was committed, and did this.
     Applied(Box<Applied>),
     /// It is not in the log, and these are its commands: this member does not lead, or not safely.
-    NotTaken(Vec<Request>),
+    NotAppended(Vec<Request>),
     /// It may be in the log.
     Unknown,
 }
@@ -94,65 +94,66 @@ impl<H: Host> Proposer<H> {
     pub async fn run(self) {
         let proposer = Arc::new(self);
         loop {
-            let mut place = proposer.places.take(1).await;
-            proposer.keep_apart().await;
+            let mut permit = proposer.inflight.take(1).await;
+            proposer.delay_to_fill_batch().await;
             proposer.yield_to_fill_batch().await;
             let mut callers = proposer.next().await;
-            let needed = proposer.places.needed(callers.iter().map(Waiting::bytes).sum());
-            place.merge(proposer.places.take(needed - 1).await);
-            proposer.take_over().await;
-            proposer.set_up().await;
+            let needed = proposer.inflight.needed(callers.iter().map(QueuedCommands::bytes).sum());
+            permit.merge(proposer.inflight.take(needed - 1).await);
+            proposer.wait_for_current_term().await;
+            proposer.initialize_new_cluster().await;
             if !proposer.raft.is_leader() {
-                callers.into_iter().for_each(Waiting::give_back);
+                callers.into_iter().for_each(QueuedCommands::give_back);
                 continue;
             }
             let now = proposer.clock.now();
-            callers.extract_if(.., |caller| caller.is_expired(now)).for_each(Waiting::give_back);
-            callers.retain(Waiting::hand_over);
+            callers.extract_if(.., |caller| caller.is_expired(now)).for_each(QueuedCommands::give_back);
+            callers.retain(QueuedCommands::hand_over);
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;
             }
-            if !proposer.propose(callers, place).await {
+            if !proposer.propose(callers, permit).await {
                 return;
             }
         }
     }
 
     /// Leaves time between the last entry and the next one, so that fewer carry as much.
-    async fn keep_apart(&self) {
-        let at_most = if self.is_sweeping() { LOOK_AGAIN } else { PACE };
+    async fn delay_to_fill_batch(&self) {
+        let at_most = if self.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
         // After it the next one goes, whatever has become of the others.
-        let _ = H::Runtime::timeout(at_most, self.places.others()).await;
+        let _ = H::Runtime::timeout(at_most, self.inflight.wait_for_others()).await;
     }
 
     /// Lets everything else that is due go first, so that commands that have come already travel along.
     async fn yield_to_fill_batch(&self) {
-        let mut heard = 0;
-        for _ in 0..HEARD_AGAIN {
+        let mut previous = 0;
+        for _ in 0..MAX_YIELDS {
             let waiting = self.queue.len();
-            if waiting == heard {
+            if waiting == previous {
                 return;
             }
-            heard = waiting;
+            previous = waiting;
             tokio::task::yield_now().await;
         }
     }
 
     /// Waits until this member has applied what leaders before it left in the log, when it leads. Its clock knows their stamps
     /// only then: an earlier one of its own would set no other member's clock, and time would leap with the next leader.
-    async fn take_over(&self) {
-        let has_taken_over = || {
+    async fn wait_for_current_term(&self) {
+        let has_applied_current_term = || {
             let term = self.raft.metrics().borrow_watched().current_term;
             self.state.look(|at| at.last.is_some_and(|last| last.term == term))
         };
-        while self.raft.is_leader() && !has_taken_over() {
+        while self.raft.is_leader() && !has_applied_current_term() {
             // Whether it still leads is looked up now and then.
-            let _ = H::Runtime::timeout(LOOK_AGAIN, self.state.wait_until(|_| has_taken_over())).await;
+            let _ = H::Runtime::timeout(POLL_INTERVAL, self.state.wait_until(|_| has_applied_current_term()))
+                .await;
         }
     }
 
     /// Proposes the first entry of a new cluster, and waits for it, so that what somebody sets comes later.
-    async fn set_up(&self) {
+    async fn initialize_new_cluster(&self) {
         while self.raft.is_leader() && self.is_new_cluster() {
             let mut commands = vec![Command::Configure { changes: vec![FIRST_SETTING] }];
             if !self.has_older_member().await {
@@ -166,7 +167,7 @@ impl<H: Host> Proposer<H> {
                 return;
             }
             if !matches!(written.await, Ok(Ok(_))) {
-                H::Runtime::sleep(LOOK_AGAIN).await;
+                H::Runtime::sleep(POLL_INTERVAL).await;
             }
         }
     }
@@ -192,7 +193,7 @@ impl<H: Host> Proposer<H> {
     }
 
     /// The callers whose commands make the next entry; none when only time has to pass.
-    async fn next(&self) -> Vec<Waiting> {
+    async fn next(&self) -> Vec<QueuedCommands> {
         loop {
             let callers = self.queue.take(self.max_entry_commands);
             if !callers.is_empty() || self.tick_is_due() {
@@ -216,7 +217,7 @@ impl<H: Host> Proposer<H> {
     fn tick_is_due(&self) -> bool {
         self.raft.is_leader()
             && self.next_tick().is_some_and(|at| at <= self.clock.now())
-            && self.places.taken() <= 1
+            && self.inflight.taken() <= 1
     }
 
     /// Whether the last entry left holds that were over by its own time.
@@ -227,11 +228,15 @@ impl<H: Host> Proposer<H> {
 
     fn until_tick(&self) -> Duration {
         let least = Duration::from_millis(1);
-        self.next_tick().map_or(LOOK_AGAIN, |at| self.clock.until(at).clamp(least, LOOK_AGAIN))
+        self.next_tick().map_or(POLL_INTERVAL, |at| self.clock.until(at).clamp(least, POLL_INTERVAL))
     }
 
     /// Proposes one entry; its callers are told of its fate when that is known. False when the consensus library has stopped.
-    async fn propose(self: &Arc<Self>, mut callers: Vec<Waiting>, place: OwnedSemaphorePermit) -> bool {
+    async fn propose(
+        self: &Arc<Self>,
+        mut callers: Vec<QueuedCommands>,
+        permit: OwnedSemaphorePermit,
+    ) -> bool {
         let requests = match &mut callers[..] {
             // A large batch comes alone, and is not copied.
             [caller] => std::mem::take(&mut caller.requests),
@@ -243,18 +248,18 @@ impl<H: Host> Proposer<H> {
         let (is_proposed, written) = self.write(proposal).await;
         let proposer = self.clone();
         detach::<H>(async move {
-            let ended = match written.await {
-                Ok(Ok(response)) => Ended::Applied(response.data.unwrap_or_default()),
+            let outcome = match written.await {
+                Ok(Ok(response)) => EntryOutcome::Applied(response.data.unwrap_or_default()),
                 Ok(Err(ClientWriteError::ForwardToLeader(_))) => {
                     match made.and_then(|made| made.lock().take()) {
-                        Some(entry) => Ended::NotTaken(entry.requests),
-                        None => Ended::Unknown,
+                        Some(entry) => EntryOutcome::NotAppended(entry.requests),
+                        None => EntryOutcome::Unknown,
                     }
                 }
-                Ok(Err(_)) | Err(_) => Ended::Unknown,
+                Ok(Err(_)) | Err(_) => EntryOutcome::Unknown,
             };
-            proposer.settle(ended, callers, start).await;
-            drop(place);
+            proposer.settle(outcome, callers, start).await;
+            drop(permit);
         });
         is_proposed
     }
@@ -270,17 +275,17 @@ impl<H: Host> Proposer<H> {
     }
 
     /// Hands an entry to the consensus library. False when that has stopped; what became of the entry comes later.
-    async fn write(&self, proposal: Proposal) -> (bool, OneshotReceiverOf<Types<H>, Written<H>>) {
+    async fn write(&self, proposal: Proposal) -> (bool, OneshotReceiverOf<Types<H>, WriteResult<H>>) {
         let (responder, written) = OneshotResponder::new_pair();
         (self.raft.client_write_ff(proposal, Some(responder)).await.is_ok(), written)
     }
 
     /// Tells callers what became of their entry.
-    async fn settle(&self, ended: Ended, callers: Vec<Waiting>, start: Instant) {
+    async fn settle(&self, outcome: EntryOutcome, callers: Vec<QueuedCommands>, start: Instant) {
         let is_tick = callers.is_empty();
-        self.note(&ended, callers.iter().map(Waiting::commands).sum(), start);
-        match ended {
-            Ended::Applied(applied) => {
+        self.record_metrics(&outcome, callers.iter().map(QueuedCommands::commands).sum(), start);
+        match outcome {
+            EntryOutcome::Applied(applied) => {
                 let is_one = callers.len() == 1;
                 let mut replies = applied.replies.into_iter();
                 for caller in callers {
@@ -293,7 +298,7 @@ impl<H: Host> Proposer<H> {
                     caller.settle(ProposalResult::Applied(own));
                 }
             }
-            Ended::NotTaken(requests) => {
+            EntryOutcome::NotAppended(requests) => {
                 let mut requests = requests.into_iter();
                 for caller in callers {
                     let own = requests.by_ref().take(caller.commands()).collect();
@@ -301,10 +306,10 @@ impl<H: Host> Proposer<H> {
                 }
                 if is_tick {
                     // The lease is gone, or leadership is being handed over: not before the next heartbeat.
-                    H::Runtime::sleep(LOOK_AGAIN).await;
+                    H::Runtime::sleep(POLL_INTERVAL).await;
                 }
             }
-            Ended::Unknown => {
+            EntryOutcome::Unknown => {
                 for caller in callers {
                     caller.settle(ProposalResult::Unknown);
                 }
@@ -312,17 +317,17 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    fn note(&self, ended: &Ended, commands: usize, start: Instant) {
+    fn record_metrics(&self, outcome: &EntryOutcome, commands: usize, start: Instant) {
         let meters = &self.state.meters;
         let count = |counter: &AtomicU64| holdfast_metrics::add(counter, commands as u64);
-        match ended {
-            Ended::Applied(_) => {
+        match outcome {
+            EntryOutcome::Applied(_) => {
                 meters.commit.since(start);
                 meters.entry_commands.observe(commands as u64);
                 count(&meters.applied_here);
             }
-            Ended::NotTaken(_) => count(&meters.not_handed),
-            Ended::Unknown => count(&meters.unknown),
+            EntryOutcome::NotAppended(_) => count(&meters.not_handed),
+            EntryOutcome::Unknown => count(&meters.unknown),
         }
     }
 

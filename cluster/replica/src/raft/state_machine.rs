@@ -41,7 +41,7 @@ impl<H: Host> Machine<H> {
     fn apply_one(
         &self,
         entry: openraft::alias::EntryOf<Types<H>>,
-        is_asked: bool,
+        has_responder: bool,
     ) -> io::Result<<Types<H> as openraft::RaftTypeConfig>::R> {
         let last = LogIdRecord::of::<H>(&entry.log_id);
         match entry.payload {
@@ -56,16 +56,15 @@ impl<H: Host> Machine<H> {
                 let is_own = made.is_some();
                 let entry = match made {
                     Some(entry) => entry,
-                    None => {
-                        codec::decode_fast(&proposal.bytes).map_err(|error| unknown(&error.to_string()))?
-                    }
+                    None => codec::decode_fast(&proposal.bytes)
+                        .map_err(|error| unsupported_entry(&error.to_string()))?,
                 };
-                if let Some(version) = unknown_rules(&entry) {
-                    return Err(unknown(&format!("model version {version}")));
+                if let Some(version) = unsupported_model_version(&entry) {
+                    return Err(unsupported_entry(&format!("model version {version}")));
                 }
                 #[cfg(feature = "planted-bugs")]
                 let entry = self.stamped_anew(entry);
-                let applied = self.state.apply(last, &entry, (proposal.bytes.len(), is_asked));
+                let applied = self.state.apply(last, &entry, (proposal.bytes.len(), has_responder));
                 let applied = applied.map_err(io::Error::other)?;
                 self.clock.observe(entry.stamp, is_own);
                 if let Some(before) = applied.trim_before {
@@ -90,14 +89,14 @@ impl<H: Host> Machine<H> {
 }
 
 /// What stops a member of an older release: the others could read what it cannot, and it would not decide as they do.
-fn unknown(what: &str) -> io::Error {
+fn unsupported_entry(what: &str) -> io::Error {
     io::Error::other(format!(
         "the log has an entry that this release does not know ({what}): start a later release"
     ))
 }
 
 /// The version of the rules that an entry raises them to, when it is not known here.
-fn unknown_rules(entry: &Entry) -> Option<u32> {
+fn unsupported_model_version(entry: &Entry) -> Option<u32> {
     let mut versions = entry.requests.iter().map(|request| request.command.model_version());
     versions.find(|version| *version > MODEL_VERSION)
 }

@@ -30,7 +30,7 @@ const APPEND_BYTES: usize = 4 << 20;
 const MAX_DOUBLINGS: u32 = 3;
 
 /// What a request with entries came to.
-pub type Told<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
+pub type AppendOutcome<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
 
 /// The way to one member.
 pub struct AppendPipeline<H: Host> {
@@ -41,9 +41,9 @@ pub struct AppendPipeline<H: Host> {
     /// On which channel.
     pub channel: Channel,
     /// How long a request may take, at first.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// How many in a row were not answered in time.
-    pub late: Arc<AtomicU32>,
+    pub consecutive_timeouts: Arc<AtomicU32>,
 }
 
 /// A request as it is sent.
@@ -57,44 +57,45 @@ struct Request<H: Host> {
 
 impl<H: Host> AppendPipeline<H> {
     /// Sends requests. Their answers come in order, up to the first to which those after it do not fit.
-    pub fn send<S>(self, requests: S) -> BoxStream<'static, Told<H>>
+    pub fn send<S>(self, requests: S) -> BoxStream<'static, AppendOutcome<H>>
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static,
     {
-        let (way, places) = (Arc::new(self), InflightLimiter::new(ENTRIES_AT_ONCE, APPEND_BYTES));
-        let calls = up_to(requests.map(Request::<H>::new), |request| request.is_cut).map(move |request| {
-            let (way, places) = (way.clone(), places.clone());
-            // They begin in order. None may be held up for having had its share of the processor: the next would overtake it.
-            unconstrained(async move { way.call(request, &places).await })
-        });
-        let answers = up_to(calls.buffered(ENTRIES_AT_ONCE as usize), |(_, is_last)| *is_last);
-        Box::pin(answers.map(|(told, _)| told))
+        let (pipeline, limiter) = (Arc::new(self), InflightLimiter::new(ENTRIES_AT_ONCE, APPEND_BYTES));
+        let calls =
+            take_through(requests.map(Request::<H>::new), |request| request.is_cut).map(move |request| {
+                let (pipeline, limiter) = (pipeline.clone(), limiter.clone());
+                // They begin in order. None may be held up for having had its share of the processor: the next would overtake it.
+                unconstrained(async move { pipeline.call(request, &limiter).await })
+            });
+        let answers = take_through(calls.buffered(ENTRIES_AT_ONCE as usize), |(_, is_last)| *is_last);
+        Box::pin(answers.map(|(outcome, _)| outcome))
     }
 
     /// Makes a call; says also whether those after it are in vain.
-    async fn call(&self, request: Request<H>, places: &InflightLimiter) -> (Told<H>, bool) {
+    async fn call(&self, request: Request<H>, limiter: &InflightLimiter) -> (AppendOutcome<H>, bool) {
         let Request { append, prev, last, is_cut } = request;
-        let needed = places.needed(append.entries.iter().map(|entry| entry.bytes.0.len()).sum());
-        let _place = places.take(needed).await;
+        let needed = limiter.needed(append.entries.iter().map(|entry| entry.bytes.0.len()).sum());
+        let _permit = limiter.take(needed).await;
         // It is answered after those that are under way.
-        let ahead = places.taken().saturating_sub(needed);
-        let late = self.late.load(Ordering::Relaxed);
-        let patience = self.patience.saturating_mul((1 << late) * (1 + ahead));
+        let ahead = limiter.taken().saturating_sub(needed);
+        let consecutive_timeouts = self.consecutive_timeouts.load(Ordering::Relaxed);
+        let timeout = self.timeout.saturating_mul((1 << consecutive_timeouts) * (1 + ahead));
         let sent = InstantOf::<Types<H>>::now();
-        let answer =
-            self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), patience).await;
+        let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
             let follows = !matches!(answer, AppendAnswer::HigherVote(_));
             self.peers.followers().note(self.to.member.id, sent, follows);
         }
         match &answer {
-            Ok(_) => self.late.store(0, Ordering::Relaxed),
+            Ok(_) => self.consecutive_timeouts.store(0, Ordering::Relaxed),
             Err(CallError::Io(error)) if error.kind() == io::ErrorKind::TimedOut => {
-                self.late.store(MAX_DOUBLINGS.min(late + 1), Ordering::Relaxed);
+                self.consecutive_timeouts
+                    .store(MAX_DOUBLINGS.min(consecutive_timeouts + 1), Ordering::Relaxed);
             }
             Err(_) => {}
         }
-        let told = match (answer, prev) {
+        let outcome = match (answer, prev) {
             (Ok(PeerResponse::Append(AppendAnswer::Success)), _) => Ok(Ok(last)),
             (Ok(PeerResponse::Append(AppendAnswer::Partial(upto))), _) => {
                 Ok(Ok(upto.map(LogIdRecord::log_id::<H>)))
@@ -105,11 +106,11 @@ impl<H: Host> AppendPipeline<H> {
             (Ok(PeerResponse::Append(AppendAnswer::HigherVote(vote))), _) => {
                 Ok(Err(StreamAppendError::HigherVote(vote.vote::<H>())))
             }
-            (Ok(_), _) => Err(unreachable(&CallError::Senseless).into()),
+            (Ok(_), _) => Err(unreachable(&CallError::InvalidResponse).into()),
             (Err(error), _) => Err(unreachable(&error).into()),
         };
-        let is_whole = !is_cut && matches!(&told, Ok(Ok(upto)) if *upto == last);
-        (told, !is_whole)
+        let is_whole = !is_cut && matches!(&outcome, Ok(Ok(upto)) if *upto == last);
+        (outcome, !is_whole)
     }
 }
 
@@ -152,7 +153,7 @@ fn entry_record<H: Host>(entry: EntryOf<Types<H>>) -> EntryRecord {
 }
 
 /// The same items, up to the first that is the last.
-fn up_to<S>(items: S, is_last: impl Fn(&S::Item) -> bool + Send) -> impl Stream<Item = S::Item> + Send
+fn take_through<S>(items: S, is_last: impl Fn(&S::Item) -> bool + Send) -> impl Stream<Item = S::Item> + Send
 where
     S: Stream<Item: Send> + Send,
 {

@@ -15,7 +15,7 @@ use crate::types::{Types, is_heavy};
 /// How many turns of the other tasks such a request waits for entries. What lies between is apply, the answers, the
 /// next proposal and its way through the consensus library, each a turn or two; where nothing is to be done they pass
 /// in a few microseconds.
-const TURNS: u32 = 16;
+const MAX_YIELDS: u32 = 16;
 
 /// Those of the consensus library's requests that are sent. `is_cut` says whether the entry after such an index was cut from the
 /// log.
@@ -27,13 +27,15 @@ where
     H: Host,
     S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + Unpin + 'static,
 {
-    joined::<H, _>(within_log::<H, S>(input, is_cut))
+    coalesce_commits::<H, _>(within_log::<H, S>(input, is_cut))
 }
 
 /// The same requests without those that carry only a commit when a later one, which carries that too, comes at once, unless the
 /// last entries were heavy. To the consensus library a request that was left out is one whose answer is late: the later one answers
 /// for both.
-fn joined<H, S>(input: S) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>
+fn coalesce_commits<H, S>(
+    input: S,
+) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>
 where
     H: Host,
     S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + Unpin + 'static,
@@ -42,7 +44,7 @@ where
         let mut request = input.next().await?;
         while request.entries.is_empty()
             && !was_heavy
-            && let Some(later) = soon(&mut input).await
+            && let Some(later) = next_if_soon(&mut input).await
         {
             request = later;
         }
@@ -76,13 +78,13 @@ where
 }
 
 /// The next item, unless there is none after the turns.
-async fn soon<S: Stream + Unpin>(input: &mut S) -> Option<S::Item> {
-    let mut turns = 0;
+async fn next_if_soon<S: Stream + Unpin>(input: &mut S) -> Option<S::Item> {
+    let mut yields = 0;
     poll_fn(|cx| match input.poll_next_unpin(cx) {
         Poll::Ready(next) => Poll::Ready(next),
-        Poll::Pending if turns == TURNS => Poll::Ready(None),
+        Poll::Pending if yields == MAX_YIELDS => Poll::Ready(None),
         Poll::Pending => {
-            turns += 1;
+            yields += 1;
             cx.waker().wake_by_ref();
             Poll::Pending
         }
@@ -126,16 +128,20 @@ mod tests {
     #[tokio::test]
     async fn a_commit_travels_with_the_entries_that_come_after_it() {
         let requests = [request(1, 1, 1), request(2, 2, 0), request(2, 2, 3), request(5, 5, 0)];
-        let sent: Vec<_> =
-            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
+            .map(|request| told(&request))
+            .collect()
+            .await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 3), (5, 5, 0)]);
     }
 
     #[tokio::test]
     async fn of_several_commits_the_last_is_sent() {
         let requests = [request(7, 5, 0), request(7, 6, 0), request(7, 7, 0)];
-        let sent: Vec<_> =
-            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
+            .map(|request| told(&request))
+            .collect()
+            .await;
         assert_eq!(sent, [(7, 7, 0)]);
     }
 
@@ -145,14 +151,17 @@ mod tests {
             [request(1, 1, 1), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0), request(3, 3, 1)];
         let bytes = bytes::Bytes::from(vec![0; 1 << 20]);
         requests[0].entries[0].payload = EntryPayload::Normal(Proposal { bytes, entry: None });
-        let sent: Vec<_> =
-            joined::<ProductionHost, _>(iter(requests)).map(|request| told(&request)).collect().await;
+        let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
+            .map(|request| told(&request))
+            .collect()
+            .await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 0), (2, 2, 1), (3, 3, 1)]);
     }
 
     #[tokio::test]
     async fn a_commit_that_nothing_follows_is_sent_all_the_same() {
-        let mut sent = joined::<ProductionHost, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
+        let mut sent =
+            coalesce_commits::<ProductionHost, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
         assert_eq!(sent.next().await.as_ref().map(told), Some((7, 7, 0)));
     }
 

@@ -14,33 +14,33 @@ use crate::host::Host;
 use crate::types::{NodeId, Types};
 
 /// The newest request to each member that it has answered.
-pub struct Followers<H: Host> {
-    answered: Mutex<BTreeMap<NodeId, Answered<H>>>,
+pub struct FollowerAcks<H: Host> {
+    acks: Mutex<BTreeMap<NodeId, Ack<H>>>,
     changed: Notify,
 }
 
 /// An answer to a request of a leader.
 #[derive(Clone, Copy)]
-struct Answered<H: Host> {
+struct Ack<H: Host> {
     /// When the request was about to be sent.
     sent: InstantOf<Types<H>>,
     /// Whether the member follows who sent it, and not a later leader.
     follows: bool,
 }
 
-impl<H: Host> Default for Followers<H> {
+impl<H: Host> Default for FollowerAcks<H> {
     fn default() -> Self {
-        Self { answered: Mutex::default(), changed: Notify::new() }
+        Self { acks: Mutex::default(), changed: Notify::new() }
     }
 }
 
-impl<H: Host> Followers<H> {
+impl<H: Host> FollowerAcks<H> {
     /// Notes that `member` has answered what was about to be sent at `sent`, and whether it follows.
     pub fn note(&self, member: NodeId, sent: InstantOf<Types<H>>, follows: bool) {
-        let mut answered = self.answered.lock();
-        if answered.get(&member).is_none_or(|last| last.sent <= sent) {
-            answered.insert(member, Answered { sent, follows });
-            drop(answered);
+        let mut acks = self.acks.lock();
+        if acks.get(&member).is_none_or(|last| last.sent <= sent) {
+            acks.insert(member, Ack { sent, follows });
+            drop(acks);
             self.changed.notify_waiters();
         }
     }
@@ -60,8 +60,8 @@ impl<H: Host> Followers<H> {
 
     /// Whether a majority follows; none when too few have answered.
     fn look(&self, me: NodeId, voters: &[BTreeSet<NodeId>], since: InstantOf<Types<H>>) -> Option<bool> {
-        let answered = self.answered.lock();
-        let answer = |id: &NodeId| answered.get(id).filter(|answer| answer.sent >= since);
+        let acks = self.acks.lock();
+        let answer = |id: &NodeId| acks.get(id).filter(|answer| answer.sent >= since);
         if voters.iter().flatten().filter_map(answer).any(|answer| !answer.follows) {
             return Some(false);
         }
@@ -84,7 +84,7 @@ mod tests {
         let since = InstantOf::<Types<ProductionHost>>::now();
         let (before, after) = (since - Duration::from_millis(1), since + Duration::from_millis(1));
         let (followers, both) =
-            (Followers::<ProductionHost>::default(), [[1, 2, 3], [1, 4, 5]].map(BTreeSet::from));
+            (FollowerAcks::<ProductionHost>::default(), [[1, 2, 3], [1, 4, 5]].map(BTreeSet::from));
         let look = || (followers.look(1, &both[..1], since), followers.look(1, &both, since));
         assert_eq!(followers.look(1, &[BTreeSet::from([1])], since), Some(true), "one who is alone");
         followers.note(2, before, true);

@@ -24,7 +24,7 @@ impl InflightLimiter {
     }
 
     /// Waits until nothing else is under way, for whoever has taken a place for the next.
-    pub async fn others(&self) {
+    pub async fn wait_for_others(&self) {
         drop(self.take(self.count - 1).await);
     }
 

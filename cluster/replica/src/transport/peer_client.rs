@@ -28,9 +28,9 @@ use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
 use crate::storage::log::Log;
 use crate::storage::snapshot::{SnapshotFile, Snapshots};
-use crate::transport::append_pipeline::{AppendPipeline, Told};
+use crate::transport::append_pipeline::{AppendOutcome, AppendPipeline};
 use crate::transport::commit_notice;
-use crate::transport::follower_acks::Followers;
+use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::message::{Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk};
 use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
@@ -73,7 +73,7 @@ pub struct Inner<H: Host> {
     /// Who will have nothing to do with this member, and why.
     pub refusals: Mutex<BTreeMap<NodeId, Refused>>,
     /// Who follows this member.
-    pub followers: Followers<H>,
+    pub followers: FollowerAcks<H>,
 }
 
 /// Why a peer did not do what it was asked.
@@ -87,7 +87,7 @@ pub enum CallError {
     Refused(#[from] Refused),
     /// Its answer does not belong to the question.
     #[error("it sent an invalid response")]
-    Senseless,
+    InvalidResponse,
 }
 
 impl<H: Host> Peers<H> {
@@ -102,7 +102,7 @@ impl<H: Host> Peers<H> {
     }
 
     /// Who follows this member.
-    pub fn followers(&self) -> &Followers<H> {
+    pub fn followers(&self) -> &FollowerAcks<H> {
         &self.0.followers
     }
 
@@ -111,31 +111,31 @@ impl<H: Host> Peers<H> {
         &self,
         address: &str,
         founders: Vec<Member>,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<ProbeAnswer, CallError> {
-        match self.call(address, 0, 0, Channel::Control, PeerRequest::Probe { founders }, patience).await? {
+        match self.call(address, 0, 0, Channel::Control, PeerRequest::Probe { founders }, timeout).await? {
             PeerResponse::Probe(answer) => Ok(answer),
-            _ => Err(CallError::Senseless),
+            _ => Err(CallError::InvalidResponse),
         }
     }
 
     /// Asks whoever answers at `address` to admit this member.
-    pub async fn ask_to_join(&self, address: &str, patience: Duration) -> Result<PeerResponse, CallError> {
-        self.call(address, 0, 0, Channel::Control, PeerRequest::Join, patience).await
+    pub async fn request_join(&self, address: &str, timeout: Duration) -> Result<PeerResponse, CallError> {
+        self.call(address, 0, 0, Channel::Control, PeerRequest::Join, timeout).await
     }
 
     /// Asks `leader` for a read index; none when it does not lead, or cannot be reached.
-    pub async fn read_index(&self, leader: NodeId, patience: Duration) -> Option<u64> {
+    pub async fn read_index(&self, leader: NodeId, timeout: Duration) -> Option<u64> {
         let peer = self.peer(leader)?;
-        match self.call_peer(&peer, Channel::Control, PeerRequest::ReadIndex, patience).await {
+        match self.call_peer(&peer, Channel::Control, PeerRequest::ReadIndex, timeout).await {
             Ok(PeerResponse::ReadIndex(index)) => Some(index),
             _ => None,
         }
     }
 
     /// Asks a member for the digest of its state after entry `index`; none when it does not know, or does not answer.
-    pub async fn digest_at(&self, peer: &Peer, index: u64, patience: Duration) -> Option<u128> {
-        match self.call_peer(peer, Channel::Control, PeerRequest::Digest { index }, patience).await {
+    pub async fn digest_at(&self, peer: &Peer, index: u64, timeout: Duration) -> Option<u128> {
+        match self.call_peer(peer, Channel::Control, PeerRequest::Digest { index }, timeout).await {
             Ok(PeerResponse::Digest(digest)) => digest,
             _ => None,
         }
@@ -154,20 +154,20 @@ impl<H: Host> Peers<H> {
     }
 
     /// Asks a member up to which version it knows the rules. One that does not know the question knows the first alone.
-    pub async fn model_version(&self, peer: &Peer, patience: Duration) -> Result<u32, CallError> {
-        match self.call_peer(peer, Channel::Control, PeerRequest::ModelVersion, patience).await {
+    pub async fn model_version(&self, peer: &Peer, timeout: Duration) -> Result<u32, CallError> {
+        match self.call_peer(peer, Channel::Control, PeerRequest::ModelVersion, timeout).await {
             Ok(PeerResponse::ModelVersion(version)) => Ok(version),
-            Ok(_) => Err(CallError::Senseless),
+            Ok(_) => Err(CallError::InvalidResponse),
             Err(CallError::Refused(Refused::Invalid(_))) => Ok(1),
             Err(error) => Err(error),
         }
     }
 
     /// Asks a member which movements its ledger lacks: those after the first and up to the second.
-    pub async fn ledger_gap(&self, peer: &Peer, patience: Duration) -> Result<Option<(Seq, Seq)>, CallError> {
-        match self.call_peer(peer, Channel::Control, PeerRequest::LedgerGap, patience).await? {
+    pub async fn ledger_gap(&self, peer: &Peer, timeout: Duration) -> Result<Option<(Seq, Seq)>, CallError> {
+        match self.call_peer(peer, Channel::Control, PeerRequest::LedgerGap, timeout).await? {
             PeerResponse::LedgerGap(gap) => Ok(gap),
-            _ => Err(CallError::Senseless),
+            _ => Err(CallError::InvalidResponse),
         }
     }
 
@@ -183,7 +183,7 @@ impl<H: Host> Peers<H> {
             PeerResponse::LedgerBlocks(blocks) => {
                 Ok(blocks.into_iter().map(|(seq, Blob(bytes))| (seq, bytes)).collect())
             }
-            _ => Err(CallError::Senseless),
+            _ => Err(CallError::InvalidResponse),
         }
     }
 
@@ -206,11 +206,11 @@ impl<H: Host> Peers<H> {
         peer: &Peer,
         channel: Channel,
         ask: PeerRequest,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<PeerResponse, CallError> {
         let id = peer.member.id;
         let start = Instant::now();
-        let answer = self.call(&peer.member.peer, id, peer.incarnation, channel, ask, patience).await;
+        let answer = self.call(&peer.member.peer, id, peer.incarnation, channel, ask, timeout).await;
         if answer.is_ok() {
             self.0.state.meters.round_trips_to(id, channel).since(start);
         }
@@ -225,16 +225,16 @@ impl<H: Host> Peers<H> {
         to_incarnation: u128,
         channel: Channel,
         ask: PeerRequest,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<PeerResponse, CallError> {
         let cluster = self.0.identity.cluster();
         let envelope = Envelope { cluster, from: self.0.me.clone(), to, to_incarnation, ask };
         let request = Bytes::from(codec::encode(&envelope));
-        let answer = self.0.network.call(address, channel, request, patience).await?;
+        let answer = self.0.network.call(address, channel, request, timeout).await?;
         match codec::decode(&answer) {
             Ok(PeerResponse::Refused(refused)) => Err(refused.into()),
             Ok(answer) => Ok(answer),
-            Err(_) => Err(CallError::Senseless),
+            Err(_) => Err(CallError::InvalidResponse),
         }
     }
 
@@ -279,8 +279,8 @@ pub struct Link<H: Host> {
     peers: Peers<H>,
     to: Peer,
     channel: Channel,
-    /// See [`AppendPipeline::late`].
-    late: Arc<AtomicU32>,
+    /// See [`AppendPipeline::consecutive_timeouts`].
+    consecutive_timeouts: Arc<AtomicU32>,
 }
 
 impl<H: Host> Link<H> {
@@ -299,15 +299,30 @@ impl<H: Host> RaftNetworkFactory<Types<H>> for Peers<H> {
     type Network = Link<H>;
 
     async fn new_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link { peers: self.clone(), to: to.clone(), channel: Channel::Entries, late: Arc::default() }
+        Link {
+            peers: self.clone(),
+            to: to.clone(),
+            channel: Channel::Entries,
+            consecutive_timeouts: Arc::default(),
+        }
     }
 
     async fn new_heartbeat_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link { peers: self.clone(), to: to.clone(), channel: Channel::Control, late: Arc::default() }
+        Link {
+            peers: self.clone(),
+            to: to.clone(),
+            channel: Channel::Control,
+            consecutive_timeouts: Arc::default(),
+        }
     }
 
     async fn new_snapshot_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link { peers: self.clone(), to: to.clone(), channel: Channel::Bulk, late: Arc::default() }
+        Link {
+            peers: self.clone(),
+            to: to.clone(),
+            channel: Channel::Bulk,
+            consecutive_timeouts: Arc::default(),
+        }
     }
 }
 
@@ -319,28 +334,29 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         request: AppendEntriesRequest<Types<H>>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<Types<H>>, RPCError<Types<H>>> {
-        let told = self.stream_append(stream::iter([request]), option).await?.next().await;
-        Ok(told.ok_or_else(|| unreachable(&CallError::Senseless))??.into())
+        let outcome = self.stream_append(stream::iter([request]), option).await?.next().await;
+        Ok(outcome.ok_or_else(|| unreachable(&CallError::InvalidResponse))??.into())
     }
 
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Told<H>>, RPCError<Types<H>>>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, AppendOutcome<H>>, RPCError<Types<H>>>>
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + OptionalSend + Unpin + 'static,
     {
         let log = self.peers.0.log.clone();
         let is_cut = move |after| log.last_purged().is_some_and(|purged| after < purged.index);
-        let patience = match self.channel {
+        let timeout = match self.channel {
             // They take as long as the peer's disk does.
             Channel::Entries => self.peers.0.append_timeout,
             Channel::Control | Channel::Bulk => option.soft_ttl(),
         };
-        let (peers, to, late) = (self.peers.clone(), self.to.clone(), self.late.clone());
-        let way = AppendPipeline { peers, to, channel: self.channel, patience, late };
-        Box::pin(ready(Ok(way.send(commit_notice::to_send::<H, S>(input, is_cut)))))
+        let (peers, to, consecutive_timeouts) =
+            (self.peers.clone(), self.to.clone(), self.consecutive_timeouts.clone());
+        let pipeline = AppendPipeline { peers, to, channel: self.channel, timeout, consecutive_timeouts };
+        Box::pin(ready(Ok(pipeline.send(commit_notice::to_send::<H, S>(input, is_cut)))))
     }
 
     async fn vote(
@@ -402,7 +418,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         match self.ask(ask, &option).await? {
             PeerResponse::TransferTaken => Ok(Ok(())),
             PeerResponse::TransferRefused(why) => Err(Unreachable::from_string(why).into()),
-            _ => Err(unreachable(&CallError::Senseless).into()),
+            _ => Err(unreachable(&CallError::InvalidResponse).into()),
         }
     }
 
@@ -434,11 +450,11 @@ async fn send_snapshot<H: Host>(
             bytes: Blob(part.into()),
             install: is_last.then_some(vote),
         };
-        let patience = if is_last { INSTALL_TIMEOUT } else { inner.bulk_timeout };
-        match link.peers.call_peer(&link.to, link.channel, ask, patience).await? {
+        let timeout = if is_last { INSTALL_TIMEOUT } else { inner.bulk_timeout };
+        match link.peers.call_peer(&link.to, link.channel, ask, timeout).await? {
             PeerResponse::Installed(vote) => return Ok(vote),
             PeerResponse::PartTaken(taken) if taken == end && !is_last => offset = end,
-            _ => return Err(CallError::Senseless),
+            _ => return Err(CallError::InvalidResponse),
         }
     }
 }
@@ -456,6 +472,6 @@ fn vote_response<H: Host>(answer: PeerResponse) -> Result<VoteResponse<Types<H>>
         PeerResponse::Vote { vote, granted, last } => {
             Ok(VoteResponse::new(vote.vote::<H>(), last.map(LogIdRecord::log_id::<H>), granted))
         }
-        _ => Err(unreachable(&CallError::Senseless).into()),
+        _ => Err(unreachable(&CallError::InvalidResponse).into()),
     }
 }

@@ -11,8 +11,8 @@ pub use self::blob::Blob;
 pub use self::error::{AdminError, LedgerError, ReadError, StartError, SubmitError, Submitted};
 pub use self::options::{Member, NodeId, Options, Timing};
 pub use self::records::{
-    Cause, ClusterId, LogIdRecord, MAX_MEMBERS, Made, MembershipRecord, PayloadRecord, Peer, Proposal, Types,
-    VoteRecord, is_heavy,
+    CachedEntry, Cause, ClusterId, LogIdRecord, MAX_MEMBERS, MembershipRecord, PayloadRecord, Peer, Proposal,
+    Types, VoteRecord, is_heavy,
 };
 pub use self::status::{MemberStatus, Role, Status};
 pub(crate) use self::stop::Stop;

@@ -50,7 +50,7 @@ impl Timing {
 
     /// How long the next part of a snapshot is waited for: longer than its sender waits for an answer.
     #[must_use]
-    pub const fn part_patience(&self) -> Duration {
+    pub const fn snapshot_part_timeout(&self) -> Duration {
         self.bulk_timeout().saturating_mul(2)
     }
 }

@@ -96,7 +96,7 @@ pub struct Proposal {
     /// The model's entry, with its format byte.
     pub bytes: Bytes,
     /// What they were encoded from, where that was done here.
-    pub entry: Option<Made>,
+    pub entry: Option<CachedEntry>,
 }
 
 /// Entries from this size on, in bytes, take longer to apply than a message to a peer costs: a hundred commands or more.
@@ -108,7 +108,7 @@ pub fn is_heavy(payload: &EntryPayload<Proposal, NodeId, Peer>) -> bool {
 }
 
 /// An entry that was made here, until it is applied: the log keeps proposals for longer, and needs their bytes alone.
-pub type Made = Arc<Mutex<Option<Entry>>>;
+pub type CachedEntry = Arc<Mutex<Option<Entry>>>;
 
 impl fmt::Debug for Proposal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -188,7 +188,7 @@ pub struct MembershipRecord {
 }
 
 /// A map is written as a list of its pairs is.
-fn some_peers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<NodeId, Peer>, D::Error> {
+fn bounded_peers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<NodeId, Peer>, D::Error> {
     codec::at_most::<MAX_MEMBERS, (NodeId, Peer), D>(deserializer).map(|pairs| pairs.into_iter().collect())
 }
 

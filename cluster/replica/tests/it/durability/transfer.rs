@@ -168,7 +168,7 @@ fn one_that_stops_coming_is_given_up_and_takes_no_room() {
         until("a part has come", || !partial(&disk).is_empty()).await;
         sleep(TIMING.bulk_timeout()).await;
         assert_eq!(partial(&disk).len(), 1, "its sender may still wait for an answer");
-        sleep(TIMING.part_patience() - TIMING.bulk_timeout() + Duration::from_secs(1)).await;
+        sleep(TIMING.snapshot_part_timeout() - TIMING.bulk_timeout() + Duration::from_secs(1)).await;
         assert_eq!(partial(&disk), [""; 0]);
         three.come_back(behind, 1, Cut::Silence, 0);
         three.has_caught_up(behind).await;

@@ -8,7 +8,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
 /// How often the files are looked at: they are changed days before the old ones end, and a look reads a few KiB.
-pub(crate) const LOOK_EVERY: Duration = Duration::from_secs(2);
+pub(crate) const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Has files read again by `reload` when they may have changed, at SIGHUP at once; never ends. It is false when they are as
 /// they were, and leaves the old ones in use when the new ones cannot be; `what` and `path` are how the log names them.
@@ -24,7 +24,7 @@ pub async fn keep_fresh<E: Display>(what: &str, path: &Path, reload: impl Fn() -
         };
         tokio::select! {
             () = asked => told.clear(),
-            () = sleep(LOOK_EVERY) => {}
+            () = sleep(RELOAD_INTERVAL) => {}
         }
         match reload() {
             Ok(true) => tracing::info!(path = %path.display(), "new {what} are in use"),
