@@ -32,5 +32,5 @@ pub use types::{
     SubmitError, Submitted, Timing,
 };
 
-/// Log directives that quieten the libraries below: what an operator acts on is told by this crate.
+/// Log filter directives that quieten openraft and sled. This crate logs whatever an operator needs to act on.
 pub const LIBRARY_LOG_DIRECTIVES: &str = "openraft=off,sled=warn";

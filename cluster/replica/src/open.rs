@@ -16,14 +16,14 @@ use crate::storage::ledger::SledPlace;
 use crate::storage::log::Limits;
 use crate::types::{Member, Options, StartError};
 
-/// How much of a snapshot travels in one message, in bytes.
+/// The size of the snapshot part that one peer message carries.
 const SNAPSHOT_PART_BYTES: usize = 1 << 20;
 
 impl Replica<ProductionHost> {
-    /// Opens the directory, recovers, listens for peers, and takes part; members speak TLS where `tls` is given.
+    /// Locks the data directory, recovers from it, listens for peers and starts Raft. Peer connections use TLS if `tls` is given.
     ///
     /// # Errors
-    /// When the directory, the address or the files do not allow it: one line that says what to do.
+    /// Fails if the directory, its files or the listen address cannot be used. The message says what to do.
     pub async fn start(
         options: Options,
         address_overrides: AddressOverrides,
@@ -64,11 +64,11 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
     DirLock::acquire(dir).map_err(|error| StartError(error.to_string()))
 }
 
-/// Makes the only survivor of a lost majority a cluster of its own: new cluster id, new epoch. For a person to
-/// decide, on a stopped member. Returns what was done, in words.
+/// Forces a new single-member cluster, with a new cluster id and feed epoch, after quorum has been lost for good. An operator
+/// runs this on a stopped member. Returns a summary for the operator.
 ///
 /// # Errors
-/// When the directory is in use, or not a member's, in one line.
+/// Fails if the directory is in use or does not belong to this member.
 pub fn recover_alone(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
     let _lock = lock_dir(dir)?;
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;

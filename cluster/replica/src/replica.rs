@@ -1,4 +1,4 @@
-//! One member's share of the replicated store: what `node` holds and calls.
+//! The `Replica` facade, through which `node` submits commands, reads state and administers the cluster.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::types::{
     AdminError, LedgerError, Member, MemberStatus, NodeId, ReadError, Role, Status, SubmitError, Submitted,
 };
 
-/// One member's share of the replicated store. Cheap to clone: a handle.
+/// A handle to this member's replica of the store. Cheap to clone.
 pub struct Replica<H: Host = ProductionHost>(pub(crate) Arc<RaftNode<H>>);
 
 impl<H: Host> Clone for Replica<H> {
@@ -30,15 +30,14 @@ impl<H: Host> Clone for Replica<H> {
 }
 
 impl<H: Host> Replica<H> {
-    /// Proposes `requests` in one go and waits until they are applied. Only on the leader.
+    /// Proposes `requests` in one log entry and waits until they are applied. Only the leader accepts them.
     ///
-    /// Commands that this member could not hand to the log yet are tried again until `timeout`: a new leader needs a
-    /// moment before it may decide. They are taken out of `requests`, since a large batch had better not be copied, and are
-    /// in it again when another member leads. Commands are never handed to the log after `timeout`, or after this future is
-    /// dropped.
+    /// A proposal that cannot be appended yet is retried until `timeout`, because a new leader needs a moment before it can
+    /// accept writes. The commands are moved out of `requests` to avoid copying a large batch, and are put back if another member
+    /// is the leader. They are never appended after `timeout`, or after this future is dropped.
     ///
     /// # Errors
-    /// See [`SubmitError`]: each says whether anything may have been done.
+    /// See [`SubmitError`]. Each variant says whether the commands may have been applied.
     pub async fn submit(
         &self,
         requests: &mut Vec<Request>,
@@ -47,32 +46,33 @@ impl<H: Host> Replica<H> {
         self.0.submit(requests, timeout).await
     }
 
-    /// Waits until this member's state includes all that was acknowledged anywhere before the call.
+    /// Waits until a local read is linearizable: this member has applied every write that any member acknowledged before the
+    /// call.
     ///
     /// # Errors
-    /// When that cannot be had before `timeout`.
+    /// Fails if this member has stopped, or cannot obtain and reach a read index within `timeout`.
     pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
         self.0.read_barrier(timeout).await
     }
 
-    /// Looks at the state as this member has it.
+    /// Runs `look` on the locally applied state, which may be stale unless `read_barrier` was called first.
     pub fn read<T>(&self, look: impl FnOnce(&Inventory) -> T) -> T {
         self.0.read(look)
     }
 
-    /// Records of the ledger after `after`, at most `limit`, oldest first.
+    /// Returns at most `limit` ledger records after `after`, oldest first.
     ///
     /// # Errors
-    /// When the ledger no longer, or not yet again, has them.
+    /// Fails if the records have been trimmed, are still being fetched from peers, or cannot be read.
     pub fn movements(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
         self.check_kept(after.next())?;
         self.0.state.ledger.movements(after, limit)
     }
 
-    /// The record `seq`, when it has happened.
+    /// Returns the ledger record `seq`, or `None` if it does not exist yet.
     ///
     /// # Errors
-    /// When the ledger no longer, or not yet again, has it.
+    /// Fails if the record has been trimmed, is still being fetched from peers, or cannot be read.
     pub fn movement(&self, seq: Seq) -> Result<Option<Record>, LedgerError> {
         self.0.state.ledger.movement(seq)
     }
@@ -82,10 +82,10 @@ impl<H: Host> Replica<H> {
         self.0.state.wait_until(|state| state.applied_seq() >= seq).await;
     }
 
-    /// The last `limit` movements of a row at or before `from`, which is one of its movements; newest first.
+    /// Returns up to `limit` movements of one row, newest first, starting at `from`, which must be a movement of that row.
     ///
     /// # Errors
-    /// When the ledger cannot be read.
+    /// Fails if the ledger cannot be read.
     pub fn history(&self, from: Seq, limit: usize) -> Result<Vec<Movement>, LedgerError> {
         let start = self.ledger_start();
         let mut found = self.0.state.ledger.history(from, limit)?;
@@ -93,58 +93,59 @@ impl<H: Host> Replica<H> {
         Ok(found)
     }
 
-    /// The newest movement of a row at or before `seq`, given the row's last movement; none when the row came later.
+    /// Returns a row's newest movement at or before `seq`, given its latest movement `last`. Returns `None` if the row was
+    /// created after `seq`.
     ///
     /// # Errors
-    /// When the ledger no longer, or not yet again, reaches back that far.
+    /// Fails if that part of the ledger has been trimmed or is still being fetched from peers.
     pub fn at(&self, last: Seq, seq: Seq) -> Result<Option<Movement>, LedgerError> {
         self.check_kept(seq.next())?;
         self.0.state.ledger.at(last, seq)
     }
 
-    /// A reader for single records of the ledger.
+    /// Returns a reader for looking up individual ledger records.
     pub fn ledger_reader(&self) -> Reader<'_> {
         Reader::new(&self.0.state.ledger)
     }
 
-    /// The first movement that is to be had of this member: the same on every member, unless this one has lost a part
-    /// of its ledger that no other has either.
+    /// The oldest movement that this member can serve. It is the same on every member, unless this one has lost a part of its
+    /// ledger that no peer could supply.
     pub fn ledger_start(&self) -> Seq {
         self.0.ledger_start()
     }
 
-    /// The ledger is trimmed block by block, but what is to be seen of it starts at one sequence.
+    /// Rejects reads before the ledger's logical start. Trimming deletes whole blocks, so older records may still be on disk.
     fn check_kept(&self, first: Seq) -> Result<(), LedgerError> {
         let oldest = self.ledger_start();
         if first < oldest { Err(LedgerError::Compacted { oldest }) } else { Ok(()) }
     }
 
-    /// This member.
+    /// This member's id and addresses.
     pub fn me(&self) -> &Member {
         &self.0.peers.me().member
     }
 
-    /// Who leads, as far as this member knows.
+    /// The current leader, as far as this member knows.
     pub fn leading(&self) -> Option<Member> {
         self.0.leading()
     }
 
-    /// Whether this member leads.
+    /// Whether this member is the leader.
     pub fn leads(&self) -> bool {
         self.0.raft.is_leader()
     }
 
-    /// The last movement applied.
+    /// The sequence number of the last applied movement.
     pub fn applied_seq(&self) -> Seq {
         self.0.state.applied_seq()
     }
 
-    /// Cluster time, as this member reads it now.
+    /// The current cluster time on this member's clock.
     pub fn cluster_time(&self) -> ClusterTime {
         self.0.clock.now()
     }
 
-    /// How it stands.
+    /// Reports this member's Raft state, storage sizes and view of the membership.
     pub fn status(&self) -> Status {
         let metrics = self.0.raft.metrics().borrow_watched().clone();
         let (applied, seq, digest, membership) = self
@@ -188,7 +189,7 @@ impl<H: Host> Replica<H> {
         }
     }
 
-    /// What it does in its cluster.
+    /// This member's current role in the cluster.
     #[must_use]
     pub fn role(&self) -> Role {
         let state = self.0.raft.metrics().borrow_watched().state;
@@ -211,24 +212,25 @@ impl<H: Host> Replica<H> {
         }
     }
 
-    /// What it counts and measures.
+    /// The replica's metrics.
     #[must_use]
     pub fn meters(&self) -> &Meters {
         &self.0.state.meters
     }
 
-    /// How long it took until entries that were written together were durable here.
+    /// The latency histogram of the log's group commits: the time until a group of entries was durable on this member.
     #[must_use]
     pub fn syncs(&self) -> &Histogram {
         self.0.files.log.syncs()
     }
 
-    /// Resolves when this replica has stopped by itself, with the reason.
+    /// Waits until this replica has stopped, and returns the reason.
     pub async fn stopped(&self) -> String {
         self.0.stop.stopped().await.to_owned()
     }
 
-    /// Adds an empty member that waits for a cluster: as a learner, and once it has caught up as a voter when `voter`.
+    /// Adds an empty member that is waiting for a cluster. It joins as a learner and, if `voter` is set, is promoted once it has
+    /// caught up.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -236,7 +238,7 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::add(&self.0, member, voter)).await
     }
 
-    /// Makes a learner a voter.
+    /// Promotes a learner to voter.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -244,7 +246,7 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::promote(&self.0, id)).await
     }
 
-    /// Takes a member out for good.
+    /// Removes a member permanently.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -252,7 +254,7 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::remove(&self.0, id)).await
     }
 
-    /// Hands leadership to `to`, or to the most up-to-date voter.
+    /// Transfers leadership to `to`, or by default to the most up-to-date voter.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -260,15 +262,15 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::transfer(&self.0, to)).await
     }
 
-    /// Raises the version of the rules to `to`, or to the highest that this member knows. It never goes back.
+    /// Raises the model version to `to`, or by default to the highest that this member supports. It can never be lowered.
     ///
     /// # Errors
-    /// See [`AdminError`]; [`AdminError::ModelVersion`] names the members that do not know it, or do not say so.
+    /// See [`AdminError`]. [`AdminError::ModelVersion`] names the members that do not support the version or did not respond.
     pub async fn raise_model_version(&self, to: Option<u32>, timeout: Duration) -> Result<(), AdminError> {
         self.within(timeout, change::raise_model_version(&self.0, to)).await
     }
 
-    /// Takes a snapshot now; returns its index.
+    /// Takes a snapshot now and returns its log index.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -276,7 +278,8 @@ impl<H: Host> Replica<H> {
         let take = async {
             let upto = self.0.state.applied_index();
             loop {
-                // While one is being written, which may lack the last entries, this begins no other: so it is said again.
+                // openraft ignores the trigger while it is building a snapshot, which may lack the latest entries, so trigger
+                // again.
                 let trigger = self.0.raft.trigger().snapshot().await;
                 trigger.map_err(|error| AdminError::Stopped(error.to_string()))?;
                 H::Runtime::sleep(LEADER_POLL).await;
@@ -290,22 +293,22 @@ impl<H: Host> Replica<H> {
         self.within(timeout, take).await
     }
 
-    /// Begins a backup of what this member has applied, that goes on from the backup whose first line is `since`; a full
-    /// one when there is none. Blocks.
+    /// Starts a backup of the applied state. It is incremental if `since` holds the first line of an earlier backup, and full
+    /// otherwise. Blocks the calling thread.
     ///
     /// # Errors
-    /// When it cannot go on from that, or this member lacks a part of the ledger.
+    /// Fails if the backup cannot continue from `since`, or this member lacks part of the ledger.
     pub fn backup(&self, since: Option<&str>) -> Result<Backup<H>, BackupError> {
         Backup::begin(&self.0, since)
     }
 
-    /// Hands over leadership, stops, and makes everything durable.
+    /// Transfers leadership if this member has it, stops Raft and flushes the ledger.
     pub async fn shutdown(&self, timeout: Duration) {
         if self.0.raft.is_leader() {
-            // Nobody to hand over to, or no time for it: the others elect a leader when they miss this one.
+            // If the transfer fails or times out, the other members elect a leader after their election timeout.
             let _ = self.transfer_leadership(None, timeout).await;
         }
-        // Ends only with the library's own tasks, which do not fail by being asked to stop.
+        // This only waits for openraft's tasks to exit, so there is no failure to handle.
         let _ = self.0.raft.shutdown().await;
         self.0.stop.halt("it was shut down".to_owned());
         let ledger = self.0.state.ledger.clone();

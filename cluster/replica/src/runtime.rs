@@ -10,17 +10,17 @@ use crate::host::disk::Disk as _;
 use crate::replica::Replica;
 
 impl<H: Host> Replica<H> {
-    /// Sets a task going beside the replica, on what that runs on.
+    /// Spawns a detached task on the replica's runtime.
     pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         drop(H::Runtime::spawn(task));
     }
 
-    /// Lets time pass.
+    /// Sleeps on the replica's runtime.
     pub async fn pause(&self, duration: Duration) {
         H::Runtime::sleep(duration).await;
     }
 
-    /// Waits for something, for so long at most; none when it did not come to an end.
+    /// Awaits `what` with a timeout. Returns `None` if it does not finish within `duration`.
     pub async fn at_most<T: Send>(
         &self,
         duration: Duration,
@@ -29,10 +29,10 @@ impl<H: Host> Replica<H> {
         H::Runtime::timeout(duration, what).await.ok()
     }
 
-    /// Does work that blocks where it holds up nothing else.
+    /// Runs blocking work without stalling the async runtime.
     ///
     /// # Panics
-    /// When the work does.
+    /// Panics if `work` panics.
     pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         self.0.files.disk.run(work).await
     }

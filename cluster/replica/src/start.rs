@@ -1,4 +1,4 @@
-//! How a replica comes up: opens the directory, recovers, joins the others, and sets its tasks going.
+//! Replica start-up, for both `open` and the simulator: recovers from disk, builds the Raft node and spawns its background tasks.
 
 use std::error::Error as _;
 use std::sync::Arc;
@@ -32,32 +32,32 @@ use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::{self, Peers};
 use crate::types::{Options, Peer, StartError, Stop};
 
-/// What a host gives to a replica.
+/// The resources that a host supplies to a replica.
 pub struct Parts<H: Host> {
     /// The data directory.
     pub disk: H::Disk,
-    /// Where the ledger's database is kept.
+    /// The location of the ledger's database.
     pub ledger: Arc<dyn Place>,
-    /// Sizes that the log keeps to.
+    /// Size limits of the Raft log.
     pub log_limits: Limits,
-    /// How much of a snapshot travels in one message, in bytes.
+    /// The size of the snapshot part that one peer message carries.
     pub snapshot_part_bytes: usize,
-    /// Calls to peers.
+    /// The transport for peer RPCs.
     pub network: H::Network,
     /// The wall clock.
     pub wall: WallClock,
     /// Randomness for ids.
     pub random: Random,
-    /// Sees what is applied; nobody does in production.
+    /// A test hook that observes applied entries. `None` in production.
     pub observer: Option<Arc<dyn ApplyObserver>>,
 }
 
 impl<H: Host> Replica<H> {
-    /// Recovers from the files of `parts` and takes part. The caller answers peers' messages with
+    /// Recovers from the files in `parts` and starts Raft. The caller must pass incoming peer requests to
     /// [`Replica::answer_peer`].
     ///
     /// # Errors
-    /// When the files do not allow it: one line that says what to do.
+    /// Fails if the files cannot be recovered or the timing options are invalid. The message says what to do.
     pub async fn start_on(options: Options, parts: Parts<H>) -> Result<Self, StartError> {
         let began = Moment::<H>::now();
         let disk = parts.disk.clone();
@@ -141,7 +141,7 @@ impl<H: Host> Replica<H> {
         Ok(replica)
     }
 
-    /// The answer to a peer's message.
+    /// Handles one encoded peer request and returns the encoded response.
     pub async fn answer_peer(&self, message: bytes::Bytes) -> bytes::Bytes {
         self.0.service.clone().answer(message).await
     }
@@ -165,8 +165,8 @@ impl<H: Host> Replica<H> {
     }
 }
 
-/// Waits until no lease can last that this member granted before it ended: a leader that it answered just then may answer
-/// reads for as long, by its word to vote for nobody else, which it keeps by neither voting nor standing for election.
+/// Waits out any lease that this member granted before it restarted. By acknowledging a leader, it promised not to vote or
+/// campaign for one lease period, and that leader may still be serving reads on that promise.
 async fn outlive_lease<H: Host>(began: Moment<H>, lease: Duration) {
     #[cfg(feature = "planted-bugs")]
     if holdfast_model::planted::is(holdfast_model::planted::Bug::LeaseForgotten) {
@@ -183,7 +183,7 @@ struct Recovered<H: Host> {
     suspect: bool,
 }
 
-/// Loads the newest snapshot that is whole, and opens what comes after it.
+/// Loads the newest intact snapshot, then opens the log and the ledger.
 fn recover<H: Host>(
     disk: &H::Disk,
     ledger: &dyn Place,
@@ -231,19 +231,19 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
         election_timeout_min: timing.election_min_ms,
         election_timeout_max: timing.election_max_ms,
         enable_pre_vote: Some(true),
-        // Snapshots are taken by the size of the log, and the log is cut to the older of the two that are kept.
+        // `compaction_loop` triggers snapshots by log size, and purges the log up to the older of the two retained snapshots.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: u64::MAX,
-        // A follower that is behind gets entries for as long as the log has them.
+        // A lagging follower gets entries rather than a snapshot for as long as the log has them.
         replication_lag_threshold: u64::MAX,
         max_payload_entries: 64,
-        // A member that lost a part of its log says so, and does not vote until it has caught up; one that was wiped
-        // is refused. So a follower's log that is shorter than it was is no reason to stop.
+        // A follower's log may safely get shorter: a member that lost part of its log does not vote until it has caught up, and a
+        // wiped member is rejected.
         allow_log_reversion: Some(true),
-        // A leader sends entries before they are durable here. When it comes back with a shorter log, after damage or a
-        // loss of power, and led on in the same term, it would write other entries under indices that its followers have
-        // in that term already, and nobody would ever notice that they differ. Nor does it know how far its term was
-        // committed: it would answer reads from before what it acknowledged. So it stands for election, in a new term.
+        // A restarted leader must win an election in a new term. It replicates entries before its own fsync, so corruption or a
+        // power loss can leave it with a shorter log. If it resumed its term, it would write different entries at indices that
+        // followers already hold for that term, and the divergence would go undetected. It also would not know its term's commit
+        // index, so it could serve reads that miss writes it had acknowledged.
         #[cfg(not(feature = "planted-bugs"))]
         enable_leader_restore: Some(false),
         #[cfg(feature = "planted-bugs")]
@@ -258,7 +258,7 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
         .map_err(|error| StartError(format!("the heartbeat and election timeouts are invalid: {error}")))
 }
 
-/// Tells why, when the consensus library ends by itself; counts leaders until then.
+/// Counts leader changes until openraft exits, then stops the replica with the cause.
 async fn watch_raft_exit<H: Host>(node: Arc<RaftNode<H>>) {
     let mut metrics = node.raft.metrics();
     let mut last_leader = None;
@@ -272,7 +272,7 @@ async fn watch_raft_exit<H: Host>(node: Arc<RaftNode<H>>) {
             last_leader = leader;
         }
         if let Err(fatal) = state {
-            // The library says at length what it was doing; what went wrong there is what an operator acts on.
+            // openraft's error describes the operation at length. The operator needs only the underlying cause.
             let cause = fatal.source().map_or_else(|| fatal.to_string(), ToString::to_string);
             node.stop.halt(cause);
             return;
@@ -284,7 +284,7 @@ async fn watch_raft_exit<H: Host>(node: Arc<RaftNode<H>>) {
     }
 }
 
-/// Lets a member vote again once it has applied everything that was committed when it came back.
+/// Re-enables voting on a member with a corrupt log, once it has applied everything that was committed when it restarted.
 async fn clear_suspicion<H: Host>(node: Arc<RaftNode<H>>, suspect: Arc<AtomicBool>) {
     while node.stop.reason().is_none() {
         if node.read_barrier(Duration::from_secs(5)).await.is_err() {

@@ -1,5 +1,5 @@
-//! What whoever follows the ledger needs: a wait for more of it, and its end without a hole. It starts nothing and
-//! remembers nothing.
+//! Lets the change feed tail the ledger: wait for new records, then read them without gaps. The module keeps no state and spawns
+//! no tasks.
 
 use holdfast_model::{Record, Seq};
 
@@ -8,12 +8,12 @@ use crate::replica::Replica;
 use crate::types::{ClusterId, LedgerError};
 
 impl<H: Host> Replica<H> {
-    /// The epoch of the feed: names the cluster's history. None while this member has no cluster.
+    /// The feed's epoch, which identifies the cluster's history. `None` until this member belongs to a cluster.
     pub fn epoch(&self) -> Option<String> {
         self.0.files.identity.cluster().map(ClusterId::epoch)
     }
 
-    /// Waits until more than `after` can be had here: it is applied, and no part of the ledger up to it is missing.
+    /// Waits until a record after `after` has been applied and the ledger has no gap after `after`.
     pub async fn wait_for_more(&self, after: Seq) {
         let state = &self.0.state;
         let is_whole = || state.ledger.gap().is_none_or(|(_, upto)| after >= upto);
@@ -24,11 +24,11 @@ impl<H: Host> Replica<H> {
         state.wait_until(|state| state.applied_seq() > after && is_whole()).await;
     }
 
-    /// What was applied after `after`, at most `limit` records, oldest first and dense. Without a limit that cuts it, it
-    /// ends where an entry ends. Blocks as far as it is not in memory.
+    /// Returns at most `limit` consecutive applied records after `after`, oldest first. Unless `limit` truncates it, the result
+    /// ends at a log entry boundary. Blocks on disk I/O if the records are not in the tail cache.
     ///
     /// # Errors
-    /// When the ledger no longer, or not yet again, has them.
+    /// Fails if the records have been trimmed, are still being fetched from peers, or cannot be read.
     pub fn tail(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
         let applied = self.applied_seq();
         #[cfg(feature = "planted-bugs")]
@@ -43,7 +43,7 @@ impl<H: Host> Replica<H> {
         if !found.is_empty() {
             return Ok(found);
         }
-        // A snapshot that was installed, or a trim, came in between: now the ledger says so.
+        // A snapshot install or a trim raced with the first read. The second read reports it as an error.
         let found = self.dense(after, applied, limit)?;
         if found.is_empty() {
             return Err(LedgerError::Damaged(format!("the records after {after} are missing")));
@@ -61,7 +61,7 @@ impl<H: Host> Replica<H> {
 
 #[cfg(feature = "planted-bugs")]
 impl<H: Host> Replica<H> {
-    /// What follows `after`, the last that is applied, in entries that are only in the log.
+    /// Planted bug: returns the records of log entries that have not been applied, when `after` is the last applied movement.
     fn not_committed(&self, after: Seq) -> Option<Vec<Record>> {
         use holdfast_model::{Inventory, codec, planted};
         if after != self.applied_seq() || !planted::is(planted::Bug::FeedBeyondCommitted) {
@@ -82,7 +82,7 @@ impl<H: Host> Replica<H> {
     }
 }
 
-/// How many of `found` follow `after` and each other without a hole, up to `upto`.
+/// Counts the leading items of `found` that run consecutively from `after + 1`, up to `upto`.
 fn dense_len(found: impl Iterator<Item = Seq>, after: Seq, upto: Seq) -> usize {
     (after.0 + 1..=upto.0).zip(found).take_while(|(next, seq)| *next == seq.0).count()
 }

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-/// Upper ends of buckets for durations, in nanoseconds: from what applying a small entry takes to what nobody waits for.
+/// Bucket upper bounds for durations, in nanoseconds: from 10 µs, about the time to apply a small entry, to 10 s.
 pub const TIMES: &[u64] = &[
     10_000,
     25_000,
@@ -26,50 +26,50 @@ pub const TIMES: &[u64] = &[
     10_000_000_000,
 ];
 
-/// Upper ends of buckets for how many there are of something.
+/// Bucket upper bounds for counts, such as the number of commands in an entry.
 pub const SIZES: &[u64] = &[1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-/// How often something took how long, or was how large. Observing is a search among a few numbers and two additions.
+/// A lock-free histogram with fixed buckets. An observation costs a short binary search and two atomic additions.
 #[derive(Debug)]
 pub struct Histogram {
     bounds: &'static [u64],
-    /// One more than there are bounds: the last is for what is above all of them.
+    /// One count per bound, plus a final overflow bucket.
     counts: Box<[AtomicU64]>,
     sum: AtomicU64,
 }
 
 impl Histogram {
-    /// One that has seen nothing. `bounds` are upper ends of buckets, which they belong to, in ascending order.
+    /// Creates an empty histogram. `bounds` are the inclusive upper bounds of the buckets, in ascending order.
     #[must_use]
     pub fn new(bounds: &'static [u64]) -> Self {
         let counts = (0..=bounds.len()).map(|_| AtomicU64::new(0)).collect();
         Self { bounds, counts, sum: AtomicU64::new(0) }
     }
 
-    /// One for durations.
+    /// Creates a histogram for durations, with the `TIMES` buckets.
     #[must_use]
     pub fn of_times() -> Self {
         Self::new(TIMES)
     }
 
-    /// Takes note of a value.
+    /// Records a value.
     pub fn observe(&self, value: u64) {
         let bucket = self.bounds.partition_point(|&bound| bound < value);
         self.counts[bucket].fetch_add(1, Ordering::Relaxed);
         self.sum.fetch_add(value, Ordering::Relaxed);
     }
 
-    /// Takes note of how long something took that began at `start`.
+    /// Records the time elapsed since `start`.
     pub fn since(&self, start: Instant) {
         self.took(start.elapsed());
     }
 
-    /// Takes note of how long something took.
+    /// Records a duration, in nanoseconds.
     pub fn took(&self, time: Duration) {
         self.observe(u64::try_from(time.as_nanos()).unwrap_or(u64::MAX));
     }
 
-    /// The upper end of each bucket, none for the last one, and how many values were not above it.
+    /// Returns each bucket's upper bound and cumulative count. The overflow bucket's bound is `None`.
     pub(crate) fn buckets(&self) -> Vec<(Option<u64>, u64)> {
         let ends = self.bounds.iter().copied().map(Some).chain([None]);
         let mut total = 0;

@@ -14,21 +14,22 @@ pub use text::{CONTENT_TYPE, Family, Text};
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Counts one.
+/// Increments a counter by one.
 pub fn one(counter: &AtomicU64) {
     add(counter, 1);
 }
 
-/// Counts some.
+/// Increments a counter by `more`.
 pub fn add(counter: &AtomicU64, more: u64) {
     counter.fetch_add(more, Ordering::Relaxed);
 }
 
-/// Makes `Counters`: numbers that are counted since the process started, each with what it says and its name.
+/// Defines a `Counters` struct of atomic counters. Each item gives a field and its metric name, and its doc comment becomes the
+/// metric's help text.
 #[macro_export]
 macro_rules! counters {
     ($($(#[doc = $doc:literal])+ $name:ident = $text:literal;)*) => {
-        /// What has been counted since the process started.
+        /// The counters of this process, which start at zero.
         #[derive(Debug, Default)]
         pub struct Counters {
             $($(#[doc = $doc])+ pub $name: std::sync::atomic::AtomicU64,)*

@@ -5,10 +5,10 @@ use std::fs;
 
 use crate::Text;
 
-/// Ticks of a second in which the kernel tells processor time to programs, on every architecture.
+/// The clock ticks per second in which Linux reports CPU time to user space (`USER_HZ`), on every architecture.
 const TICKS: f64 = 100.0;
 
-/// Writes memory, descriptors, threads and processor time of this process. What the system does not tell is left out.
+/// Writes this process's memory, file descriptor, thread and CPU metrics. Any that `/proc` does not provide are omitted.
 pub fn process(out: &mut Text) {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     if let Some(kib) = field(&status, "VmRSS:") {
@@ -21,7 +21,7 @@ pub fn process(out: &mut Text) {
         out.gauge("process_threads", "Number of OS threads.", threads);
     }
     if let Ok(open) = fs::read_dir("/proc/self/fd") {
-        // The one with which they are listed is among them.
+        // Exclude the descriptor that is open for this listing.
         out.gauge("process_open_fds", "Number of open file descriptors.", open.count().saturating_sub(1));
     }
     let limits = fs::read_to_string("/proc/self/limits").unwrap_or_default();
@@ -39,8 +39,7 @@ fn field(text: &str, name: &str) -> Option<u64> {
     rest.split_whitespace().next()?.parse().ok()
 }
 
-/// Time in the program and in the kernel for it: the 14th and 15th field. The second one, a name in brackets, may have
-/// spaces.
+/// Sums user and system CPU time, fields 14 and 15 of `/proc/self/stat`. Field 2, the name in parentheses, may contain spaces.
 fn cpu_seconds(stat: &str) -> Option<f64> {
     let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(11);
     let mut next = || fields.next()?.parse::<f64>().ok();

@@ -7,35 +7,35 @@ use crate::Histogram;
 /// The content type of the text format.
 pub const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// Nanoseconds in a second, as which durations are written.
+/// Nanoseconds per second. Durations are recorded in nanoseconds and exposed in seconds.
 const NANOS: f64 = 1e9;
 
-/// Numbers as text.
+/// Builds the body of a `/metrics` response.
 #[derive(Debug, Default)]
 pub struct Text(String);
 
 impl Text {
-    /// Something that only grows.
+    /// Writes a counter without labels.
     pub fn counter(&mut self, name: &str, help: &str, value: impl Display) {
         self.counters(name, help).value(&[], value);
     }
 
-    /// Something that goes up and down.
+    /// Writes a gauge without labels.
     pub fn gauge(&mut self, name: &str, help: &str, value: impl Display) {
         self.gauges(name, help).value(&[], value);
     }
 
-    /// Things of one name that only grow, told apart by labels.
+    /// Starts a family of labelled counters.
     pub fn counters<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "counter", help)
     }
 
-    /// Things of one name that go up and down, told apart by labels.
+    /// Starts a family of labelled gauges.
     pub fn gauges<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "gauge", help)
     }
 
-    /// Histograms of one name, told apart by labels.
+    /// Starts a family of labelled histograms.
     pub fn histograms<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "histogram", help)
     }
@@ -46,14 +46,14 @@ impl Text {
         Family { text: &mut self.0, name }
     }
 
-    /// All of them.
+    /// Returns everything that has been written.
     #[must_use]
     pub fn into_string(self) -> String {
         self.0
     }
 }
 
-/// Numbers of one name.
+/// Writes the series of one metric family, which share a name and differ in their labels.
 #[derive(Debug)]
 pub struct Family<'a> {
     text: &'a mut String,
@@ -61,17 +61,17 @@ pub struct Family<'a> {
 }
 
 impl Family<'_> {
-    /// One of them.
+    /// Writes one counter or gauge sample.
     pub fn value(&mut self, labels: &[(&str, &str)], value: impl Display) -> &mut Self {
         self.line("", labels, None, value)
     }
 
-    /// A histogram of durations, in seconds.
+    /// Writes a histogram of durations, converted to seconds.
     pub fn seconds(&mut self, labels: &[(&str, &str)], of: &Histogram) -> &mut Self {
         self.histogram(labels, of, NANOS)
     }
 
-    /// A histogram of sizes.
+    /// Writes a histogram of sizes, without unit conversion.
     pub fn sizes(&mut self, labels: &[(&str, &str)], of: &Histogram) -> &mut Self {
         self.histogram(labels, of, 1.0)
     }
@@ -107,7 +107,7 @@ impl Family<'_> {
     }
 }
 
-/// The value of a label as it is written between quotes.
+/// Escapes a label value for use between double quotes.
 fn escaped(value: &str) -> String {
     value.replace('\\', r"\\").replace('"', r#"\""#).replace('\n', r"\n")
 }

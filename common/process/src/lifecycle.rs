@@ -8,19 +8,19 @@ use tokio::runtime;
 use crate::logging::{self, LogOptions};
 use crate::settings::ConfigError;
 
-/// A wrong setting, or a directory or address that cannot be used.
+/// The exit code for an invalid setting, or a directory or address that cannot be used.
 pub const EXIT_CANNOT_START: u8 = 2;
-/// The service stopped by itself; the log says why.
+/// The exit code for a service that stopped itself. The log says why.
 pub const EXIT_STOPPED: u8 = 1;
 
 /// How a service ended.
 #[derive(Debug)]
 pub enum Outcome {
-    /// It was asked to stop, and did.
+    /// The service shut down on request.
     ShutDown,
-    /// It never ran.
+    /// The service failed to start, for the given reason.
     CannotStart(String),
-    /// It stopped by itself.
+    /// The service stopped itself, for the given reason.
     Stopped(String),
 }
 
@@ -42,18 +42,19 @@ impl Outcome {
     }
 }
 
-/// What a process needs to know, whatever its service is for.
+/// The settings that all daemons have in common.
 #[derive(Debug, Clone)]
 pub struct Process {
-    /// Threads that serve requests.
+    /// The number of runtime worker threads. With 1, a single-threaded runtime is used.
     pub worker_threads: usize,
-    /// What is logged, and where.
+    /// The logging configuration.
     pub log: LogOptions,
     /// Stop when standard input closes.
     pub stop_when_stdin_closes: bool,
 }
 
-/// Runs the service `program` to its end: with logs, and with as many threads as it is to have.
+/// Sets up logging and the async runtime, runs the service to completion and returns its exit code. `process` selects the common
+/// settings from `config`.
 pub fn run_process<C, Running: Future<Output = Outcome>>(
     program: &str,
     config: Result<C, ConfigError>,

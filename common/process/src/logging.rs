@@ -11,7 +11,7 @@ use tracing_subscriber::{EnvFilter, fmt};
 /// How many daily files are kept.
 const KEPT_DAYS: usize = 14;
 
-/// What is logged, and where.
+/// The log filter and the location of the log files.
 #[derive(Debug, Clone)]
 pub struct LogOptions {
     /// The directory of the JSON log files.
@@ -34,17 +34,17 @@ impl LogOptions {
     }
 }
 
-/// Sets logs of `program` up for the rest of the process; the guard writes what is left when it is dropped.
+/// Installs the global log subscriber. Dropping the returned guard flushes the log file.
 ///
 /// # Errors
-/// When the level or the directory is wrong, in words.
+/// Fails if the log level is invalid or the directory cannot be used.
 pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> {
     let LogOptions { dir, level, file_prefix, default_directives, final_directives } = options;
     let directives: Vec<&str> =
         [*default_directives, Some(level.as_str()), *final_directives].into_iter().flatten().collect();
     let filter = EnvFilter::try_new(directives.join(","))
         .map_err(|error| format!("log_level must be a level or directives, got {level:?}: {error}"))?;
-    // Made here, since the library complains on standard error about a directory that is yet to be made.
+    // Create the directory first, or `tracing_appender` prints a complaint about it to standard error.
     std::fs::create_dir_all(dir)
         .map_err(|error| format!("log_dir {} cannot be created: {error}", dir.display()))?;
     let files = tracing_appender::rolling::Builder::new()

@@ -24,10 +24,10 @@ pub enum Manual {
 }
 
 impl Manual {
-    /// Says it of the program whose command line this is.
+    /// Writes the manual pages or the completions for `program`.
     ///
     /// # Errors
-    /// When it cannot be written. A reader that has seen enough and gone is no failure.
+    /// Fails if the output cannot be written. A broken pipe on standard output is not an error.
     pub fn write(&self, mut program: Command) -> io::Result<()> {
         match self {
             Self::Man { dir } => {

@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 
 use crate::Manual;
 
-/// A wrong setting: names it and says what was expected.
+/// An invalid setting. The message names the setting and says what was expected.
 #[derive(Debug, PartialEq, Eq)]
 pub struct ConfigError(pub String);
 
@@ -23,7 +23,7 @@ impl fmt::Display for ConfigError {
     }
 }
 
-/// A wrong setting, in words.
+/// Returns a `ConfigError` with the given message.
 ///
 /// # Errors
 /// Always.
@@ -31,10 +31,10 @@ pub fn wrong<T>(text: String) -> Result<T, ConfigError> {
     Err(ConfigError(text))
 }
 
-/// Reads the file of settings that `--config` or the environment variable `variable` named.
+/// Reads the TOML settings file that was named by `--config` or by the environment variable `variable`.
 ///
 /// # Errors
-/// When it cannot be read, or has something that is no setting.
+/// Fails if the file cannot be read, is malformed or contains an unknown setting.
 pub fn read_table<T: DeserializeOwned>(
     path: &Path,
     matches: &ArgMatches,
@@ -50,10 +50,10 @@ pub fn read_table<T: DeserializeOwned>(
         .map_err(|error| ConfigError(format!("{}: {}", path.display(), error.to_string().trim_end())))
 }
 
-/// A value within bounds.
+/// Checks that the setting `name` is between `min` and `max`, inclusive.
 ///
 /// # Errors
-/// When it is not.
+/// Fails if the value is out of range.
 pub fn in_range<T: PartialOrd + fmt::Display>(
     name: &str,
     value: T,
@@ -67,13 +67,13 @@ pub fn in_range<T: PartialOrd + fmt::Display>(
     }
 }
 
-/// No wait of a service is longer than an hour.
+/// The upper bound for duration settings: one hour.
 const MAX_WAIT_MS: u64 = 3_600_000;
 
-/// A wait in milliseconds.
+/// Converts a setting in milliseconds to a duration.
 ///
 /// # Errors
-/// When it is below `min`, or longer than an hour.
+/// Fails if the value is below `min` or above one hour.
 pub fn millis(name: &str, value: u64, min: u64) -> Result<Duration, ConfigError> {
     in_range(name, value, min, MAX_WAIT_MS).map(Duration::from_millis)
 }
@@ -172,7 +172,7 @@ macro_rules! settings {
             stop_when_stdin_closes: bool,
         }
 
-        /// The file.
+        /// The settings in the TOML file.
         #[derive(Debug, Default, Deserialize)]
         #[serde(deny_unknown_fields)]
         struct Table {

@@ -3,7 +3,7 @@
 use tokio::io::AsyncReadExt;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-/// Hears of SIGTERM and SIGINT.
+/// Listens for SIGTERM and SIGINT.
 #[derive(Debug)]
 pub struct ShutdownSignal {
     terminate: Signal,
@@ -12,16 +12,16 @@ pub struct ShutdownSignal {
 }
 
 impl ShutdownSignal {
-    /// Begins to listen; with `watches_stdin` the process ends at once when its standard input closes.
+    /// Installs the signal handlers. With `watches_stdin`, `wait` also exits the process immediately when standard input closes.
     ///
     /// # Errors
-    /// When signals cannot be received.
+    /// Fails if a handler cannot be installed.
     pub fn new(watches_stdin: bool) -> std::io::Result<Self> {
         let terminate = signal(SignalKind::terminate())?;
         Ok(Self { terminate, interrupt: signal(SignalKind::interrupt())?, watches_stdin })
     }
 
-    /// Returns when this process is asked to stop.
+    /// Waits for SIGTERM or SIGINT.
     pub async fn wait(&mut self) {
         tokio::select! {
             _ = self.terminate.recv() => {}

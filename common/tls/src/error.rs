@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-/// Why certificates cannot be used: names the file. Nothing of a key is ever in it.
+/// Why certificates cannot be used. The error names the file and never contains key material.
 #[derive(Debug, thiserror::Error)]
 pub enum TlsError {
     /// A file cannot be read.
@@ -10,23 +10,23 @@ pub enum TlsError {
     Unreadable {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         error: std::io::Error,
     },
-    /// A file has not what it should have.
+    /// A file does not contain the expected PEM item.
     #[error("{} has no {what} in PEM form", path.display())]
     Missing {
         /// The file.
         path: PathBuf,
-        /// What was looked for.
+        /// The kind of item that was expected.
         what: &'static str,
     },
-    /// What the files have does not fit together, or is not accepted.
+    /// The certificates or the key are invalid, or do not match each other.
     #[error("the certificates in {} cannot be used: {reason}", path.display())]
     Unusable {
         /// The directory or file.
         path: PathBuf,
-        /// Why.
+        /// The reason why they were rejected.
         reason: String,
     },
 }

@@ -8,14 +8,14 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::TlsError;
 
-/// The certificate that is shown, followed by those between it and the authority, in PEM form.
+/// The file with this process's certificate, followed by any intermediates, in PEM form.
 pub const CERTIFICATE_FILE: &str = "tls.crt";
-/// Its private key, in PEM form.
+/// The file with the certificate's private key, in PEM form.
 pub const KEY_FILE: &str = "tls.key";
-/// The authorities that are trusted, in PEM form.
+/// The file with the trusted CA certificates, in PEM form.
 pub const AUTHORITY_FILE: &str = "ca.crt";
 
-/// What the files of a directory have, as they were read together.
+/// The raw contents of a certificate directory, read in one pass.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Files {
     dir: PathBuf,
@@ -25,10 +25,10 @@ pub struct Files {
 }
 
 impl Files {
-    /// Reads them.
+    /// Reads the three files in `dir`.
     ///
     /// # Errors
-    /// When one cannot be read.
+    /// Fails if one of them cannot be read.
     pub fn read(dir: &Path) -> Result<Self, TlsError> {
         Ok(Self {
             dir: dir.to_owned(),
@@ -38,49 +38,49 @@ impl Files {
         })
     }
 
-    /// The certificate and those that lead to its authority.
+    /// Parses the certificate chain.
     ///
     /// # Errors
-    /// When there is none.
+    /// Fails if the file is malformed or contains no certificate.
     pub fn chain(&self) -> Result<Vec<CertificateDer<'static>>, TlsError> {
         certificates(&self.certificate, &self.dir.join(CERTIFICATE_FILE))
     }
 
-    /// The private key.
+    /// Parses the private key.
     ///
     /// # Errors
-    /// When there is none.
+    /// Fails if the file contains no private key.
     pub fn key(&self) -> Result<PrivateKeyDer<'static>, TlsError> {
         let missing = |_| TlsError::Missing { path: self.dir.join(KEY_FILE), what: "private key" };
         PrivateKeyDer::from_pem_slice(&self.key).map_err(missing)
     }
 
-    /// The authorities.
+    /// Parses the trusted CA certificates.
     ///
     /// # Errors
-    /// When there is none, or one is damaged.
+    /// Fails if there are none, or one is invalid.
     pub fn authorities(&self) -> Result<RootCertStore, TlsError> {
         roots(&self.authority, &self.dir.join(AUTHORITY_FILE))
     }
 
-    /// Where they are.
+    /// The directory that the files were read from.
     pub fn dir(&self) -> &Path {
         &self.dir
     }
 }
 
-/// The bytes of a file.
+/// Reads a file.
 ///
 /// # Errors
-/// When it cannot be read.
+/// Fails with an error that names the file.
 pub fn read(path: &Path) -> Result<Vec<u8>, TlsError> {
     std::fs::read(path).map_err(|error| TlsError::Unreadable { path: path.to_owned(), error })
 }
 
-/// The authorities in the bytes of the file at `path`.
+/// Parses the CA certificates in `pem`. `path` is used only in errors.
 ///
 /// # Errors
-/// When there is none, or one is damaged.
+/// Fails if there are none, or one is invalid.
 pub fn roots(pem: &[u8], path: &Path) -> Result<RootCertStore, TlsError> {
     let mut roots = RootCertStore::empty();
     for certificate in certificates(pem, path)? {

@@ -7,11 +7,13 @@ use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
-/// How often the files are looked at: they are changed days before the old ones end, and a look reads a few KiB.
+/// How often the files are polled. Rotation happens days before expiry, and a poll reads only a few KiB.
 pub(crate) const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Has files read again by `reload` when they may have changed, at SIGHUP at once; never ends. It is false when they are as
-/// they were, and leaves the old ones in use when the new ones cannot be; `what` and `path` are how the log names them.
+/// Calls `reload` periodically, and immediately on SIGHUP. Never returns.
+///
+/// `reload` must return whether the files changed, and must keep the old contents in use if it fails. `what` and `path` identify
+/// the files in log messages.
 pub async fn keep_fresh<E: Display>(what: &str, path: &Path, reload: impl Fn() -> Result<bool, E>) {
     let mut hangup = signal(SignalKind::hangup()).ok();
     let mut told = String::new();
@@ -29,7 +31,7 @@ pub async fn keep_fresh<E: Display>(what: &str, path: &Path, reload: impl Fn() -
         match reload() {
             Ok(true) => tracing::info!(path = %path.display(), "new {what} are in use"),
             Ok(false) => told.clear(),
-            // Files that are changed one after another do not fit together in between.
+            // Files that are replaced one at a time can mismatch briefly, so keep polling and log each distinct error once.
             Err(error) => {
                 let reason = error.to_string();
                 if reason != told {

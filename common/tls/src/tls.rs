@@ -17,16 +17,16 @@ use crate::TlsError;
 use crate::files::Files;
 use crate::reload::keep_fresh;
 
-/// What certificates are for.
+/// The kind of connection that a set of certificates secures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Use {
-    /// Clients check who serves them, and say who they are in other ways.
+    /// Server-only TLS. Clients verify the server and authenticate themselves by other means.
     Clients,
-    /// Members check each other: whoever connects must show a certificate of an authority that is trusted.
+    /// Mutual TLS between members. Both ends must present a certificate from a trusted CA.
     Peers,
 }
 
-/// Certificates of a directory in use. Cheap to clone: a handle.
+/// The TLS configuration loaded from one certificate directory. Cheap to clone.
 #[derive(Clone)]
 pub struct Tls(Arc<Inner>);
 
@@ -43,19 +43,19 @@ struct Current {
 }
 
 impl Tls {
-    /// Reads the certificates of a directory: `tls.crt`, `tls.key` and `ca.crt`.
+    /// Loads `tls.crt`, `tls.key` and `ca.crt` from `dir`.
     ///
     /// # Errors
-    /// When a file is missing, or they do not fit together.
+    /// Fails if a file is missing or invalid, or the key does not match the certificate.
     pub fn open(dir: &Path, purpose: Use) -> Result<Self, TlsError> {
         let current = Current::new(Files::read(dir)?, purpose)?;
         Ok(Self(Arc::new(Inner { purpose, current: RwLock::new(current) })))
     }
 
-    /// Makes the stream of whoever connected secure.
+    /// Performs the server side of the TLS handshake.
     ///
     /// # Errors
-    /// When the other end does not speak TLS, or shows no certificate where it must.
+    /// Fails if the client does not speak TLS, or does not present a trusted certificate where one is required.
     pub async fn accept<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
@@ -64,10 +64,10 @@ impl Tls {
         TlsAcceptor::from(config).accept(stream).await
     }
 
-    /// Makes a stream to `address`, a host and a port, secure.
+    /// Performs the client side of the TLS handshake with the server at `address` (`host:port`).
     ///
     /// # Errors
-    /// When the other end is not `address` by the word of an authority that is trusted, or does not want this one.
+    /// Fails if the server has no trusted certificate for that host, or rejects the handshake.
     pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         address: &str,
@@ -76,16 +76,16 @@ impl Tls {
         TlsConnector::from(self.client()).connect(server_name(address)?, stream).await
     }
 
-    /// How this process reaches others; another one after a change of the files.
+    /// The current client configuration. A reload replaces it with a new `Arc`.
     #[must_use]
     pub fn client(&self) -> Arc<ClientConfig> {
         self.0.current.read().client.clone()
     }
 
-    /// Reads the files again. False when they are as they were.
+    /// Reloads the files and returns whether they changed.
     ///
     /// # Errors
-    /// When they cannot be used: those from before stay in use.
+    /// Fails if the new files cannot be used. The previous certificates then stay in use.
     pub fn reload(&self) -> Result<bool, TlsError> {
         let dir = self.0.current.read().files.dir().to_owned();
         let files = Files::read(&dir)?;
@@ -97,8 +97,7 @@ impl Tls {
         Ok(true)
     }
 
-    /// Reads the files again whenever they have changed, at SIGHUP at once; never ends. Connections that are open go on
-    /// as they began.
+    /// Reloads the files whenever they change, and immediately on SIGHUP. Never returns. Open connections are not affected.
     pub async fn keep_fresh(self) {
         let dir = self.0.current.read().files.dir().to_owned();
         keep_fresh("certificates", &dir, || self.reload()).await;
@@ -130,7 +129,7 @@ impl Current {
             Use::Peers => client.with_client_auth_cert(files.chain()?, files.key()?).map_err(fails)?,
         };
         if purpose == Use::Peers {
-            // A session that is resumed was checked by the authorities of its time, not by those of now.
+            // Disable resumption: a resumed session would skip verification against the current CAs.
             server.session_storage = Arc::new(NoServerSessionStorage {});
             server.send_tls13_tickets = 0;
             client.resumption = Resumption::disabled();
@@ -143,9 +142,9 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(ring::default_provider())
 }
 
-/// What is spoken with clients, which may be older than this.
+/// Clients may be older software, so TLS 1.2 is allowed as well.
 static CLIENT_VERSIONS: [&SupportedProtocolVersion; 2] = [&version::TLS13, &version::TLS12];
-/// What members speak with each other: they are of one release or the next.
+/// Members are at most one release apart, so TLS 1.3 is enough.
 static PEER_VERSIONS: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
 pub(crate) fn versions(purpose: Use) -> &'static [&'static SupportedProtocolVersion] {
@@ -155,7 +154,7 @@ pub(crate) fn versions(purpose: Use) -> &'static [&'static SupportedProtocolVers
     }
 }
 
-/// The name that the certificate of `address` must have: its host.
+/// The name that the server's certificate must match: the host part of `address`.
 fn server_name(address: &str) -> io::Result<ServerName<'static>> {
     let wrong = || io::Error::new(io::ErrorKind::InvalidInput, format!("{address} is not a host and a port"));
     let (host, _) = address.rsplit_once(':').ok_or_else(wrong)?;

@@ -12,7 +12,7 @@ use crate::files::{AUTHORITY_FILE, read, roots};
 use crate::reload::RELOAD_INTERVAL;
 use crate::tls::{Use, provider, versions};
 
-/// The authorities in a file, whose word is taken for who others are. The file is read again when it changes.
+/// The CA certificates that a client verifies servers against. They come from a file, which is reloaded when it changes.
 #[derive(Debug)]
 pub struct Trust {
     path: Option<PathBuf>,
@@ -21,17 +21,17 @@ pub struct Trust {
 
 #[derive(Debug)]
 struct LoadedRoots {
-    /// What the file had, whether it could be used or not.
+    /// The contents last read from the file, even if they were invalid.
     pem: Vec<u8>,
     at: Instant,
     config: Arc<ClientConfig>,
 }
 
 impl Trust {
-    /// Trusts the authorities in the file at `path`, or, without one, nobody.
+    /// Trusts the CA certificates in the file at `path`. Without a path, no server is trusted.
     ///
     /// # Errors
-    /// When there is no authority in it.
+    /// Fails if the file cannot be read or contains no valid CA certificate.
     pub fn open(path: Option<&Path>) -> Result<Self, TlsError> {
         let pem = path.map(read).transpose()?.unwrap_or_default();
         let config = match path {
@@ -42,8 +42,8 @@ impl Trust {
         Ok(Self { path: path.map(Path::to_owned), loaded })
     }
 
-    /// How others are reached; another one after a change of the file, which is looked at every few seconds at most. What
-    /// cannot be used is told, and those from before stay.
+    /// The current client configuration. Checks the file at most every few seconds, and returns a new `Arc` if it changed. If the
+    /// new contents are invalid, logs a warning and keeps the previous configuration.
     #[must_use]
     pub fn client(&self) -> Arc<ClientConfig> {
         let mut loaded = self.loaded.lock();
@@ -51,7 +51,7 @@ impl Trust {
             && loaded.at.elapsed() >= RELOAD_INTERVAL
         {
             loaded.at = Instant::now();
-            // One that is being replaced may not be there.
+            // The file may be briefly missing while it is being replaced.
             if let Some(pem) = read(path).ok().filter(|pem| *pem != loaded.pem) {
                 match roots(&pem, path).and_then(|roots| trusting(roots, path)) {
                     Ok(config) => {
@@ -69,11 +69,11 @@ impl Trust {
     }
 }
 
-/// How to reach servers that are not Holdfast's: those known to an authority in the file at `path`, or, without one, to any
-/// that this machine trusts.
+/// Builds a client configuration for third-party servers. It trusts the CA certificates in the file at `path`, or the system
+/// trust store if there is no path.
 ///
 /// # Errors
-/// When there is no authority in the file.
+/// Fails if the file cannot be read or contains no valid CA certificate.
 pub fn trusting_strangers(path: Option<&Path>) -> Result<ClientConfig, TlsError> {
     if let Some(path) = path {
         return trusting(roots(&read(path)?, path)?, path);

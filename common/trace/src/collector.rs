@@ -15,27 +15,27 @@ use opentelemetry_sdk::trace::{SpanData, SpanExporter as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-/// Spans that may wait to be sent: some megabytes.
+/// The capacity of the export queue, which amounts to a few megabytes.
 pub const MAX_QUEUED_SPANS: usize = 10_000;
 
-/// Most spans that are sent together.
+/// The maximum number of spans in one export request.
 const MAX_BATCH: usize = 500;
 
-/// How long spans are gathered before they are sent.
+/// How long spans are batched before they are exported.
 const BATCH_DELAY: Duration = Duration::from_secs(1);
 
-/// How long the collector may take to answer.
+/// How long the collector may take to respond.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What the task is told.
+/// A message to the export task.
 pub enum Item {
-    /// A span has ended.
+    /// A finished span.
     Span(Box<SpanData>),
-    /// Everything before this is to be sent now; then it is dropped.
+    /// Exports all earlier spans now. The sender is dropped afterwards to signal completion.
     Flush(oneshot::Sender<()>),
 }
 
-/// What sends spans to a collector.
+/// Builds an OTLP/HTTP exporter for the collector at `endpoint`.
 pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Result<SpanExporter, String> {
     let trusted = trusting_strangers(None).map_err(|error| error.to_string())?;
     let client =
@@ -51,7 +51,7 @@ pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Resul
     Ok(exporter)
 }
 
-/// Sends what comes, until nobody can make spans any more.
+/// Exports batches until every tracer and span has been dropped.
 pub async fn send(exporter: SpanExporter, mut items: mpsc::Receiver<Item>) {
     let mut is_failing = false;
     while let Some(first) = items.recv().await {
@@ -85,7 +85,7 @@ async fn collect_batch(
     (batch, None)
 }
 
-/// The HTTP client that all else here has, too.
+/// Adapts `reqwest`, which the rest of Holdfast already uses, to the exporter's client trait.
 #[derive(Debug)]
 struct Http(reqwest::Client);
 

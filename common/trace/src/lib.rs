@@ -27,16 +27,16 @@ pub use opentelemetry::trace::SpanKind;
 
 use collector::Item;
 
-/// Makes spans, and has them sent to a collector; makes none when there is no collector. Cheap to clone: a handle.
+/// Creates spans and queues them for export. Without a collector, all spans are no-ops. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Tracer(Option<mpsc::Sender<Item>>);
 
 impl Tracer {
-    /// Sends the spans of a process of `service` to the collector at `endpoint`, such as `http://127.0.0.1:4318`, by a task of
-    /// this runtime.
+    /// Spawns a task on the current runtime that exports the spans of `service` to the collector at `endpoint`, such as
+    /// `http://127.0.0.1:4318`. Tracing is disabled if `endpoint` is `None`.
     ///
     /// # Errors
-    /// When that is no address, in words.
+    /// Fails if the exporter cannot be built, for example because `endpoint` is not a valid URL.
     pub fn start(endpoint: Option<&str>, service: &'static str, instance: String) -> Result<Self, String> {
         let Some(endpoint) = endpoint else { return Ok(Self(None)) };
         let exporter = collector::connect(endpoint, service, instance);
@@ -46,23 +46,23 @@ impl Tracer {
         Ok(Self(Some(items)))
     }
 
-    /// Whether there is a collector.
+    /// Whether a collector is configured.
     #[must_use]
     pub const fn is_on(&self) -> bool {
         self.0.is_some()
     }
 
-    /// The first span about an order, which the others are within.
+    /// Starts the root span of an order's trace.
     pub fn begin(&self, order: Uuid, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
         self.span(root_context(order), SpanId::INVALID, kind, name.into())
     }
 
-    /// A further span about an order.
+    /// Starts a child of an order's root span.
     pub fn about(&self, order: Uuid, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
         self.inside(&root_context(order), kind, name.into())
     }
 
-    /// A span within that of whoever sent these headers; none when that one makes no trace.
+    /// Starts a child of the span in the caller's `traceparent` header. The span is a no-op unless the caller's trace is sampled.
     pub fn within(&self, caller: &HeaderMap, kind: SpanKind, name: impl Into<Cow<'static, str>>) -> Span {
         match caller_context(caller) {
             Some(sender) if self.is_on() => self.inside(&sender, kind, name.into()),
@@ -97,29 +97,29 @@ impl Tracer {
         Span(Some(Box::new(ActiveSpan { data, items: items.clone() })))
     }
 
-    /// Waits until the collector has all spans that have ended, or `patience` is over: before a process ends.
+    /// Waits up to `max_wait` for all finished spans to be exported. Call this before the process exits.
     pub async fn flush(&self, max_wait: Duration) {
         let Some(items) = &self.0 else { return };
         let (done, sent) = oneshot::channel();
         let flushed = async {
             if items.send(Item::Flush(done)).await.is_ok() {
-                // It is dropped when they are sent.
+                // The export task drops the sender once the spans are sent.
                 let _ = sent.await;
             }
         };
-        // What the collector does not take in time is lost, as it says itself.
+        // Spans that are not exported in time are lost.
         let _ = timeout(max_wait, flushed).await;
     }
 }
 
-/// The first span about an order: everybody knows it who knows the order.
+/// The context of an order's root span. It is derived from the order id alone, so every process can compute it.
 fn root_context(order: Uuid) -> SpanContext {
     let (_, id) = order.as_u64_pair();
     let trace = TraceId::from(order.as_u128());
     SpanContext::new(trace, SpanId::from(id), TraceFlags::SAMPLED, true, TraceState::default())
 }
 
-/// The span that a request was sent within, when it is recorded.
+/// The caller's span context from the `traceparent` header, if it is valid and sampled.
 fn caller_context(headers: &HeaderMap) -> Option<SpanContext> {
     headers.get(TRACEPARENT)?;
     let context = TraceContextPropagator::new().extract(&HeaderExtractor(headers));
@@ -127,7 +127,7 @@ fn caller_context(headers: &HeaderMap) -> Option<SpanContext> {
     (sender.is_valid() && sender.is_sampled()).then_some(sender)
 }
 
-/// A piece of work: it lasts until it is dropped. The default is none, which costs nothing.
+/// A span, which ends when it is dropped. The default is a no-op span that costs nothing.
 #[derive(Default)]
 pub struct Span(Option<Box<ActiveSpan>>);
 
@@ -137,7 +137,7 @@ struct ActiveSpan {
 }
 
 impl Span {
-    /// Says that it began earlier than it was made.
+    /// Backdates the start of the span.
     #[must_use]
     pub fn since(mut self, start: SystemTime) -> Self {
         if let Some(active) = &mut self.0 {
@@ -146,7 +146,7 @@ impl Span {
         self
     }
 
-    /// Says that whoever sent these headers has caused it, in a trace of its own.
+    /// Links this span to the caller's span in `headers`, which belongs to a different trace.
     #[must_use]
     pub fn caused_by(mut self, headers: &HeaderMap) -> Self {
         if let Some(active) = &mut self.0
@@ -157,14 +157,14 @@ impl Span {
         self
     }
 
-    /// Notes something about it.
+    /// Adds an attribute.
     pub fn note(&mut self, name: &'static str, value: impl Into<Value>) {
         if let Some(active) = &mut self.0 {
             active.data.attributes.push(KeyValue::new(name, value));
         }
     }
 
-    /// Notes the status that a request was answered with.
+    /// Records the HTTP response status. A status of 500 or above marks the span as failed.
     pub fn answered(&mut self, status: u16) {
         self.note("http.response.status_code", i64::from(status));
         if status >= 500 {
@@ -172,14 +172,14 @@ impl Span {
         }
     }
 
-    /// Says that it came to nothing.
+    /// Marks the span as failed.
     pub fn fail(&mut self, why: &str) {
         if let Some(active) = &mut self.0 {
             active.data.status = Status::error(why.to_owned());
         }
     }
 
-    /// What requests say that are sent within it, as the value of [`TRACEPARENT`]; none when there is no span.
+    /// The [`TRACEPARENT`] header value for requests sent within this span, or `None` for a no-op span.
     #[must_use]
     pub fn traceparent(&self) -> Option<HeaderValue> {
         let own = &self.0.as_ref()?.data.span_context;
@@ -192,7 +192,7 @@ impl Drop for Span {
         if let Some(active) = self.0.take() {
             let ActiveSpan { mut data, items } = *active;
             data.end_time = SystemTime::now();
-            // There is no room while the collector does not keep up: then it is lost.
+            // If the queue is full because the collector is not keeping up, the span is dropped.
             let _ = items.try_send(Item::Span(Box::new(data)));
         }
     }

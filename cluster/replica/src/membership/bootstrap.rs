@@ -1,8 +1,8 @@
-//! How a member without a cluster comes to one: it founds a new one with the peers that it was told, or asks to be let
-//! into one that is there.
+//! Gets an empty member into a cluster, by bootstrapping a new one with the configured peers or by joining an existing one.
+//! Start-up spawns `bootstrap_or_join`.
 //!
-//! A new cluster comes to be only when every listed peer has answered that it is empty. So members that were wiped
-//! never found a second cluster beside one that survived: the survivor answers that it is not empty.
+//! A cluster is bootstrapped only after every listed peer has reported that it is empty. Wiped members therefore never form a
+//! second cluster beside a surviving one, because the survivor reports that it is not empty.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,27 +18,27 @@ use crate::transport::message::{PeerResponse, ProbeAnswer};
 use crate::transport::peer_client::{CallError, Peers};
 use crate::types::{ClusterId, Member, NodeId, Options, Peer, Types};
 
-/// Between two rounds of asking.
+/// The pause between rounds of probes or join requests.
 const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// How long one peer may take to answer.
+/// How long one peer may take to respond.
 const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What the listed peers answered.
+/// The result of probing all initial members once.
 enum ProbeOutcome {
-    /// All are empty: these are they.
+    /// Every initial member is empty. Holds all of them, including this one.
     AllEmpty(BTreeMap<NodeId, Peer>),
-    /// Some have not answered, or a cluster is there that knows this member: ask again.
+    /// Probe again: a peer has not responded, or already belongs to a cluster that includes this member.
     Wait(String),
-    /// There will never be a cluster this way; why, in one line.
+    /// Bootstrap can never succeed, for the given reason.
     Fatal(String),
 }
 
-/// Asks the listed peers until all are empty; returns them. None when this member has been taken into a cluster
-/// meanwhile, as `taken` tells.
+/// Probes the initial members until all are empty, and returns them if this member is first in the list. Returns `None` once
+/// `taken` reports that this member has been added to a cluster.
 ///
 /// # Errors
-/// When no cluster can come to be this way, in one line.
+/// Returns the reason if bootstrap can never succeed.
 pub async fn await_initial_members<H: Host>(
     peers: &Peers<H>,
     founders: &[Member],
@@ -49,7 +49,7 @@ pub async fn await_initial_members<H: Host>(
     while !taken() {
         match probe_all(peers, founders).await {
             ProbeOutcome::AllEmpty(members) if is_founder => return Ok(Some(members)),
-            // The first of the list will found the cluster, and tell.
+            // The first member in the list bootstraps the cluster and then contacts this one.
             ProbeOutcome::AllEmpty(_) => {}
             ProbeOutcome::Fatal(why) => return Err(why),
             ProbeOutcome::Wait(why) => {
@@ -86,7 +86,7 @@ async fn probe_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> ProbeOutco
     if waiting.is_empty() { ProbeOutcome::AllEmpty(members) } else { ProbeOutcome::Wait(waiting.join("; ")) }
 }
 
-/// Whether the peer is empty; an error when this member can never be part of a cluster with it.
+/// Returns whether the peer is empty, or an error if this member can never share a cluster with it.
 fn check_peer_is_empty(
     me: &Member,
     incarnation: u128,
@@ -111,7 +111,7 @@ fn check_peer_is_empty(
         return Ok(true);
     };
     match answer.membership.as_ref().map(|membership| membership.peers.get(&me.id)) {
-        // The founder has written down the new cluster, and this member is about to hear of it.
+        // The bootstrapping member has persisted the cluster id and is about to replicate the membership.
         None => Ok(false),
         Some(Some(known)) if known.incarnation == incarnation => Ok(false),
         Some(Some(_)) => Err(wiped(me.id, cluster)),
@@ -129,10 +129,10 @@ fn wiped(id: NodeId, cluster: ClusterId) -> String {
     )
 }
 
-/// Writes the first entry of a new cluster: who is in it.
+/// Writes the first log entry of a new cluster, which holds its membership.
 ///
 /// # Errors
-/// What the consensus library says, in one line.
+/// Returns openraft's error as one line.
 pub async fn initialize_cluster<H: Host>(
     raft: &Raft<Types<H>, Machine<H>>,
     members: BTreeMap<NodeId, Peer>,
@@ -140,10 +140,10 @@ pub async fn initialize_cluster<H: Host>(
     raft.initialize(members).await.map_err(|error| format!("cannot bootstrap the cluster: {error}"))
 }
 
-/// Asks for admission until this member is a voter.
+/// Sends join requests until this member is a voter.
 ///
 /// # Errors
-/// When it will never be let in, in one line.
+/// Fails if this member's id is or was used by another member.
 pub async fn join<H: Host>(
     peers: &Peers<H>,
     addresses: &[String],
@@ -178,14 +178,14 @@ pub async fn join<H: Host>(
             tracing::info!(reason = %why, "asking to join");
             said = why;
         }
-        // The leader is asked first next time, and the given addresses stay as a way back when it changes.
+        // Try the leader first next time. Keep the configured addresses as a fallback in case the leader changes.
         candidates = leader.into_iter().chain(addresses.iter().cloned()).collect();
         H::Runtime::sleep(RETRY_INTERVAL).await;
     }
     Ok(())
 }
 
-/// Founds or joins a cluster when this member has none.
+/// Bootstraps or joins a cluster if this member has none. Stops the replica if that can never succeed.
 pub async fn bootstrap_or_join<H: Host>(node: Arc<RaftNode<H>>, options: Options, random: Random) {
     let outcome = if options.join.is_empty() {
         bootstrap_with_peers(&node, &options, &random).await

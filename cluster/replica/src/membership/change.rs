@@ -1,4 +1,5 @@
-//! Changes of who is in the cluster, of who leads it, and of the version of its rules. Only the leader makes them.
+//! Membership changes, leadership transfer and model version upgrades, behind the admin methods of `Replica`. All of them must
+//! run on the leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,14 +15,14 @@ use crate::transport::PROBE_TIMEOUT;
 use crate::transport::message::{PeerResponse, Refused};
 use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
 
-/// Between two looks at whether a change has come about.
+/// How often to check whether a change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Another member leads within so many leases, or none can: the voters wait for one of them, and then for as long at most
-/// before each of their elections.
+/// How many lease periods a leadership transfer may take. Voters wait out one lease, and then at most one more before each
+/// election, so a transfer that takes longer is not going to succeed.
 const TRANSFER_LEASES: u32 = 4;
 
-/// Admits an empty member that waits at `member.peer`.
+/// Adds the empty member that is listening at `member.peer`.
 pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
     check_leading(node)?;
     let answer =
@@ -56,7 +57,7 @@ pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Re
     }
 }
 
-/// Makes a learner a voter.
+/// Promotes a learner to voter.
 pub async fn promote<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), AdminError> {
     check_leading(node)?;
     if node.peers.peer(id).is_none() {
@@ -68,7 +69,7 @@ pub async fn promote<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admi
     change(node, ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await
 }
 
-/// Takes a member out: its vote first, then the rest of it.
+/// Removes a voter or a learner from the cluster.
 pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), AdminError> {
     check_leading(node)?;
     if node.peers.peer(id).is_none() {
@@ -80,7 +81,8 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
         if voters == 1 {
             return Err(AdminError::Invalid("the last voter cannot be removed".to_owned()));
         }
-        // A leader that goes hands over first: its place is filled before it is empty.
+        // The leader transfers leadership before it is removed, so that the cluster is not left without one. The caller retries
+        // on the new leader.
         if node.peers.me().member.id == id {
             transfer(node, None).await?;
             return Err(not_leading(node));
@@ -90,7 +92,8 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
     change(node, ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
 }
 
-/// Whether the others do without what the ledger of a member has. One that does not answer has nothing to give.
+/// Fails if another member has a ledger gap that the leaving member might be needed to fill. An unreachable member cannot fill a
+/// gap, so it may always be removed.
 async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(), AdminError> {
     let (peers, ledger) = (&node.peers, &node.state.ledger);
     let me = peers.me().member.id;
@@ -118,7 +121,7 @@ async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(
     )))
 }
 
-/// Hands leadership on and waits until another member leads.
+/// Transfers leadership and waits until another member is the leader.
 pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result<(), AdminError> {
     check_leading(node)?;
     let me = node.peers.me().member.id;
@@ -133,11 +136,11 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
             AdminError::Invalid("there is no other voter to transfer leadership to".to_owned())
         })?,
     };
-    // Whoever begins to hand over leads no more: not for an election that nobody can win.
+    // A leader gives up leading as soon as a transfer starts, so do not start one without a quorum to elect the successor.
     let lease = Duration::from_millis(node.raft.config().election_timeout_max);
     let asked = Moment::<H>::now();
     while !has_recent_quorum(node, lease) {
-        // It may have stood still itself, and not have heard them yet.
+        // Wait for one lease first: this process may have been paused and not have seen the latest acknowledgements yet.
         if asked.elapsed() > lease {
             return Err(AdminError::NoLeader);
         }
@@ -153,7 +156,7 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
         for _ in 0..10 {
             let leader = node.raft.metrics().borrow_watched().current_leader;
             match leader.filter(|&leader| leader != me) {
-                // Somebody else may have come first: then the one who leads now hands over.
+                // A different member won the election. The caller retries the transfer on that leader.
                 Some(leader) if wanted.is_some_and(|wanted| wanted != leader) => {
                     return Err(not_leading(node));
                 }
@@ -166,13 +169,13 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     Err(AdminError::OutcomeUnknown)
 }
 
-/// Whether a majority of the voters has answered this leader within the last `lease`, or it is new and has asked nobody yet.
+/// Whether a quorum has acknowledged this leader within `lease`. Also true for a new leader with no acknowledgement yet.
 fn has_recent_quorum<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
     let answered = node.raft.metrics().borrow_watched().last_quorum_acked;
     answered.is_none_or(|at| at.elapsed() <= lease)
 }
 
-/// Raises the version of the rules to `to`, or to the highest that this member knows, once every member says that it knows it.
+/// Raises the model version to `to`, or by default to the highest that this member supports, if every member supports it.
 pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -> Result<(), AdminError> {
     let to = to.unwrap_or(MODEL_VERSION);
     loop {
@@ -189,7 +192,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
         let request = Request { command: Command::RaiseModelVersion { to }, key: None, actor: None };
         match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
             Ok(_) => continue,
-            // Repeated, unless it has come about.
+            // Retry. The next iteration returns early if the command was applied after all.
             Err(SubmitError::Overloaded { .. } | SubmitError::OutcomeUnknown) => {}
             Err(SubmitError::NotLeader { leader }) => return Err(AdminError::NotLeader { leader }),
             Err(SubmitError::NoLeader) => return Err(AdminError::NoLeader),
@@ -199,7 +202,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
     }
 }
 
-/// Whether every member knows the rules of a version: one that does not would decide otherwise, or stop.
+/// Checks that every member supports model version `version`. One that does not would diverge or stop.
 async fn check_all_support<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
     let peers = &node.peers;
     let knows = |known: u32| format!("supports model versions up to {known}");

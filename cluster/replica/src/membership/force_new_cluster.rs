@@ -1,7 +1,8 @@
-//! What a person decides when a majority is lost for good: one survivor becomes a cluster of its own.
+//! Disaster recovery after permanent quorum loss: turns one survivor into a single-member cluster. An operator invokes it through
+//! `recover_alone`.
 //!
-//! Everything that its log holds is taken as committed, since nobody is left who could say otherwise. The new cluster
-//! has a new id, so that the feed has a new epoch, and so that members of the old one are refused.
+//! Every entry in the survivor's log is treated as committed, since no other member is left to contradict it. The new cluster
+//! gets a new id, so the feed gets a new epoch and members of the old cluster are rejected.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +16,11 @@ use crate::storage::log::Log;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer, StartError};
 
-/// Rewrites the files of a stopped member so that it starts as the only member of cluster `new_id`.
+/// Rewrites the files of a stopped member so that it starts as the only member of cluster `new_id`. Returns a summary for the
+/// operator.
 ///
 /// # Errors
-/// When the files do not allow it, in one line.
+/// Fails if the files cannot be read or written, or hold nothing to recover.
 pub fn force_single_member<H: Host>(
     disk: &H::Disk,
     ledger_dir: &std::path::Path,
@@ -50,7 +52,7 @@ pub fn force_single_member<H: Host>(
     let Some(last) = last else {
         return Err(StartError("this member has applied nothing: there is nothing to recover".to_owned()));
     };
-    // Of entries that the log has lost there may be movements, whose sequences others will have.
+    // The ledger may hold movements from entries that the log has lost. New movements will reuse their sequence numbers.
     ledger.drop_after(inventory.last_seq()).map_err(|error| StartError(error.to_string()))?;
     ledger.flush().map_err(|error| StartError(error.to_string()))?;
     let peer = Peer { member: me.clone(), incarnation: identity.incarnation() };
@@ -61,12 +63,12 @@ pub fn force_single_member<H: Host>(
     };
     let frozen = inventory.freeze();
     let head = SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
-    // In this order, so that a crash in between leaves a member that can be recovered again, and none that leads by itself
-    // under the old id.
+    // The cluster id changes first. A crash between these steps then leaves a member that can be recovered again, never one that
+    // leads alone under the old id.
     identity.refound(ClusterId(new_id)).map_err(fail)?;
     snapshots.write(head, &frozen).map_err(fail)?;
     log.forget_entries().map_err(fail)?;
-    // What it may have lost is lost for good now, and nobody is left to catch up with.
+    // Any entries lost to corruption are now gone for good, since there is no peer to catch up from.
     log.clear_suspect().map_err(fail)?;
     let lost = match (&aside, ledger.gap()) {
         (None, None) => String::new(),
@@ -86,7 +88,7 @@ pub fn force_single_member<H: Host>(
     ))
 }
 
-/// Applies what the log holds beyond the snapshot; returns how many entries.
+/// Applies the log entries after the snapshot and returns how many there were.
 fn replay<H: Host>(
     log: &Log<H>,
     ledger: &Ledger,

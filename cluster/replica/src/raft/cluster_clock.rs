@@ -1,8 +1,9 @@
-//! Cluster time as one member reads it: the last stamp that it saw, and its own steady clock since then.
+//! A member's view of cluster time: the last log timestamp (stamp) that it applied, plus the monotonic time since then. The
+//! proposer stamps entries from this clock, and the state machine feeds applied stamps back into it.
 //!
-//! Members see a stamp at different times, so their clocks differ by that. Each follows the stamps of whoever leads, also
-//! back: if it kept its own reading where that is ahead, time would leap by the difference once it leads, and end holds
-//! that are not over. Only its own stamps change nothing, since they come back later than they were made.
+//! Members apply a stamp at different moments, so their clocks differ slightly. Each follows the current leader's stamps, even
+//! backwards. A member that kept a reading ahead of the leader's would make time jump when it became leader, and holds would
+//! expire early. A member's own stamps do not set its clock back, since they are always applied later than they were issued.
 
 use std::time::Duration;
 
@@ -12,7 +13,7 @@ use parking_lot::Mutex;
 
 use crate::transport::message::ClockReading;
 
-/// Reads cluster time. No wall clock takes part, so no jump of one moves it.
+/// The source of cluster time. It never reads the wall clock, so wall clock jumps do not affect it.
 pub struct Clock<I> {
     state: Mutex<ClockState<I>>,
 }
@@ -27,14 +28,14 @@ struct ClockState<I> {
 }
 
 impl<I: Instant> Clock<I> {
-    /// A clock that stands at `stamp` now. Time in which this process did not run does not count.
+    /// Creates a clock that reads `stamp` now. Time during which this process was not running does not count.
     pub fn starting_at(stamp: ClusterTime) -> Self {
         Self {
             state: Mutex::new(ClockState { stamp, at: I::now(), latest_stamp: stamp, has_stamped: false }),
         }
     }
 
-    /// Cluster time now.
+    /// The current cluster time.
     pub fn now(&self) -> ClusterTime {
         let state = self.state.lock();
         reading(&state)
@@ -65,8 +66,8 @@ impl<I: Instant> Clock<I> {
         is_comparable
     }
 
-    /// Takes note of a stamp of the log; `is_own` when this clock gave it. One that is older than another seen before changes
-    /// nothing.
+    /// Updates the clock from an applied stamp. `is_own` means that this clock issued it. A stamp that is older than one applied
+    /// before has no effect.
     pub fn observe(&self, stamp: ClusterTime, is_own: bool) {
         let mut state = self.state.lock();
         if (!is_own && stamp >= state.latest_stamp) || stamp > reading(&state) {
@@ -80,7 +81,7 @@ impl<I: Instant> Clock<I> {
         self.now().plus(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
     }
 
-    /// How long it is until `deadline`; zero when it has come.
+    /// The time left until `deadline`, or zero if it has passed.
     pub fn until(&self, deadline: ClusterTime) -> Duration {
         Duration::from_millis(deadline.since(self.now()))
     }

@@ -12,7 +12,8 @@ use crate::host::disk::Disk as _;
 /// How often an idle task checks for work.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Takes a snapshot when the log since the last one has outgrown it, and cuts the log behind the older of the two.
+/// Runs log compaction. Takes a snapshot when the log written since the last one is larger than both that snapshot and
+/// `min_log_bytes`, and purges the log up to the older of the two retained snapshots.
 pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64) {
     while node.stop.reason().is_none() {
         H::Runtime::sleep(POLL_INTERVAL).await;
@@ -31,7 +32,7 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
     }
 }
 
-/// Drops what was trimmed from the ledger, for as long as that can be done.
+/// Deletes trimmed ledger blocks from disk. Gives up at the first error.
 pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
     while node.stop.reason().is_none() {
         let ledger = node.state.ledger.clone();

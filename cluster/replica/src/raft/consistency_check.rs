@@ -1,7 +1,8 @@
-//! Compares this member's state with the others', on a schedule. Members at one entry must have one digest: one that differs
-//! from a majority takes itself out and says so, and where no majority agrees all stop, since nobody knows who is right.
+//! A background task that periodically compares this member's state digest with the other voters'. Members must have the same
+//! digest at the same log index. One that differs from a majority stops itself and reports why. If no majority agrees, all
+//! members stop, because the correct state is unknown.
 //!
-//! It sees what nothing else can: a bit that turned in memory, and a rule that two members followed in two ways.
+//! This detects faults that nothing else can: a bit flip in memory, or a non-deterministic rule in the model.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,23 +13,23 @@ use crate::host::Host;
 use crate::raft::RaftNode;
 use crate::types::NodeId;
 
-/// How long a peer may take to answer.
+/// How long a peer may take to respond.
 const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What a comparison comes to.
+/// The result of comparing digests at one log index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
-    /// Nothing speaks against this member.
+    /// This member agrees with a majority, or with every voter that responded.
     Consistent,
-    /// Some differ, and those who could tell who is right have not answered.
+    /// Some digests differ, and too few voters have responded to establish a majority.
     Undecided,
-    /// A majority has another state.
+    /// A majority agrees on a different digest.
     Minority,
-    /// All have answered, and no majority has one state.
+    /// Every voter has responded, and no digest has a majority.
     NoMajority,
 }
 
-/// `mine` counts among the voters' digests when this member is a voter.
+/// Compares `mine` with the other voters' digests. `mine` counts towards a majority only if this member is a voter.
 fn classify(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
     let voters = others.len() + usize::from(is_voter);
     let known = || others.iter().copied().flatten().chain(is_voter.then_some(mine));
@@ -44,8 +45,8 @@ fn classify(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
     }
 }
 
-/// Compares for as long as the member runs: in each round the entry that was the last one in the round before, which the
-/// others have applied by now.
+/// Runs until the member stops. Each round checks the index that was last applied in the previous round, which the other members
+/// should have applied by now.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
     let mut last = None;
     while node.stop.reason().is_none() {
@@ -54,11 +55,11 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
             && let Some((verdict, reason)) = compare(&node, index).await
         {
             if verdict == Verdict::NoMajority {
-                // The others find that out by this member's answers as well.
+                // Keep serving digests for a while, so that the other members reach the same verdict.
                 H::Runtime::sleep(every * 2 + RPC_TIMEOUT).await;
             }
             node.stop.halt(reason);
-            // Its own tasks do not fail by being asked to stop.
+            // This only waits for openraft's tasks to exit, so there is no failure to handle.
             let _ = node.raft.shutdown().await;
             return;
         }
@@ -66,7 +67,7 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
     }
 }
 
-/// Why this member must stop, as judged and in words; none when it need not.
+/// Compares digests at `index`. Returns the verdict and a message if this member must stop.
 async fn compare<H: Host>(node: &RaftNode<H>, index: u64) -> Option<(Verdict, String)> {
     let mine = node.state.digest_at(index)?;
     let voters: Vec<NodeId> =

@@ -1,8 +1,8 @@
-//! How a ledger that lacks movements is made whole: it asks the other members for them, and gives up what none of them
-//! has.
+//! A background task that fills gaps in the ledger by fetching the missing movements from peers. Movements that no member has are
+//! declared lost.
 //!
-//! Nothing waits for this but those who ask for what is missing. Snapshots go on meanwhile, and the log is cut: what is
-//! missing was never in this member's log, or was cut from it before.
+//! Only reads of the missing range depend on the repair. Snapshots and log compaction continue meanwhile, because the missing
+//! movements were never in this member's log or have already been purged from it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,20 +14,20 @@ use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::RaftNode;
 
-/// Between two looks at whether something is missing that can be had.
+/// How often to check for a gap, and to retry one that could not be filled.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// What came of asking all other members for what is missing.
+/// The result of requesting the missing movements from all peers.
 enum FetchOutcome {
-    /// Less is missing than before.
+    /// At least part of the gap was filled.
     Filled,
-    /// All have answered, and none has the next movement; the first after it that one of them has.
+    /// Every peer responded and none has the next movement. Holds the first later movement that some peer has.
     NoPeerHasIt(Option<Seq>),
-    /// Who does not have it and who may, in words.
+    /// A peer that may have the movements could not supply them. Holds the errors.
     RetryLater(String),
 }
 
-/// Fills what is missing for as long as the member runs.
+/// Repairs gaps until the member stops.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     let mut said = String::new();
     while node.stop.reason().is_none() {
@@ -53,7 +53,8 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     }
 }
 
-/// A member that cannot be reached may have what no other has, so nothing is given up before all have answered.
+/// Fetches the start of the gap from the first peer that has it. An unreachable peer may hold the only copy, so nothing is
+/// declared lost until every peer has responded.
 async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> FetchOutcome {
     let (mut next, mut open) = (None::<Seq>, Vec::new());
     for peer in node.peers.others() {
@@ -79,7 +80,7 @@ async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) ->
     if open.is_empty() { FetchOutcome::NoPeerHasIt(next) } else { FetchOutcome::RetryLater(open.join("; ")) }
 }
 
-/// Gives up what no member has; says why, when that cannot be done.
+/// Declares the movements before `next` lost, or the whole gap if `next` is `None`. Returns the error message on failure.
 async fn give_up<H: Host>(node: &RaftNode<H>, next: Option<Seq>) -> Option<String> {
     let ledger = node.state.ledger.clone();
     match node.files.disk.run(move || ledger.give_up(next)).await {

@@ -19,7 +19,7 @@ use crate::storage::applied_state::State;
 use crate::transport::peer_client::Peers;
 use crate::types::{Member, ReadError, Stop, SubmitError, Submitted, Types};
 
-/// Between two looks at whether a leader is there, or fit to take commands.
+/// How often to retry while there is no leader, or the leader cannot accept commands yet.
 pub const LEADER_POLL: Duration = Duration::from_millis(10);
 
 pub struct RaftNode<H: Host> {
@@ -34,7 +34,7 @@ pub struct RaftNode<H: Host> {
     pub files: Files<H>,
 }
 
-/// Who leads, as far as this member knows.
+/// The current leader, as far as this member knows.
 enum Leader {
     Me,
     Other(Member),

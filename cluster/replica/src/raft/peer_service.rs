@@ -1,4 +1,5 @@
-//! What this member does when a peer asks: checks who asks, and hands it to the consensus library.
+//! The server side of peer RPCs, behind `Replica::answer_peer`. It validates the sender's identity, then passes the request to
+//! openraft or serves it from local state.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -29,13 +30,13 @@ use crate::types::{
     Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
 };
 
-/// How much of the ledger travels in one answer, in bytes.
+/// The size limit for the ledger blocks in one response.
 const LEDGER_RESPONSE_BYTES: usize = 4 << 20;
 
 /// A learner that is at most this many entries behind the leader may become a voter.
 const CAUGHT_UP_ENTRIES: u64 = 100;
 
-/// Answers peers. Cheap to clone: a handle.
+/// Serves peer RPCs. Cheap to clone.
 pub struct Service<H: Host>(Arc<Inner<H>>);
 
 impl<H: Host> Clone for Service<H> {
@@ -44,46 +45,37 @@ impl<H: Host> Clone for Service<H> {
     }
 }
 
-/// What the service works with.
+/// The shared state of the service.
 pub struct Inner<H: Host> {
-    /// The consensus library's handle.
     pub raft: Raft<Types<H>, Machine<H>>,
-    /// This member.
     pub me: Peer,
-    /// Its identity file.
     pub identity: Arc<Identity<H::Disk>>,
-    /// The members that it was told to found a cluster with.
+    /// The initial members that this member was configured to bootstrap with.
     pub founders: Vec<Member>,
-    /// What was applied.
     pub state: Arc<State>,
-    /// Cluster time.
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
-    /// Up-to-date reads.
+    /// Supplies the read index for followers' linearizable reads.
     pub reads: Arc<ReadRounds<H>>,
-    /// Snapshot files.
     pub snapshots: Arc<Snapshots<H::Disk>>,
-    /// The data directory.
     pub disk: H::Disk,
-    /// Set while a part of the log is lost and not yet made good: no vote is given then.
+    /// Set while this member has lost part of its log and has not caught up. It does not vote during that time.
     pub suspect: Arc<AtomicBool>,
-    /// Whether, and why, this member has stopped.
     pub stop: Arc<Stop>,
-    /// How long the next part of a snapshot is waited for.
+    /// How long to wait for the next part of a snapshot before discarding it.
     pub snapshot_part_timeout: Duration,
     /// The snapshot that is being received.
     pub incoming: Mutex<Option<IncomingSnapshot<H>>>,
 }
 
-/// A snapshot that is being received, and when its last part came.
+/// A partially received snapshot, and when its latest part arrived.
 type IncomingSnapshot<H> = (Incoming<<H as Host>::Disk>, InstantOf<Types<H>>);
 
 impl<H: Host> Service<H> {
-    /// The service of a member.
     pub fn new(inner: Inner<H>) -> Self {
         Self(Arc::new(inner))
     }
 
-    /// The answer to one message.
+    /// Handles one encoded request and returns the encoded response.
     pub async fn answer(self, message: Bytes) -> Bytes {
         let answer = match codec::decode::<Envelope>(&message) {
             Ok(envelope) => self.handle(envelope).await.unwrap_or_else(PeerResponse::Refused),
@@ -125,7 +117,7 @@ impl<H: Host> Service<H> {
     }
 
     async fn ledger_blocks(&self, after: Seq, upto: Seq) -> Result<PeerResponse, Refused> {
-        // Looked at first: what is not in the ledger then will not come from the log any more.
+        // Read before the ledger, so that a movement up to `applied` that the ledger lacks is truly missing, not just unapplied.
         let applied = self.0.state.applied_seq();
         let ledger = self.0.state.ledger.clone();
         let read = move || ledger.blocks(after, upto, LEDGER_RESPONSE_BYTES);
@@ -147,8 +139,8 @@ impl<H: Host> Service<H> {
         }
     }
 
-    /// Whether the sender may ask this of this member. A member without a cluster takes on that of the first peer
-    /// that knows it by its number and its directory.
+    /// Checks the member ids, incarnations and cluster id of a request. A member without a cluster adopts the cluster of the
+    /// first peer that addresses it by both its id and its incarnation.
     async fn validate_envelope(&self, envelope: &Envelope) -> Result<(), Refused> {
         let inner = &self.0;
         let me = &inner.me;
@@ -264,14 +256,14 @@ impl<H: Host> Service<H> {
         let file = self.0.disk.run(move || incoming.finish()).await.map_err(invalid)?;
         let snapshot = snapshot_of::<H>(file).map_err(invalid)?;
         let installed = self.0.raft.install_full_snapshot(vote.vote::<H>(), snapshot).await;
-        // It may not have been wanted any more.
+        // openraft may have ignored the snapshot as obsolete. If so, free the state that was loaded from it.
         let snapshots = self.0.snapshots.clone();
         self.0.disk.run(move || snapshots.forget_loaded()).await;
         let response = installed.map_err(|_| Refused::Stopped)?;
         Ok(PeerResponse::Installed(VoteRecord::of::<H>(&response.vote)))
     }
 
-    /// The snapshot that is being received, when it is the one that is meant.
+    /// Takes the partially received snapshot if it satisfies `is_meant`.
     fn take_incoming(
         &self,
         is_meant: impl FnOnce(&IncomingSnapshot<H>) -> bool,
@@ -281,7 +273,7 @@ impl<H: Host> Service<H> {
         slot.take_if(|_| is_meant).map(|(incoming, _)| incoming)
     }
 
-    /// Gives up a snapshot of which no part has come for so long that its sender must have given up too.
+    /// Discards a partially received snapshot that has been idle for so long that its sender must have timed out.
     pub async fn drop_stale_incoming(&self) {
         let is_stale = |(_, at): &IncomingSnapshot<H>| at.elapsed() > self.0.snapshot_part_timeout;
         if let Some(stale) = self.take_incoming(is_stale) {
@@ -290,10 +282,10 @@ impl<H: Host> Service<H> {
         }
     }
 
-    /// Lets a member in: as a learner first, as a voter once it has caught up and `voter` is asked for.
+    /// Advances a member's admission by one step: adds it as a learner, or promotes it if `voter` is set and it has caught up.
     ///
     /// # Errors
-    /// When its number is taken by another directory, or the cluster is busy with another change.
+    /// Fails if openraft rejects the change, for example because another membership change is in progress.
     pub async fn admit(&self, peer: Peer, voter: bool) -> Result<PeerResponse, Refused> {
         let raft = &self.0.raft;
         if !raft.is_leader() {

@@ -1,4 +1,5 @@
-//! Commands on their way in: those that wait to be proposed, and whether they were handed to the log already.
+//! The bounded queue between `RaftNode::submit` and the proposer. It provides backpressure, and tracks whether a caller's
+//! commands have been handed to the log, so that a caller who times out knows whether they can still be applied.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -12,27 +13,27 @@ const WAITING: u8 = 0;
 const HANDED: u8 = 1;
 const CANCELLED: u8 = 2;
 
-/// Commands that wait may take as many bytes together; then new ones are refused as when too many wait.
+/// The limit on the total size of queued commands. Beyond it, new commands are rejected as overloaded.
 const MAX_QUEUED_BYTES: usize = 256 << 20;
 
-/// The commands of one entry take as many bytes, or are those of one caller: an entry must fit into a message to a peer
+/// The size limit for the commands of one entry, unless they all come from one caller. An entry must fit into one peer message
 /// ([`crate::host::tcp::MAX_FRAME_BYTES`]).
 pub const MAX_ENTRY_BYTES: usize = 64 << 20;
 
-/// What became of commands that waited.
+/// The outcome of one caller's queued commands.
 #[derive(Debug)]
 pub enum ProposalResult {
-    /// They were applied.
+    /// The commands were committed and applied.
     Applied(Vec<Reply>),
-    /// They were not handed to the log, and are given back: this member does not lead, or not safely.
+    /// The commands were not appended and are returned: their deadline passed, or this member cannot currently act as leader.
     NotHanded(Vec<Request>),
-    /// They were handed to the log, and it is not known what became of them.
+    /// The commands were handed to the log and may or may not be committed.
     Unknown,
 }
 
-/// Commands of one caller.
+/// One caller's commands in the queue.
 pub struct QueuedCommands {
-    /// The commands, until they are made an entry of.
+    /// The commands. The proposer takes them when it builds the entry.
     pub requests: Vec<Request>,
     commands: usize,
     bytes: usize,
@@ -42,7 +43,7 @@ pub struct QueuedCommands {
 }
 
 impl QueuedCommands {
-    /// Takes them for the log, unless their caller has given up.
+    /// Claims the commands for the log. Returns false if the caller has already cancelled.
     pub fn hand_over(&self) -> bool {
         self.stage.compare_exchange(WAITING, HANDED, Ordering::AcqRel, Ordering::Acquire).is_ok()
     }
@@ -58,36 +59,36 @@ impl QueuedCommands {
         self.settle(ProposalResult::NotHanded(requests));
     }
 
-    /// How many they are, or were.
+    /// The number of commands, which stays valid after `requests` has been taken.
     pub fn commands(&self) -> usize {
         self.commands
     }
 
-    /// About how many bytes they take.
+    /// The approximate size of the commands.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// Tells their caller.
+    /// Sends the result to the caller.
     pub fn settle(self, result: ProposalResult) {
-        // A caller that has stopped waiting needs no answer.
+        // The send fails only if the caller has stopped waiting.
         let _ = self.result.send(result);
     }
 }
 
-/// The caller's end.
+/// The caller's handle to its queued commands.
 pub struct Ticket {
     stage: Arc<AtomicU8>,
     result: oneshot::Receiver<ProposalResult>,
 }
 
 impl Ticket {
-    /// What became of the commands.
+    /// Waits for the outcome of the commands.
     pub async fn result(&mut self) -> ProposalResult {
         (&mut self.result).await.unwrap_or(ProposalResult::Unknown)
     }
 
-    /// Gives up. True when the commands were not handed to the log, and now never will be.
+    /// Cancels the commands. Returns true if they were not handed to the log, in which case they never will be.
     pub fn cancel(&self) -> bool {
         self.stage.compare_exchange(WAITING, CANCELLED, Ordering::AcqRel, Ordering::Acquire) != Err(HANDED)
     }
@@ -100,7 +101,7 @@ impl Drop for Ticket {
     }
 }
 
-/// Commands that wait to be proposed.
+/// A FIFO queue of commands waiting to be proposed, bounded by count and by size.
 pub struct Queue {
     waiting: Mutex<Inner>,
     arrived: Notify,
@@ -142,7 +143,7 @@ impl Queue {
         if is_full(&inner) {
             inner.forget_cancelled();
         }
-        // One call may always enter an empty queue, however large it is.
+        // An empty queue accepts a batch of any size.
         if inner.commands > 0 && is_full(&inner) {
             return Err((inner.commands, requests));
         }
@@ -164,8 +165,8 @@ impl Queue {
         Ok(Ticket { stage, result: receiver })
     }
 
-    /// Takes callers in order, until they have `limit` commands or as many bytes as an entry may have between them; at least
-    /// one when any waits.
+    /// Dequeues whole batches in order, up to `limit` commands and `MAX_ENTRY_BYTES` in total. The first batch is always taken,
+    /// whatever its size.
     pub fn take(&self, limit: usize) -> Vec<QueuedCommands> {
         let mut inner = self.waiting.lock();
         let (mut taken, mut commands, mut bytes) = (Vec::new(), 0, 0);
@@ -183,12 +184,12 @@ impl Queue {
         taken
     }
 
-    /// How many commands wait.
+    /// The number of queued commands.
     pub fn len(&self) -> usize {
         self.waiting.lock().commands
     }
 
-    /// Resolves when commands have come since the last call.
+    /// Waits until commands have been pushed since the last call.
     pub async fn arrived(&self) {
         self.arrived.notified().await;
     }

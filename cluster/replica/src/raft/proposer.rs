@@ -1,7 +1,10 @@
-//! Makes log entries of waiting commands, on the leader: everything that has gathered becomes one entry, so that many
-//! commands share one record, one sync and one message to each peer. The next entry does not wait until the last one is
-//! committed, which takes long where members are far apart. On an idle cluster it proposes empty entries: when a hold is due
-//! or many are about to be, and once a second while any hold has a deadline.
+//! The leader's background task that turns queued commands into log entries.
+//!
+//! All queued commands are batched into one entry, so they share one log record, one fsync and one message to each peer. Entries
+//! are pipelined: the next one does not wait for the previous one to commit, which is slow when members are far apart.
+//!
+//! On an idle cluster the proposer appends empty entries (ticks) to advance cluster time: when a hold is due or many are about to
+//! be, and once a second while any hold has a deadline.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -30,67 +33,64 @@ use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::Peers;
 use crate::types::{Proposal, Types};
 
-/// How far UTC as the state knows it may be from the leader's wall clock, in milliseconds, before it is set anew.
+/// How far the state's idea of UTC may drift from the leader's wall clock before an entry corrects the offset.
 const UTC_TOLERANCE_MS: u64 = 1000;
 
 /// The longest gap between entries while a hold has a deadline, in milliseconds. A restarted member resumes cluster time from the
 /// last stamp in the log, so this bounds the time that a hold gets back when no peer kept the time: see `clock_sync`.
 const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
-/// How long the proposer waits at most before it looks again whether a hold is due.
+/// The longest that the proposer waits before it checks again for due holds or a change of leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// How long an entry waits at most until those before it are committed. Each costs every member something, whatever it carries,
-/// so commands that come meanwhile had better travel together; where the network or a disk is slow, several are under way.
-/// The runtime's timers go off by whole milliseconds: this is until the next one.
+/// How long a new entry waits for the entries in flight to commit. Every entry has a fixed cost on every member, so a short delay
+/// that batches more commands pays off. With a slow network or disk the delay runs out and entries are pipelined. The runtime's
+/// timers have millisecond resolution, so in effect this waits until the next millisecond.
 ///
-/// While more holds are over than an entry ends, they go one by one: each ends as many as it may, and what it carries beside
-/// that would wait for all those before it.
+/// While more holds are overdue than one entry can expire, the wait is `POLL_INTERVAL` instead, so that entries go one at a time.
+/// Each then expires as many holds as it may, and its commands would otherwise queue behind all the earlier entries.
 const MAX_BATCH_DELAY: Duration = Duration::from_micros(10);
 
-/// How often the callers are heard once more before an entry is made, as long as more commands come each time. Those that were just
-/// answered have more to ask: what the leader and both followers did for a reservation fell by a tenth.
+/// How many times the proposer yields before it builds an entry, as long as each yield brings more commands. Clients that have
+/// just received a response usually send another request. Batching those cut the work per reservation on the leader and both
+/// followers by a tenth.
 const MAX_YIELDS: usize = 3;
 
-/// What a new cluster has in place of a default of the model. Those can never change, since members that replay an old log
-/// begin with them. So few holds take an entry little longer; to end a million takes longer for it, which costs no sale.
+/// A setting that a new cluster's first entry overrides. The model's defaults can never change, because members that replay an
+/// old log start from them. Expiring this few holds adds little to an entry's latency. A million expiries take longer as a
+/// result, but that loses no sales.
 const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
 
-/// What the proposer works with.
+/// The task that batches queued commands into log entries.
 pub struct Proposer<H: Host> {
-    /// The consensus library's handle.
     pub raft: Raft<Types<H>, Machine<H>>,
-    /// The other members.
     pub peers: Peers<H>,
-    /// Commands that wait.
     pub queue: Arc<Queue>,
-    /// What was applied.
     pub state: Arc<State>,
-    /// Cluster time.
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
-    /// UTC.
+    /// The wall clock, used to maintain the offset from cluster time to UTC.
     pub wall: WallClock,
-    /// The most commands in one entry.
+    /// The maximum number of commands in one entry. A single caller's batch may exceed it.
     pub max_entry_commands: usize,
-    /// Permits for entries that are proposed and not committed yet.
+    /// Limits the number of entries that are proposed but not yet committed.
     pub inflight: InflightLimiter,
 }
 
-/// What the consensus library says of an entry.
+/// openraft's result for one proposed entry.
 type WriteResult<H> = Result<ClientWriteResponse<Types<H>>, ClientWriteError<Types<H>>>;
 
-/// What became of an entry.
+/// The outcome of one proposed entry.
 enum EntryOutcome {
-    /// It was committed, and did this.
+    /// The entry was committed and applied, with this result.
     Applied(Box<Applied>),
-    /// It is not in the log, and these are its commands: this member does not lead, or not safely.
+    /// The entry was not appended, because this member cannot currently act as leader. Holds its commands.
     NotAppended(Vec<Request>),
-    /// It may be in the log.
+    /// The entry may or may not be in the log.
     Unknown,
 }
 
 impl<H: Host> Proposer<H> {
-    /// Proposes for as long as the consensus library runs.
+    /// Proposes entries until openraft stops.
     pub async fn run(self) {
         let proposer = Arc::new(self);
         loop {
@@ -118,14 +118,14 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// Leaves time between the last entry and the next one, so that fewer carry as much.
+    /// Waits briefly for the entries in flight, so that the next entry batches more commands.
     async fn delay_to_fill_batch(&self) {
         let at_most = if self.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
-        // After it the next one goes, whatever has become of the others.
+        // On timeout, the next entry is proposed while the earlier ones are still in flight.
         let _ = H::Runtime::timeout(at_most, self.inflight.wait_for_others()).await;
     }
 
-    /// Lets everything else that is due go first, so that commands that have come already travel along.
+    /// Yields to other ready tasks, so that requests that have already arrived are queued in time for this entry.
     async fn yield_to_fill_batch(&self) {
         let mut previous = 0;
         for _ in 0..MAX_YIELDS {
@@ -138,21 +138,22 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// Waits until this member has applied what leaders before it left in the log, when it leads. Its clock knows their stamps
-    /// only then: an earlier one of its own would set no other member's clock, and time would leap with the next leader.
+    /// On the leader, waits until an entry of the current term has been applied, and with it all entries of earlier leaders. Only
+    /// then has the clock seen their stamps. A stamp lower than theirs would not set the other members' clocks, and time would
+    /// jump under the next leader.
     async fn wait_for_current_term(&self) {
         let has_applied_current_term = || {
             let term = self.raft.metrics().borrow_watched().current_term;
             self.state.look(|at| at.last.is_some_and(|last| last.term == term))
         };
         while self.raft.is_leader() && !has_applied_current_term() {
-            // Whether it still leads is looked up now and then.
+            // The timeout makes the loop re-check leadership.
             let _ = H::Runtime::timeout(POLL_INTERVAL, self.state.wait_until(|_| has_applied_current_term()))
                 .await;
         }
     }
 
-    /// Proposes the first entry of a new cluster, and waits for it, so that what somebody sets comes later.
+    /// Proposes a new cluster's initial settings and waits for them, so that they cannot overwrite an operator's settings.
     async fn initialize_new_cluster(&self) {
         while self.raft.is_leader() && self.is_new_cluster() {
             let mut commands = vec![Command::Configure { changes: vec![FIRST_SETTING] }];
@@ -163,7 +164,7 @@ impl<H: Host> Proposer<H> {
             let proposal = self.proposal(requests.collect());
             let (is_proposed, written) = self.write(proposal).await;
             if !is_proposed {
-                // The consensus library has stopped, as the next entry will show.
+                // openraft has stopped. The next proposal fails too and ends the task.
                 return;
             }
             if !matches!(written.await, Ok(Ok(_))) {
@@ -192,7 +193,7 @@ impl<H: Host> Proposer<H> {
         false
     }
 
-    /// The callers whose commands make the next entry; none when only time has to pass.
+    /// Waits for the commands of the next entry. Returns none if only a tick is due.
     async fn next(&self) -> Vec<QueuedCommands> {
         loop {
             let callers = self.queue.take(self.max_entry_commands);
@@ -200,7 +201,7 @@ impl<H: Host> Proposer<H> {
                 return callers;
             }
             let wait = self.until_tick();
-            // A time-out is the other way on: time has passed.
+            // A timeout is not an error here: a tick may have become due.
             let _ = H::Runtime::timeout(wait, self.queue.arrived()).await;
         }
     }
@@ -213,14 +214,14 @@ impl<H: Host> Proposer<H> {
             .look(|at| Some(at.inventory.next_tick()?.min(at.inventory.now().plus(CLOCK_CHECKPOINT_MS))))
     }
 
-    /// Whether time must pass, and no entry is under way that lets it pass.
+    /// Whether cluster time needs to advance and no entry in flight will advance it. The proposer itself holds one permit.
     fn tick_is_due(&self) -> bool {
         self.raft.is_leader()
             && self.next_tick().is_some_and(|at| at <= self.clock.now())
             && self.inflight.taken() <= 1
     }
 
-    /// Whether the last entry left holds that were over by its own time.
+    /// Whether the last entry left overdue holds unexpired.
     fn is_sweeping(&self) -> bool {
         self.state
             .look(|at| at.inventory.next_deadline().is_some_and(|deadline| deadline <= at.inventory.now()))
@@ -231,14 +232,14 @@ impl<H: Host> Proposer<H> {
         self.next_tick().map_or(POLL_INTERVAL, |at| self.clock.until(at).clamp(least, POLL_INTERVAL))
     }
 
-    /// Proposes one entry; its callers are told of its fate when that is known. False when the consensus library has stopped.
+    /// Proposes one entry, and spawns a task that reports the outcome to its callers. Returns false if openraft has stopped.
     async fn propose(
         self: &Arc<Self>,
         mut callers: Vec<QueuedCommands>,
         permit: OwnedSemaphorePermit,
     ) -> bool {
         let requests = match &mut callers[..] {
-            // A large batch comes alone, and is not copied.
+            // A large batch gets an entry of its own, so avoid copying it.
             [caller] => std::mem::take(&mut caller.requests),
             callers => callers.iter_mut().flat_map(|caller| std::mem::take(&mut caller.requests)).collect(),
         };
@@ -264,7 +265,7 @@ impl<H: Host> Proposer<H> {
         is_proposed
     }
 
-    /// An entry of these commands, for now.
+    /// Builds and encodes an entry with these commands, stamped with the current cluster time.
     fn proposal(&self, requests: Vec<Request>) -> Proposal {
         let stamp = self.clock.stamp();
         #[cfg(feature = "planted-bugs")]
@@ -274,13 +275,13 @@ impl<H: Host> Proposer<H> {
         Proposal { bytes, entry: Some(Arc::new(Mutex::new(Some(entry)))) }
     }
 
-    /// Hands an entry to the consensus library. False when that has stopped; what became of the entry comes later.
+    /// Submits an entry to openraft. Returns whether openraft is still running, and a receiver for the result.
     async fn write(&self, proposal: Proposal) -> (bool, OneshotReceiverOf<Types<H>, WriteResult<H>>) {
         let (responder, written) = OneshotResponder::new_pair();
         (self.raft.client_write_ff(proposal, Some(responder)).await.is_ok(), written)
     }
 
-    /// Tells callers what became of their entry.
+    /// Sends each caller its share of the entry's outcome.
     async fn settle(&self, outcome: EntryOutcome, callers: Vec<QueuedCommands>, start: Instant) {
         let is_tick = callers.is_empty();
         self.record_metrics(&outcome, callers.iter().map(QueuedCommands::commands).sum(), start);
@@ -289,7 +290,7 @@ impl<H: Host> Proposer<H> {
                 let is_one = callers.len() == 1;
                 let mut replies = applied.replies.into_iter();
                 for caller in callers {
-                    // Those of a large batch, which comes alone, are handed on as they are.
+                    // A single caller gets all the replies without a copy, which matters for a large batch.
                     let own: Vec<Reply> = if is_one {
                         std::mem::take(&mut replies).collect()
                     } else {
@@ -305,7 +306,8 @@ impl<H: Host> Proposer<H> {
                     caller.settle(ProposalResult::NotHanded(own));
                 }
                 if is_tick {
-                    // The lease is gone, or leadership is being handed over: not before the next heartbeat.
+                    // The lease has lapsed or leadership is being transferred, so a retry before the next heartbeat would fail
+                    // too.
                     H::Runtime::sleep(POLL_INTERVAL).await;
                 }
             }
@@ -350,7 +352,7 @@ impl<H: Host> Proposer<H> {
 
 #[cfg(feature = "planted-bugs")]
 impl<H: Host> Proposer<H> {
-    /// Cluster time as the wall clock has it: right until that jumps.
+    /// Planted bug: derives the stamp from the wall clock, which is correct only until that clock jumps.
     fn stamp_by_wall(&self) -> Option<ClusterTime> {
         let offset = self.state.look(|at| at.inventory.utc_offset_ms())?;
         let since = u64::try_from((self.wall)().0 - offset).unwrap_or(0);

@@ -1,5 +1,5 @@
-//! Up-to-date reads: a read index from the leader, one round for all who wait, and then the wait until this member has
-//! applied that far.
+//! Linearizable reads by Raft's read index protocol. `RaftNode::read_barrier` gets the leader's commit index from here, then
+//! waits until this member has applied it. Concurrent readers share one round trip.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,10 +15,10 @@ use crate::raft::state_machine::Machine;
 use crate::transport::peer_client::Peers;
 use crate::types::Types;
 
-/// How long one round may take before its waiters try another: a leader that died answers nothing.
+/// The timeout for one round, after which its waiters retry. A leader that has crashed never responds.
 const ROUND_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Callers that wait for a read index.
+/// Batches concurrent read index requests into rounds.
 pub struct ReadRounds<H: Host> {
     /// See [`Options::read_lease`](crate::Options::read_lease).
     lease: Duration,
@@ -28,13 +28,12 @@ pub struct ReadRounds<H: Host> {
 }
 
 impl<H: Host> ReadRounds<H> {
-    /// Nobody waits yet.
     pub fn new(lease: Duration, peers: Peers<H>) -> Self {
         Self { lease, peers, waiting: Mutex::default(), arrived: Notify::new() }
     }
 
-    /// An index that was committed when a round began that began after this call. None when the round failed: nobody
-    /// leads, as far as is known.
+    /// Returns a read index from a round that started after this call. Returns `None` if the round failed, typically because
+    /// there is no leader.
     pub async fn next_index(&self) -> Option<u64> {
         let (sender, receiver) = oneshot::channel();
         self.waiting.lock().push(sender);
@@ -42,21 +41,21 @@ impl<H: Host> ReadRounds<H> {
         receiver.await.ok().flatten()
     }
 
-    /// Runs rounds, one after another, for as long as anybody holds the handle.
+    /// Runs one round at a time, whenever readers are waiting. Never returns.
     pub async fn run(self: Arc<Self>, raft: Raft<Types<H>, Machine<H>>) {
         loop {
             self.arrived.notified().await;
-            // Only those who came before the round began share it.
+            // A reader that arrives after the round has started must wait for the next one, or its read could be stale.
             let waiting = std::mem::take(&mut *self.waiting.lock());
             let index = H::Runtime::timeout(ROUND_TIMEOUT, self.read_index(&raft)).await.ok().flatten();
             for waiter in waiting {
-                // A caller that has stopped waiting needs no answer.
+                // The send fails only if the reader has stopped waiting.
                 let _ = waiter.send(index);
             }
         }
     }
 
-    /// The read index: as the leader finds it, asked of the leader elsewhere.
+    /// Determines the read index locally on the leader, and requests it from the leader on any other member.
     async fn read_index(&self, raft: &Raft<Types<H>, Machine<H>>) -> Option<u64> {
         #[cfg(feature = "planted-bugs")]
         if holdfast_model::planted::is(holdfast_model::planted::Bug::ReadWithoutIndex) {
@@ -70,8 +69,8 @@ impl<H: Host> ReadRounds<H> {
         self.peers.read_index(leader, ROUND_TIMEOUT).await
     }
 
-    /// The read index as the leader finds it, which a majority has confirmed now, or within the lease; none when it is not,
-    /// or not safely, the leader.
+    /// Returns the read index once a quorum has confirmed this member's leadership, either now or within the read lease. Returns
+    /// `None` if this member is not the leader or gets no confirmation.
     pub async fn leader_index(&self, raft: &Raft<Types<H>, Machine<H>>) -> Option<u64> {
         let since = InstantOf::<Types<H>>::now() - self.lease;
         let linearizer =

@@ -1,5 +1,5 @@
-//! The state machine that the consensus library drives: feeds committed entries to the model, one after another,
-//! and takes and installs snapshots. It decides nothing itself.
+//! The Raft state machine that openraft drives. It applies committed entries to the model in order, and builds and installs
+//! snapshots. All inventory rules are in the model.
 
 use std::io;
 use std::sync::Arc;
@@ -20,19 +20,16 @@ use crate::storage::snapshot::{SnapshotFile, SnapshotHead, Snapshots};
 use crate::types::{LogIdRecord, MembershipRecord, Types, is_heavy};
 use openraft::alias::InstantOf;
 
-/// The applied state of one member, as the consensus library drives it.
+/// Adapts this member's applied state to openraft's state machine interface.
 pub struct Machine<H: Host> {
-    /// What was applied.
     pub state: Arc<State>,
-    /// Reads cluster time from the stamps that pass by.
+    /// The cluster clock, which is updated from the stamp of each applied entry.
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
-    /// Snapshot files.
     pub snapshots: Arc<Snapshots<H::Disk>>,
-    /// Where they are.
     pub disk: H::Disk,
-    /// What was applied is in it, and may not be durable there yet: a majority had it.
+    /// Flushed before each snapshot. An entry can be committed by a quorum and applied before it is durable in the local log.
     pub log: Log<H>,
-    /// What a planted bug takes for cluster time.
+    /// The wall clock, which a planted bug uses in place of cluster time.
     #[cfg(feature = "planted-bugs")]
     pub wall: crate::host::WallClock,
 }
@@ -88,14 +85,14 @@ impl<H: Host> Machine<H> {
     }
 }
 
-/// What stops a member of an older release: the others could read what it cannot, and it would not decide as they do.
+/// The error that stops a member of an older release at an entry that it cannot interpret. Continuing would make it diverge.
 fn unsupported_entry(what: &str) -> io::Error {
     io::Error::other(format!(
         "the log has an entry that this release does not know ({what}): start a later release"
     ))
 }
 
-/// The version of the rules that an entry raises them to, when it is not known here.
+/// The model version that one of the entry's commands requires, if this release does not support it.
 fn unsupported_model_version(entry: &Entry) -> Option<u32> {
     let mut versions = entry.requests.iter().map(|request| request.command.model_version());
     versions.find(|version| *version > MODEL_VERSION)
@@ -119,7 +116,7 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
         while let Some(next) = entries.next().await {
             let (entry, responder) = next?;
             if responder.is_some() && is_heavy(&entry.payload) {
-                // The peers are told first that it is committed, and apply it at the same time.
+                // Let replication send the new commit index first, so that followers apply this entry concurrently.
                 tokio::task::yield_now().await;
             }
             let reply = self.apply_one(entry, responder.is_some())?;
@@ -165,7 +162,7 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
         self.snapshots.note(snapshot);
         self.clock.observe(inventory.now(), false);
         let old = self.state.replace(At::new(inventory, head.last, head.membership));
-        // To free a large state takes longer than anybody should wait.
+        // Freeing a large state is slow, so do it in the background.
         let disk = self.disk.clone();
         detach::<H>(async move { disk.run_aside(move || drop(old)).await });
         Ok(())
@@ -178,9 +175,9 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
     }
 }
 
-/// Writes one snapshot while apply goes on.
+/// Writes one snapshot while entries continue to be applied.
 pub struct Builder<H: Host> {
-    /// Given away when it is written: whoever lets go of a large state last is busy for a while.
+    /// Moved into the background write, so that the slow drop of a large state happens there too.
     content: Option<(SnapshotHead, Frozen)>,
     ledger: Ledger,
     snapshots: Arc<Snapshots<H::Disk>>,
@@ -194,9 +191,9 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
     async fn build_snapshot(&mut self) -> Result<SnapshotOf<Types<H>, SnapshotFile>, io::Error> {
         let (ledger, snapshots) = (self.ledger.clone(), self.snapshots.clone());
         let (head, frozen) = self.content.take().expect("a builder writes one snapshot");
-        // The order of durability: ledger and log through this index first, then the snapshot; the log is cut last. A snapshot
-        // ahead of its member's log would be all that is left after a loss of power: the log would begin anew after it, and
-        // no longer reach back to the one before.
+        // The ledger and the log must be durable through this index before the snapshot is, and the log is purged last. If a
+        // power loss left the snapshot ahead of the log, the log would restart after it and no longer reach back to the previous
+        // snapshot, so there would be no fallback.
         self.disk.run(move || ledger.flush()).await.map_err(io::Error::other)?;
         self.log.flush().await?;
         let file = self.disk.run_aside(move || snapshots.write(head, &frozen)).await?;
@@ -204,10 +201,10 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
     }
 }
 
-/// A snapshot file as the consensus library sees it.
+/// Wraps a snapshot file in openraft's snapshot type.
 ///
 /// # Errors
-/// When its membership makes no sense.
+/// Fails if the snapshot's membership is invalid.
 pub fn snapshot_of<H: Host>(file: SnapshotFile) -> io::Result<SnapshotOf<Types<H>, SnapshotFile>> {
     let meta = SnapshotMetaOf::<Types<H>> {
         last_log_id: file.head.last.map(LogIdRecord::log_id::<H>),

@@ -1,5 +1,5 @@
-//! Log entries on their way to a peer. A request does not wait until the last one is answered, so that what is proposed
-//! meanwhile takes one round trip to a member that is far away, and not up to two.
+//! Pipelines `AppendEntries` requests to one peer, for `peer_client`. A request does not wait for the previous response, so a new
+//! entry reaches a distant member in one round trip instead of up to two.
 
 use std::io;
 use std::sync::Arc;
@@ -22,41 +22,40 @@ use crate::transport::message::{Append, AppendAnswer, EntryRecord, PeerRequest, 
 use crate::transport::peer_client::{CallError, Peers, unreachable};
 use crate::types::{Blob, LogIdRecord, MembershipRecord, PayloadRecord, Peer, Types, VoteRecord};
 
-/// Entries travel in messages of about this size, in bytes; a single larger entry travels alone.
+/// The target size of one append message. A single larger entry is sent on its own.
 const APPEND_BYTES: usize = 4 << 20;
 
-/// Entries that come too late every time get twice the time each time, so often: a peer whose disk or network is slow must
-/// be waited for, or nothing is ever committed; but one that is cut off must be tried again soon after it is back.
+/// The append timeout doubles after each consecutive timeout, at most this many times. It must grow, or nothing would ever commit
+/// over a slow disk or network. It must be capped, so that a partitioned peer is retried soon after it returns.
 const MAX_DOUBLINGS: u32 = 3;
 
-/// What a request with entries came to.
+/// The result of one append request, as openraft expects it.
 pub type AppendOutcome<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
 
-/// The way to one member.
+/// The append pipeline to one member.
 pub struct AppendPipeline<H: Host> {
-    /// All members.
     pub peers: Peers<H>,
-    /// The one that it leads to.
+    /// The member that receives the entries.
     pub to: Peer,
-    /// On which channel.
     pub channel: Channel,
-    /// How long a request may take, at first.
+    /// The base timeout for one request.
     pub timeout: Duration,
-    /// How many in a row were not answered in time.
+    /// How many requests in a row have timed out, capped at `MAX_DOUBLINGS`.
     pub consecutive_timeouts: Arc<AtomicU32>,
 }
 
-/// A request as it is sent.
+/// An append request that is ready to send.
 struct Request<H: Host> {
     append: Append,
     prev: Option<LogIdOf<Types<H>>>,
     last: Option<LogIdOf<Types<H>>>,
-    /// Whether entries were left out, so that the rest fits a message.
+    /// Whether trailing entries were dropped to fit the message size.
     is_cut: bool,
 }
 
 impl<H: Host> AppendPipeline<H> {
-    /// Sends requests. Their answers come in order, up to the first to which those after it do not fit.
+    /// Sends the requests concurrently and yields their results in order. The stream ends after the first request that fails or
+    /// is only partly appended, because later requests would not follow on from it.
     pub fn send<S>(self, requests: S) -> BoxStream<'static, AppendOutcome<H>>
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static,
@@ -65,19 +64,19 @@ impl<H: Host> AppendPipeline<H> {
         let calls =
             take_through(requests.map(Request::<H>::new), |request| request.is_cut).map(move |request| {
                 let (pipeline, limiter) = (pipeline.clone(), limiter.clone());
-                // They begin in order. None may be held up for having had its share of the processor: the next would overtake it.
+                // Requests must start in order. Tokio's cooperative budget could suspend one and let the next overtake it.
                 unconstrained(async move { pipeline.call(request, &limiter).await })
             });
         let answers = take_through(calls.buffered(ENTRIES_AT_ONCE as usize), |(_, is_last)| *is_last);
         Box::pin(answers.map(|(outcome, _)| outcome))
     }
 
-    /// Makes a call; says also whether those after it are in vain.
+    /// Sends one request. Also returns whether the pipeline must end after it.
     async fn call(&self, request: Request<H>, limiter: &InflightLimiter) -> (AppendOutcome<H>, bool) {
         let Request { append, prev, last, is_cut } = request;
         let needed = limiter.needed(append.entries.iter().map(|entry| entry.bytes.0.len()).sum());
         let _permit = limiter.take(needed).await;
-        // It is answered after those that are under way.
+        // The peer responds in order, so the timeout grows with the requests in flight ahead of this one.
         let ahead = limiter.taken().saturating_sub(needed);
         let consecutive_timeouts = self.consecutive_timeouts.load(Ordering::Relaxed);
         let timeout = self.timeout.saturating_mul((1 << consecutive_timeouts) * (1 + ahead));
@@ -115,7 +114,7 @@ impl<H: Host> AppendPipeline<H> {
 }
 
 impl<H: Host> Request<H> {
-    /// A request of the consensus library, cut to a size that fits a message.
+    /// Converts openraft's request, truncating it to fit one message.
     fn new(request: AppendEntriesRequest<Types<H>>) -> Self {
         let count = request.entries.len();
         let (mut entries, mut size) = (Vec::with_capacity(count), 0);
@@ -152,7 +151,7 @@ fn entry_record<H: Host>(entry: EntryOf<Types<H>>) -> EntryRecord {
     EntryRecord { log_id, payload, bytes: Blob(bytes) }
 }
 
-/// The same items, up to the first that is the last.
+/// Yields items up to and including the first for which `is_last` is true.
 fn take_through<S>(items: S, is_last: impl Fn(&S::Item) -> bool + Send) -> impl Stream<Item = S::Item> + Send
 where
     S: Stream<Item: Send> + Send,

@@ -1,6 +1,6 @@
-//! Requests to a peer that carry no entries. Most tell only how far the leader has committed. Under load the next entries
-//! come right after, and carry it along; a request of its own would cost every member a message, and hold up those entries
-//! until it is answered.
+//! Coalesces `AppendEntries` requests that carry no entries, before `peer_client` sends them. Most of them only announce a new
+//! commit index. Under load the next entries follow immediately and carry that index too. A separate request would cost every
+//! member a message, and would delay those entries until its response arrived.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -12,13 +12,13 @@ use openraft::raft::AppendEntriesRequest;
 use crate::host::Host;
 use crate::types::{Types, is_heavy};
 
-/// How many turns of the other tasks such a request waits for entries. What lies between is apply, the answers, the
-/// next proposal and its way through the consensus library, each a turn or two; where nothing is to be done they pass
-/// in a few microseconds.
+/// How many times an empty request yields to other tasks while it waits for entries. In that time the leader has to apply,
+/// respond, propose the next entry and pass it through openraft, and each step takes a yield or two. On an idle runtime all the
+/// yields take a few microseconds.
 const MAX_YIELDS: u32 = 16;
 
-/// Those of the consensus library's requests that are sent. `is_cut` says whether the entry after such an index was cut from the
-/// log.
+/// Filters openraft's requests down to those that need to be sent. `is_cut(index)` says whether the entry after `index` has been
+/// purged from the log.
 pub fn to_send<H, S>(
     input: S,
     is_cut: impl Fn(u64) -> bool + Send + 'static,
@@ -30,9 +30,9 @@ where
     coalesce_commits::<H, _>(within_log::<H, S>(input, is_cut))
 }
 
-/// The same requests without those that carry only a commit when a later one, which carries that too, comes at once, unless the
-/// last entries were heavy. To the consensus library a request that was left out is one whose answer is late: the later one answers
-/// for both.
+/// Drops an empty request if another request, which also carries the commit index, follows immediately. After heavy entries the
+/// empty request is sent at once, so that the peer can start applying them. To openraft, a dropped request looks like one with a
+/// late response: the response to the later request covers both.
 fn coalesce_commits<H, S>(
     input: S,
 ) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>
@@ -56,9 +56,9 @@ where
     }))
 }
 
-/// The same requests, but for those that can have no entries any more since the log was cut beyond where they begin
-/// (`is_cut`): the first of them is the last. A peer may have been sent a snapshot while it had a request to answer. Then the
-/// consensus library knows where to go on, and looks that up only when this stream ends or has come to the end of the log.
+/// Ends the stream after the first empty request whose next entry has been purged (`is_cut`), since no later request can carry
+/// entries. This happens when a peer was sent a snapshot while a request to it was outstanding. openraft then knows where to
+/// resume, but checks that only when this stream ends or reaches the end of the log.
 fn within_log<H, S>(
     input: S,
     is_cut: impl Fn(u64) -> bool + Send + 'static,
@@ -77,7 +77,7 @@ where
     })
 }
 
-/// The next item, unless there is none after the turns.
+/// Returns the next item if it arrives within `MAX_YIELDS` yields.
 async fn next_if_soon<S: Stream + Unpin>(input: &mut S) -> Option<S::Item> {
     let mut yields = 0;
     poll_fn(|cx| match input.poll_next_unpin(cx) {

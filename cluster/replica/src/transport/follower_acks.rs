@@ -1,8 +1,9 @@
-//! Who follows this member while it leads, by when it sent what they answered.
+//! Tracks each follower's latest acknowledgement by the time at which the request was sent. `read_index` uses this to confirm
+//! leadership with a quorum before a linearizable read.
 //!
-//! The consensus library keeps such a clock too, but takes the answer to a request for one to all that end at the same entry,
-//! later ones included. A leader whose process stood still has answers waiting that are from before another was elected; a
-//! read must not be confirmed by them.
+//! openraft tracks the same thing, but credits one response to every request that ends at the same entry, including later ones. A
+//! leader whose process was paused can have buffered responses from before another leader was elected, and those must not confirm
+//! a read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,18 +14,18 @@ use tokio::sync::Notify;
 use crate::host::Host;
 use crate::types::{NodeId, Types};
 
-/// The newest request to each member that it has answered.
+/// The most recently sent request that each member has responded to.
 pub struct FollowerAcks<H: Host> {
     acks: Mutex<BTreeMap<NodeId, Ack<H>>>,
     changed: Notify,
 }
 
-/// An answer to a request of a leader.
+/// A member's response to an append request or heartbeat.
 #[derive(Clone, Copy)]
 struct Ack<H: Host> {
-    /// When the request was about to be sent.
+    /// The time just before the request was sent.
     sent: InstantOf<Types<H>>,
-    /// Whether the member follows who sent it, and not a later leader.
+    /// Whether the member accepted the sender as leader, rather than reporting a higher vote.
     follows: bool,
 }
 
@@ -35,7 +36,7 @@ impl<H: Host> Default for FollowerAcks<H> {
 }
 
 impl<H: Host> FollowerAcks<H> {
-    /// Notes that `member` has answered what was about to be sent at `sent`, and whether it follows.
+    /// Records that `member` responded to a request sent at `sent`, and whether it accepted this member as leader.
     pub fn note(&self, member: NodeId, sent: InstantOf<Types<H>>, follows: bool) {
         let mut acks = self.acks.lock();
         if acks.get(&member).is_none_or(|last| last.sent <= sent) {
@@ -45,11 +46,11 @@ impl<H: Host> FollowerAcks<H> {
         }
     }
 
-    /// Waits until a majority of each set of voters, `me` among them, has followed this member at `since` or later. False when
-    /// one of the voters follows another by then.
+    /// Waits until a majority of each voter set, counting `me`, has acknowledged a request sent at or after `since`. Returns
+    /// false if a voter responds to such a request with a higher vote.
     pub async fn confirm(&self, me: NodeId, voters: &[BTreeSet<NodeId>], since: InstantOf<Types<H>>) -> bool {
         loop {
-            // Made before the look, so that no change after it is missed.
+            // Register before checking, so that no notification is missed.
             let changed = self.changed.notified();
             if let Some(follow) = self.look(me, voters, since) {
                 return follow;
@@ -58,7 +59,7 @@ impl<H: Host> FollowerAcks<H> {
         }
     }
 
-    /// Whether a majority follows; none when too few have answered.
+    /// Whether a quorum has confirmed leadership, or `None` if too few voters have responded.
     fn look(&self, me: NodeId, voters: &[BTreeSet<NodeId>], since: InstantOf<Types<H>>) -> Option<bool> {
         let acks = self.acks.lock();
         let answer = |id: &NodeId| acks.get(id).filter(|answer| answer.sent >= since);

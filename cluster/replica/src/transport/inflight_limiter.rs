@@ -1,10 +1,11 @@
-//! How much may be under way at once.
+//! Limits the number of in-flight entries for the proposer, and of in-flight requests for the append pipeline.
 
 use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// Permits for what is under way. Something large takes several, so that all together take no more memory than the largest.
+/// A semaphore weighted by size. A large item takes several permits, so that all items in flight together use about as much
+/// memory as the largest allowed item.
 #[derive(Clone)]
 pub struct InflightLimiter {
     free: Arc<Semaphore>,
@@ -13,28 +14,28 @@ pub struct InflightLimiter {
 }
 
 impl InflightLimiter {
-    /// So many places, all of which something of `largest` bytes takes.
+    /// Creates a limiter with `count` permits. An item of `largest` bytes needs all of them.
     pub fn new(count: u32, largest: usize) -> Self {
         Self { free: Arc::new(Semaphore::new(count as usize)), count, largest }
     }
 
-    /// Waits for `count` places. Whoever comes first has them first.
+    /// Acquires `count` permits. Waiters are served in FIFO order.
     pub async fn take(&self, count: u32) -> OwnedSemaphorePermit {
         self.free.clone().acquire_many_owned(count).await.expect("it is never closed")
     }
 
-    /// Waits until nothing else is under way, for whoever has taken a place for the next.
+    /// Waits until nothing else is in flight. The caller must hold exactly one permit.
     pub async fn wait_for_others(&self) {
         drop(self.take(self.count - 1).await);
     }
 
-    /// How many places something of so many bytes takes.
+    /// The number of permits that an item of `bytes` bytes needs.
     pub fn needed(&self, bytes: usize) -> u32 {
         let share = bytes.saturating_mul(self.count as usize) / self.largest;
         u32::try_from(share).unwrap_or(u32::MAX).clamp(1, self.count)
     }
 
-    /// How many are taken.
+    /// The number of permits in use.
     pub fn taken(&self) -> u32 {
         self.count - u32::try_from(self.free.available_permits()).unwrap_or(self.count)
     }

@@ -1,8 +1,9 @@
-//! What peers say to each other: an envelope that says who speaks to whom, and one request or answer in it.
+//! The wire format of peer RPCs, shared by `peer_client` and `raft::peer_service`. A request travels in an envelope that
+//! identifies its sender and recipient.
 //!
-//! Every message is one record of the model's codec, so that it starts with its format byte. Members of two releases speak to
-//! each other while a cluster is upgraded: what is new comes last in [`PeerRequest`] and [`PeerResponse`], and a member that does not know a
-//! question answers [`Refused::Invalid`].
+//! Every message is one record of the model's codec, so it starts with a format byte. Two releases interoperate during a rolling
+//! upgrade, so new variants must be added at the end of [`PeerRequest`] and [`PeerResponse`]. A member responds to an unknown
+//! request with [`Refused::Invalid`].
 
 use holdfast_model::{ClusterTime, Seq, codec};
 use serde::Serialize;
@@ -12,80 +13,80 @@ use crate::types::{
     VoteRecord,
 };
 
-/// The most entries in one message: a leader sends 64 at most.
+/// The decoding limit on entries in one message. A leader sends at most 64.
 const MAX_ENTRIES: usize = 1024;
 
-/// The most ledger blocks in one message: the smallest take a hundred bytes each, and 4 MiB of them are sent at most.
+/// The decoding limit on ledger blocks in one message. A response holds at most 4 MiB, and a block takes at least 100 bytes.
 const MAX_BLOCKS: usize = 64 << 10;
 
-/// A request and who sends it.
+/// A request, with the identities of its sender and intended recipient.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct Envelope {
-    /// The sender's cluster; none while it has none.
+    /// The sender's cluster, or `None` if it has none yet.
     pub cluster: Option<ClusterId>,
     /// The sender.
     pub from: Peer,
-    /// The member that is meant; 0 when any may answer.
+    /// The intended recipient, or 0 for any member.
     pub to: NodeId,
-    /// The incarnation that is meant; 0 when it is not known yet.
+    /// The recipient's expected incarnation, or 0 if it is not known yet.
     pub to_incarnation: u128,
-    /// What is asked.
+    /// The request.
     pub ask: PeerRequest,
 }
 
-/// What a peer can be asked.
+/// A peer RPC request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub enum PeerRequest {
-    /// Who are you, and is there a cluster?
+    /// Requests the peer's identity and cluster.
     Probe {
-        /// The members that the sender was told to found a cluster with; empty when it was told none.
+        /// The initial members that the sender was configured to bootstrap with, if any.
         #[serde(deserialize_with = "codec::at_most::<MAX_MEMBERS, _, _>")]
         founders: Vec<Member>,
     },
-    /// Let me in.
+    /// Asks the leader to add the sender to the cluster.
     Join,
-    /// Take these entries, or, without any, know that I lead.
+    /// Raft's `AppendEntries`. Without entries it is a heartbeat.
     Append(Append),
-    /// Would you vote for me? Nothing is written.
+    /// Raft's pre-vote: asks whether the peer would grant its vote. The peer persists nothing.
     PreVote(VoteAsk),
-    /// Vote for me.
+    /// Raft's `RequestVote`.
     Vote(VoteAsk),
-    /// Lead instead of me.
+    /// Asks the peer to start an election at once, in order to take over leadership.
     TransferLeader {
-        /// The vote of the leader that hands over.
+        /// The outgoing leader's vote.
         from_leader: VoteRecord,
-        /// Its last entry, which the new leader must have.
+        /// The outgoing leader's last log entry, which the new leader must have.
         last: Option<LogIdRecord>,
     },
-    /// Up to which index must a read see the state?
+    /// Requests the index that the sender must apply before it serves a linearizable read.
     ReadIndex,
-    /// A part of a snapshot file.
+    /// Carries one part of a snapshot file.
     SnapshotPart {
-        /// The file.
+        /// The name of the snapshot file.
         name: String,
-        /// Where the part belongs.
+        /// The byte offset of this part in the file.
         offset: u64,
-        /// The part.
+        /// The contents of this part.
         bytes: Blob,
-        /// Set on the last part: install it, on behalf of the leader with this vote.
+        /// The leader's vote, set only on the last part. It tells the peer to install the snapshot.
         install: Option<VoteRecord>,
     },
-    /// Ledger blocks that I lack. An answer that begins later, or with nothing, says that the peer lacks them too and has
-    /// applied all of them.
+    /// Requests ledger blocks that the sender lacks. A response that is empty or starts later means that the peer has applied the
+    /// whole range but lacks the start of it too.
     LedgerBlocks {
-        /// Those after this sequence.
+        /// The start of the range, exclusive.
         after: Seq,
-        /// And up to this one.
+        /// The end of the range, inclusive.
         upto: Seq,
     },
-    /// What is the digest of your state after this entry?
+    /// Requests the digest of the peer's state after a given entry.
     Digest {
-        /// The entry.
+        /// The log index of the entry.
         index: u64,
     },
-    /// Up to which version do you know the rules?
+    /// Requests the highest model version that the peer supports.
     ModelVersion,
-    /// Which movements does your ledger lack?
+    /// Requests the range of movements that is missing from the peer's ledger.
     LedgerGap,
     /// Requests the peer's reading of cluster time.
     ClusterTime,
@@ -100,126 +101,127 @@ pub struct ClockReading {
     pub now: ClusterTime,
 }
 
-/// Entries for a follower.
+/// The body of an `AppendEntries` request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct Append {
     /// The leader's vote.
     pub vote: VoteRecord,
-    /// The entry before the first.
+    /// The log id that precedes the first entry.
     pub prev: Option<LogIdRecord>,
-    /// The entries.
+    /// The entries to append, in order.
     #[serde(deserialize_with = "codec::at_most::<MAX_ENTRIES, _, _>")]
     pub entries: Vec<EntryRecord>,
-    /// What is committed.
+    /// The last entry that the leader knows to be committed.
     pub commit: Option<LogIdRecord>,
 }
 
 /// One entry of the log.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct EntryRecord {
-    /// Its place.
+    /// The entry's term and index.
     pub log_id: LogIdRecord,
-    /// What it carries.
+    /// The kind of payload, and the membership if it is a membership change.
     pub payload: PayloadRecord,
-    /// The proposal's bytes, as they were encoded once; empty for the other payloads.
+    /// The encoded proposal. Empty for other kinds of payload.
     pub bytes: Blob,
 }
 
-/// A call for votes.
+/// The body of a vote or pre-vote request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct VoteAsk {
     /// The candidate's vote for itself.
     pub vote: VoteRecord,
-    /// Its last entry.
+    /// The candidate's last log entry.
     pub last: Option<LogIdRecord>,
-    /// The old leader asked it to lead, so that its lease need not run out.
+    /// Set during a leadership transfer, so that voters need not wait for the old leader's lease to expire.
     pub leadership_transfer: bool,
 }
 
-/// What a peer answers.
+/// A peer RPC response.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub enum PeerResponse {
-    /// To [`PeerRequest::Probe`].
+    /// The response to [`PeerRequest::Probe`].
     Probe(ProbeAnswer),
-    /// To [`PeerRequest::Join`]: you are in, as a learner for now.
+    /// The response to [`PeerRequest::Join`]: the sender is a member, though perhaps only a learner so far.
     Admitted,
-    /// To [`PeerRequest::Join`] and [`PeerRequest::ReadIndex`]: ask that one; none when nobody is known to lead.
+    /// The response to [`PeerRequest::Join`] or [`PeerRequest::ReadIndex`] from a non-leader. Holds the leader, if known.
     NotLeader(Option<Member>),
-    /// To [`PeerRequest::Append`].
+    /// The response to [`PeerRequest::Append`].
     Append(AppendAnswer),
-    /// To [`PeerRequest::PreVote`] and [`PeerRequest::Vote`].
+    /// The response to [`PeerRequest::PreVote`] or [`PeerRequest::Vote`].
     Vote {
-        /// The vote that the peer holds.
+        /// The peer's current vote.
         vote: VoteRecord,
-        /// Given.
+        /// Whether the vote was granted.
         granted: bool,
-        /// Its last entry.
+        /// The peer's last log entry.
         last: Option<LogIdRecord>,
     },
-    /// To [`PeerRequest::TransferLeader`]: it stands for election.
+    /// The response to [`PeerRequest::TransferLeader`] when the peer starts an election.
     TransferTaken,
-    /// To [`PeerRequest::TransferLeader`]: it does not, and why.
+    /// The response to [`PeerRequest::TransferLeader`] when the peer declines, with the reason.
     TransferRefused(String),
-    /// To [`PeerRequest::ReadIndex`].
+    /// The response to [`PeerRequest::ReadIndex`].
     ReadIndex(u64),
-    /// To [`PeerRequest::SnapshotPart`]: written up to here.
+    /// The response to [`PeerRequest::SnapshotPart`]: the number of bytes written so far.
     PartTaken(u64),
-    /// To the last [`PeerRequest::SnapshotPart`]: installed; the vote that the peer holds.
+    /// The response to the last [`PeerRequest::SnapshotPart`], after installation. Holds the peer's current vote.
     Installed(VoteRecord),
-    /// To [`PeerRequest::LedgerBlocks`]: blocks with their first sequence, in order and without a hole, maybe not all.
+    /// The response to [`PeerRequest::LedgerBlocks`]: consecutive blocks, each with its first sequence number. They may cover
+    /// only part of the range.
     LedgerBlocks(#[serde(deserialize_with = "codec::at_most::<MAX_BLOCKS, _, _>")] Vec<(Seq, Blob)>),
-    /// No: the peer will not do this for the sender.
+    /// The peer rejected the request.
     Refused(Refused),
-    /// To [`PeerRequest::Digest`]: in one number; none when it does not know.
+    /// The response to [`PeerRequest::Digest`], or `None` if the peer has no digest for that index.
     Digest(Option<u128>),
-    /// To [`PeerRequest::ModelVersion`].
+    /// The response to [`PeerRequest::ModelVersion`].
     ModelVersion(u32),
-    /// To [`PeerRequest::LedgerGap`]: those after the first and up to the second; none when it is whole.
+    /// The response to [`PeerRequest::LedgerGap`]: the gap's exclusive start and inclusive end, or `None` if there is no gap.
     LedgerGap(Option<(Seq, Seq)>),
-    /// To [`PeerRequest::ClusterTime`].
+    /// The response to [`PeerRequest::ClusterTime`].
     ClusterTime(ClockReading),
 }
 
-/// How a peer is placed.
+/// A peer's identity and cluster, in response to a probe.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct ProbeAnswer {
     /// The peer itself.
     pub me: Peer,
-    /// Its cluster; none while it has none.
+    /// The peer's cluster, or `None` if it has none yet.
     pub cluster: Option<ClusterId>,
-    /// Who is in that cluster.
+    /// The membership that the peer has applied, if any.
     pub membership: Option<MembershipRecord>,
-    /// The members that it was told to found a cluster with.
+    /// The initial members that the peer was configured to bootstrap with.
     #[serde(deserialize_with = "codec::at_most::<MAX_MEMBERS, _, _>")]
     pub founders: Vec<Member>,
 }
 
-/// How entries were taken.
+/// The result of an `AppendEntries` request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub enum AppendAnswer {
-    /// All are durable.
+    /// All entries are durable on the peer.
     Success,
-    /// Those up to here are durable.
+    /// The entries up to this log id are durable on the peer.
     Partial(Option<LogIdRecord>),
-    /// The entry before the first is not there.
+    /// The peer's log does not contain the preceding entry.
     Conflict,
-    /// Another leader has a higher vote.
+    /// The peer has seen a higher vote, so the sender is no longer the leader.
     HigherVote(VoteRecord),
 }
 
-/// Why a peer will not do what is asked.
+/// Why a peer rejected a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, serde::Deserialize, thiserror::Error)]
 pub enum Refused {
-    /// The sender belongs to another cluster.
+    /// The sender does not belong to the peer's cluster, whose id is given.
     #[error("it belongs to cluster {0}")]
     OtherCluster(ClusterId),
-    /// The address leads to another member than the one that was meant.
+    /// The address belongs to a different member than the intended one.
     #[error("it is member {0}")]
     OtherMember(NodeId),
-    /// The cluster knows the sender by another directory: the sender's was wiped or replaced.
+    /// The sender's incarnation does not match the membership: its data directory was wiped or replaced.
     #[error("the cluster knows member {0} by another data directory")]
     Wiped(NodeId),
-    /// The peer has another directory than the one that was meant: the peer's was wiped or replaced.
+    /// The peer's incarnation is not the expected one: its data directory was wiped or replaced.
     #[error("its data directory is not the one that the cluster knows")]
     WipedHere,
     /// The peer lost a part of its log and does not vote until it has caught up.
@@ -228,7 +230,7 @@ pub enum Refused {
     /// The peer has stopped.
     #[error("it has stopped")]
     Stopped,
-    /// The request makes no sense, in words.
+    /// The request is invalid or could not be served, for the given reason.
     #[error("{0}")]
     Invalid(String),
 }

@@ -1,4 +1,5 @@
-//! The other members: what this one asks of them, on behalf of the consensus library and of itself.
+//! The RPC client for other members. It implements openraft's network traits, and makes the replica's own calls for bootstrap,
+//! linearizable reads, ledger repair and consistency checks.
 
 use std::collections::BTreeMap;
 use std::future::{Future, ready};
@@ -34,10 +35,10 @@ use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::message::{Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk};
 use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
-/// How long the last part of a snapshot may take: the peer reads and installs the whole of it.
+/// The timeout for the last part of a snapshot, which includes the time for the peer to load and install the whole file.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// The other members, as this one reaches them. Cheap to clone: a handle.
+/// The RPC client for all other members. Cheap to clone.
 pub struct Peers<H: Host>(Arc<Inner<H>>);
 
 impl<H: Host> Clone for Peers<H> {
@@ -46,67 +47,58 @@ impl<H: Host> Clone for Peers<H> {
     }
 }
 
-/// What peers are reached with.
+/// The shared state of the client.
 pub struct Inner<H: Host> {
-    /// Calls to peers.
     pub network: H::Network,
-    /// The data directory.
     pub disk: H::Disk,
-    /// The identity file of this member.
     pub identity: Arc<Identity<H::Disk>>,
-    /// This member.
     pub me: Peer,
-    /// What was applied.
     pub state: Arc<State>,
-    /// Snapshot files.
     pub snapshots: Arc<Snapshots<H::Disk>>,
-    /// The log.
     pub log: Log<H>,
-    /// Whether, and why, this member has stopped.
     pub stop: Arc<Stop>,
-    /// How long entries may take, at first.
+    /// The initial timeout for an append RPC.
     pub append_timeout: Duration,
-    /// How long a part of a snapshot, or an answer with ledger blocks, may take.
+    /// The timeout for one snapshot part or one batch of ledger blocks.
     pub bulk_timeout: Duration,
     /// See [`crate::Parts::snapshot_part_bytes`].
     pub snapshot_part_bytes: usize,
-    /// Who will have nothing to do with this member, and why.
+    /// The peers that currently reject this member's identity, with their reasons.
     pub refusals: Mutex<BTreeMap<NodeId, Refused>>,
-    /// Who follows this member.
+    /// Followers' acknowledgements, which confirm leadership for linearizable reads.
     pub followers: FollowerAcks<H>,
 }
 
-/// Why a peer did not do what it was asked.
+/// Why a peer RPC failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
-    /// It cannot be reached, or did not answer in time.
+    /// The peer is unreachable or did not respond in time.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// It said no.
+    /// The peer rejected the request.
     #[error("{0}")]
     Refused(#[from] Refused),
-    /// Its answer does not belong to the question.
+    /// The response cannot be decoded or does not match the request.
     #[error("it sent an invalid response")]
     InvalidResponse,
 }
 
 impl<H: Host> Peers<H> {
-    /// The peers of a member.
     pub fn new(inner: Inner<H>) -> Self {
         Self(Arc::new(inner))
     }
 
-    /// This member.
+    /// This member's own identity.
     pub fn me(&self) -> &Peer {
         &self.0.me
     }
 
-    /// Who follows this member.
+    /// The acknowledgements that this member has received as leader.
     pub fn followers(&self) -> &FollowerAcks<H> {
         &self.0.followers
     }
 
-    /// Asks whoever answers at `address` who it is.
+    /// Requests the identity and cluster of whichever member listens at `address`.
     pub async fn probe(
         &self,
         address: &str,
@@ -119,12 +111,12 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Asks whoever answers at `address` to admit this member.
+    /// Sends a join request to whichever member listens at `address`.
     pub async fn request_join(&self, address: &str, timeout: Duration) -> Result<PeerResponse, CallError> {
         self.call(address, 0, 0, Channel::Control, PeerRequest::Join, timeout).await
     }
 
-    /// Asks `leader` for a read index; none when it does not lead, or cannot be reached.
+    /// Requests a read index from `leader`. Returns `None` if it is unreachable or no longer the leader.
     pub async fn read_index(&self, leader: NodeId, timeout: Duration) -> Option<u64> {
         let peer = self.peer(leader)?;
         match self.call_peer(&peer, Channel::Control, PeerRequest::ReadIndex, timeout).await {
@@ -133,7 +125,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Asks a member for the digest of its state after entry `index`; none when it does not know, or does not answer.
+    /// Requests a member's state digest after entry `index`. Returns `None` if it has none or does not respond.
     pub async fn digest_at(&self, peer: &Peer, index: u64, timeout: Duration) -> Option<u128> {
         match self.call_peer(peer, Channel::Control, PeerRequest::Digest { index }, timeout).await {
             Ok(PeerResponse::Digest(digest)) => digest,
@@ -153,7 +145,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Asks a member up to which version it knows the rules. One that does not know the question knows the first alone.
+    /// Requests the highest model version that a member supports. A release that predates this request supports only version 1.
     pub async fn model_version(&self, peer: &Peer, timeout: Duration) -> Result<u32, CallError> {
         match self.call_peer(peer, Channel::Control, PeerRequest::ModelVersion, timeout).await {
             Ok(PeerResponse::ModelVersion(version)) => Ok(version),
@@ -163,7 +155,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Asks a member which movements its ledger lacks: those after the first and up to the second.
+    /// Requests the gap in a member's ledger, as an exclusive start and an inclusive end.
     pub async fn ledger_gap(&self, peer: &Peer, timeout: Duration) -> Result<Option<(Seq, Seq)>, CallError> {
         match self.call_peer(peer, Channel::Control, PeerRequest::LedgerGap, timeout).await? {
             PeerResponse::LedgerGap(gap) => Ok(gap),
@@ -171,7 +163,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Asks a member for ledger blocks after `after` and up to `upto`: see [`PeerRequest::LedgerBlocks`].
+    /// Requests the ledger blocks after `after` and up to `upto`. See [`PeerRequest::LedgerBlocks`].
     pub async fn ledger_blocks(
         &self,
         peer: &Peer,
@@ -195,12 +187,12 @@ impl<H: Host> Peers<H> {
             .look(|at| at.membership.peers.values().filter(|peer| peer.member.id != me).cloned().collect())
     }
 
-    /// A member of the cluster.
+    /// Looks up a member in the applied membership.
     pub fn peer(&self, id: NodeId) -> Option<Peer> {
         self.0.state.look(|at| at.membership.peers.get(&id).cloned())
     }
 
-    /// Asks a member.
+    /// Sends a request to a known member, and records the round-trip time and any rejection of this member's identity.
     pub async fn call_peer(
         &self,
         peer: &Peer,
@@ -238,7 +230,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// A member that a majority will have nothing to do with must not wait for ever in silence.
+    /// Stops this member if a majority of voters reject its identity. It would otherwise wait silently forever.
     fn note_refusal(&self, from: NodeId, answer: &Result<PeerResponse, CallError>) {
         let mut refusals = self.0.refusals.lock();
         match answer {
@@ -274,7 +266,7 @@ impl<H: Host> Peers<H> {
     }
 }
 
-/// A way to one member, on one channel, as the consensus library uses it.
+/// openraft's client for one member on one channel.
 pub struct Link<H: Host> {
     peers: Peers<H>,
     to: Peer,
@@ -290,7 +282,7 @@ impl<H: Host> Link<H> {
     }
 }
 
-/// As the consensus library is told that a peer did not do what it was asked.
+/// Converts a failed RPC into openraft's `Unreachable` error.
 pub fn unreachable<H: Host>(error: &CallError) -> Unreachable<Types<H>> {
     Unreachable::new(error)
 }
@@ -349,7 +341,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         let log = self.peers.0.log.clone();
         let is_cut = move |after| log.last_purged().is_some_and(|purged| after < purged.index);
         let timeout = match self.channel {
-            // They take as long as the peer's disk does.
+            // An append includes the peer's fsync, so it gets a longer timeout than a heartbeat.
             Channel::Entries => self.peers.0.append_timeout,
             Channel::Control | Channel::Bulk => option.soft_ttl(),
         };
@@ -393,7 +385,8 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
                     {
                         let (snapshots, name) =
                             (self.peers.0.snapshots.clone(), snapshot.snapshot.name.clone());
-                        // What goes wrong here goes wrong again when the file is read to be sent.
+                        // The peer found the snapshot corrupt, so verify the local file. An I/O error can be ignored here,
+                        // because it recurs at the next attempt to send the file.
                         let _ = self.peers.0.disk.run(move || snapshots.look_again(&name)).await;
                     }
                     Err(unreachable(&error).into())
@@ -407,7 +400,8 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         request: TransferLeaderRequest<Types<H>>,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<Types<H>>, RPCError<Types<H>>> {
-        // Every member is told; only the one that is to lead may stand for election. Its call for votes says who wants it to.
+        // openraft notifies every member, but only the target may start an election. Its vote requests tell the others about the
+        // transfer.
         if *request.to_node_id() != self.to.member.id {
             return Ok(Ok(()));
         }
@@ -428,7 +422,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
     }
 }
 
-/// Sends a snapshot part by part; returns the vote that the peer holds after it has installed it.
+/// Sends a snapshot part by part. Returns the peer's vote after installation.
 async fn send_snapshot<H: Host>(
     link: &Link<H>,
     vote: VoteRecord,

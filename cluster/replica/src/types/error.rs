@@ -1,48 +1,48 @@
-//! What a replica answers when it does not do what it is asked.
+//! The results and errors that the replica's operations return to `node`.
 
 use holdfast_model::{Reply, Seq};
 
 use crate::types::Member;
 
-/// Commands that were applied.
+/// The result of commands that were committed and applied.
 #[derive(Debug, Clone)]
 pub struct Submitted {
-    /// One for each request, in order.
+    /// One reply per request, in request order.
     pub replies: Vec<Reply>,
-    /// The last movement applied when they were answered.
+    /// The last applied movement at the time of the response.
     pub applied_seq: Seq,
 }
 
-/// Why commands were not applied, or not known to be.
+/// Why submitted commands were not applied, or are not known to have been.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SubmitError {
-    /// Another member leads; nothing was done.
+    /// Another member is the leader. Nothing was applied.
     #[error("this member is not the leader")]
     NotLeader {
-        /// Who does.
+        /// The current leader.
         leader: Member,
     },
-    /// Nobody leads, and nobody did before the deadline; nothing was done.
+    /// No leader accepted the commands before the deadline. Nothing was applied.
     #[error("no leader accepted the request in time: a majority of the members is needed")]
     NoLeader,
-    /// Too many commands wait already; nothing was done.
+    /// The proposal queue is full. Nothing was applied.
     #[error("overloaded: {queued} commands are queued")]
     Overloaded {
-        /// How many wait.
+        /// The number of queued commands.
         queued: usize,
     },
-    /// The commands were handed to the log and their fate is not known: repeat with the same id or key.
+    /// The commands were proposed and may or may not be committed. Retry with the same id or idempotency key.
     #[error("the outcome is not known: retry with the same id or idempotency key")]
     OutcomeUnknown,
-    /// This member has stopped; nothing was done.
+    /// This member has stopped. Nothing was applied.
     #[error("this member has stopped: {0}")]
     Stopped(String),
 }
 
-/// Why an up-to-date read could not be had.
+/// Why a linearizable read failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ReadError {
-    /// Nobody leads, and nobody did before the deadline.
+    /// No leader supplied a read index, or this member did not reach it, before the deadline.
     #[error("no leader: a majority of the members is needed")]
     NoLeader,
     /// This member has stopped.
@@ -50,31 +50,31 @@ pub enum ReadError {
     Stopped(String),
 }
 
-/// Why a change of the cluster was not made, or not known to be.
+/// Why an admin operation failed, or is not known to have succeeded.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum AdminError {
-    /// Another member leads; nothing was done.
+    /// Another member is the leader. Nothing was changed.
     #[error("this member is not the leader")]
     NotLeader {
-        /// Who does.
+        /// The current leader.
         leader: Member,
     },
-    /// Nobody leads.
+    /// The cluster has no leader, or the leader has no quorum.
     #[error("no leader: a majority of the members is needed")]
     NoLeader,
-    /// It makes no sense, in words.
+    /// The requested change is invalid, for the given reason.
     #[error("{0}")]
     Invalid(String),
-    /// Not every member knows rules of that version, or they were left behind; in words.
+    /// The model version is lower than the current one, or not every member supports it. The message says which.
     #[error("{0}")]
     ModelVersion(String),
-    /// Another change of members is under way.
+    /// Another membership change is in progress.
     #[error("another membership change is in progress")]
     InProgress,
-    /// Other members are still fetching movements that the one which is to go may have alone; in words.
+    /// Other members are still fetching movements that only the member being removed may have.
     #[error("{0}")]
     LedgerNeeded(String),
-    /// It was handed on, and its fate is not known.
+    /// The operation was started and may or may not take effect.
     #[error("the outcome is not known")]
     OutcomeUnknown,
     /// This member has stopped.
@@ -82,32 +82,32 @@ pub enum AdminError {
     Stopped(String),
 }
 
-/// Why a replica did not start. Each is one line that says what to do.
+/// Why a replica did not start, as one line that says what to do.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct StartError(pub String);
 
-/// Why the ledger did not answer.
+/// Why a ledger operation failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum LedgerError {
-    /// It no longer reaches back that far.
+    /// The requested records have been trimmed.
     #[error("the ledger starts at {oldest}")]
     Compacted {
-        /// The oldest sequence that is kept.
+        /// The oldest sequence number that is retained.
         oldest: Seq,
     },
     /// Movements are missing here and are being fetched from other members.
     #[error("movements after {after} and up to {upto} are being fetched from other members")]
     Rebuilding {
-        /// The last one before those that are missing.
+        /// The last sequence number before the gap.
         after: Seq,
-        /// The last one that is missing.
+        /// The last sequence number in the gap.
         upto: Seq,
     },
-    /// It could not be read or written.
+    /// The ledger could not be read or written.
     #[error("the ledger cannot be read or written: {0}")]
     Damaged(String),
-    /// Its disk is full. It is whole, but not to be had any more: this member stops with the next command.
+    /// The ledger's disk is full. The ledger is intact but unavailable, and this member stops at the next command.
     #[error("the ledger cannot be read or written: {0}")]
     Full(String),
 }

@@ -1,86 +1,88 @@
-//! What a replica starts from.
+//! The configuration of a replica, which `node` builds from its settings.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Number of a member within its cluster: 1 or more, never used again for another member.
+/// A member's id within its cluster. Ids start at 1 and are never reused.
 pub type NodeId = u64;
 
-/// How others reach a member.
+/// A member's id and advertised addresses.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Member {
-    /// Its number.
+    /// The member's id.
     pub id: NodeId,
-    /// `host:port` that peers speak to.
+    /// The `host:port` for peer RPCs.
     pub peer: String,
-    /// `host:port` that clients speak to.
+    /// The `host:port` of the HTTP API.
     pub http: String,
 }
 
-/// Durations of the consensus protocol, in milliseconds.
+/// Raft's heartbeat and election timing, in milliseconds.
 #[derive(Debug, Clone)]
 pub struct Timing {
-    /// Between heartbeats of the leader.
+    /// The interval between the leader's heartbeats.
     pub heartbeat_ms: u64,
-    /// Least random wait before an election.
+    /// The lower bound of the randomized election timeout.
     pub election_min_ms: u64,
-    /// Greatest random wait before an election, and the length of the leader's lease.
+    /// The upper bound of the randomized election timeout, which is also the length of the leader lease.
     pub election_max_ms: u64,
 }
 
 impl Timing {
-    /// How long a member that follows a leader votes for nobody else.
+    /// The leader lease: how long after hearing from its leader a follower refuses to vote for another member.
     #[must_use]
     pub const fn lease(&self) -> Duration {
         Duration::from_millis(self.election_max_ms)
     }
 
-    /// How long a peer may take over a part of a snapshot, or over an answer with pieces of the ledger: as long as a
-    /// hundred elections, since both go by how slow network and machines are.
+    /// The timeout for transferring one snapshot part or one batch of ledger blocks. It is 100 election timeouts, because both
+    /// values depend on how slow the network and the machines are.
     #[must_use]
     pub const fn bulk_timeout(&self) -> Duration {
         Duration::from_millis(self.election_max_ms.saturating_mul(100))
     }
 
-    /// How long a peer may take over entries that it must make durable, at first: as long as the leader's lease.
+    /// The initial timeout for an append RPC, including the peer's fsync. It equals the leader lease.
     #[must_use]
     pub const fn append_timeout(&self) -> Duration {
         Duration::from_millis(self.election_max_ms)
     }
 
-    /// How long the next part of a snapshot is waited for: longer than its sender waits for an answer.
+    /// How long a receiver waits for the next part of a snapshot. It is longer than the sender's timeout for a part.
     #[must_use]
     pub const fn snapshot_part_timeout(&self) -> Duration {
         self.bulk_timeout().saturating_mul(2)
     }
 }
 
-/// What a replica starts from.
+/// The configuration that a replica starts with.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// This member, as others are told of it.
+    /// This member, as advertised to others.
     pub me: Member,
-    /// `address:port` to listen on for peers: that of `me` unless others reach it by another.
+    /// The `address:port` to bind for peer RPCs. It differs from `me.peer` only if peers reach this member by another address.
     pub listen: String,
-    /// Where its files are; made when absent.
+    /// The data directory, created if missing.
     pub dir: PathBuf,
-    /// The members of a new cluster, this one included; empty when joining or when the directory has a cluster.
+    /// The initial members of a new cluster, including this one. Empty when joining, or when the directory already has a cluster.
     pub cluster: Vec<Member>,
-    /// `host:port` (peer) of members to ask for admission when the directory is empty.
+    /// The peer addresses (`host:port`) to send join requests to when the directory is empty.
     pub join: Vec<String>,
-    /// Protocol durations.
+    /// Heartbeat and election timing.
     pub timing: Timing,
-    /// How many commands may wait to be proposed before new ones are refused.
+    /// The capacity of the proposal queue, in commands. Further commands are rejected as overloaded.
     pub max_queue: usize,
-    /// The most commands in one entry.
+    /// The maximum number of commands in one log entry. A single caller's batch may exceed it.
     pub max_entry_commands: usize,
-    /// How many entries may be proposed and not committed yet, at least 1.
+    /// The maximum number of entries that are proposed but not yet committed. At least 1.
     pub max_entries_in_flight: u32,
-    /// The log is cut by a snapshot when it has outgrown the last snapshot and this many bytes.
+    /// The log compaction threshold. A snapshot is taken once the log written since the last one is larger than both that
+    /// snapshot and this value.
     pub snapshot_min_log_bytes: u64,
-    /// How old the last answers of a majority may be for a leader to answer an up-to-date read by them; zero when it must
-    /// ask anew. Up to half the lease, clocks may go twice as fast on one member as on another.
+    /// How old a quorum's acknowledgements may be for the leader to serve a linearizable read from them. Zero confirms leadership
+    /// again for every round of reads. A value of up to half the leader lease is safe even if one member's clock runs twice as
+    /// fast as another's.
     pub read_lease: Duration,
-    /// How often the digest is compared with those of the others; never when none.
+    /// How often to compare the state digest with other members. `None` disables the check.
     pub compare_every: Option<Duration>,
 }

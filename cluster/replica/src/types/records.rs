@@ -1,5 +1,5 @@
-//! The consensus library's types, filled in once; and the plain records that stand for them on disk and on the
-//! wire, since the library's own types may change between releases.
+//! The openraft type configuration, and the plain records that represent openraft's types on disk and on the wire. The records
+//! keep both formats stable when openraft's own types change between releases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,7 +20,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::host::Host;
 use crate::types::{Member, NodeId};
 
-/// The consensus library's type parameters for a host.
+/// The openraft type configuration for host `H`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Types<H>(PhantomData<H>);
 
@@ -46,7 +46,7 @@ impl<H: Host> RaftTypeConfig for Types<H> {
     type ErrorSource = Cause;
 }
 
-/// What went wrong, in the words of whoever saw it.
+/// The source of an openraft error, kept as its message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Cause(Box<str>);
@@ -61,15 +61,15 @@ impl ErrorSource for Cause {
     }
 }
 
-/// The most members that are named in one record: far more than a cluster has.
+/// The decoding limit on the number of members in one record. Real clusters are far smaller.
 pub const MAX_MEMBERS: usize = 256;
 
-/// The name of a cluster: a random number made when it was founded. The feed's epoch is made of it.
+/// A cluster's id, chosen at random during bootstrap. The feed's epoch is derived from it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ClusterId(pub u128);
 
 impl ClusterId {
-    /// The short name that stands before a sequence in the feed's cursor.
+    /// The first 8 hex digits of the id, which precede the sequence number in a feed cursor.
     pub fn epoch(self) -> String {
         self.to_string()[..8].to_owned()
     }
@@ -81,33 +81,34 @@ impl fmt::Display for ClusterId {
     }
 }
 
-/// A member as the membership of the cluster knows it.
+/// A member as recorded in the cluster's membership.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Peer {
-    /// How to reach it.
+    /// The member's id and addresses.
     pub member: Member,
-    /// The incarnation of its data directory: one that was wiped has another.
+    /// A random id of the member's data directory. It changes when the directory is wiped.
     pub incarnation: u128,
 }
 
-/// Commands on their way through the log: encoded once, and decoded at most once on each member.
+/// The payload of a normal log entry. It is encoded once, and decoded at most once on each member.
 #[derive(Clone)]
 pub struct Proposal {
-    /// The model's entry, with its format byte.
+    /// The encoded model entry, including its format byte.
     pub bytes: Bytes,
-    /// What they were encoded from, where that was done here.
+    /// The original entry, if this member proposed it, so that it need not be decoded.
     pub entry: Option<CachedEntry>,
 }
 
-/// Entries from this size on, in bytes, take longer to apply than a message to a peer costs: a hundred commands or more.
+/// The size from which applying an entry costs more than a message to a peer. It corresponds to a hundred commands or more.
 const HEAVY_BYTES: usize = 4 << 10;
 
-/// Whether an entry takes long to apply.
+/// Whether an entry is large enough to be slow to apply.
 pub fn is_heavy(payload: &EntryPayload<Proposal, NodeId, Peer>) -> bool {
     matches!(payload, EntryPayload::Normal(proposal) if proposal.bytes.len() >= HEAVY_BYTES)
 }
 
-/// An entry that was made here, until it is applied: the log keeps proposals for longer, and needs their bytes alone.
+/// The unencoded form of a locally proposed entry. Applying it empties the slot, because the log retains proposals for longer and
+/// needs only their bytes.
 pub type CachedEntry = Arc<Mutex<Option<Entry>>>;
 
 impl fmt::Debug for Proposal {
@@ -128,7 +129,7 @@ impl PartialEq for Proposal {
     }
 }
 
-/// Position in the log, as it is written.
+/// The serialized form of a log id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LogIdRecord {
     /// Term of the leader that proposed the entry.
@@ -138,35 +139,35 @@ pub struct LogIdRecord {
 }
 
 impl LogIdRecord {
-    /// The record of `id`.
+    /// Converts from openraft's log id.
     pub fn of<H: Host>(id: &LogIdOf<Types<H>>) -> Self {
         Self { term: **id.committed_leader_id(), index: id.index() }
     }
 
-    /// What the record stands for.
+    /// Converts to openraft's log id.
     pub fn log_id<H: Host>(self) -> LogIdOf<Types<H>> {
         LogIdOf::<Types<H>>::new_term_index(self.term, self.index)
     }
 }
 
-/// A vote, as it is written.
+/// The serialized form of a vote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRecord {
-    /// The term that was voted in.
+    /// The term of the vote.
     pub term: u64,
-    /// Whom it was given to.
+    /// The candidate that was voted for.
     pub node: NodeId,
-    /// A majority gave it: the node leads in that term.
+    /// Whether a quorum granted the vote, which makes `node` the leader of that term.
     pub committed: bool,
 }
 
 impl VoteRecord {
-    /// The record of `vote`.
+    /// Converts from openraft's vote.
     pub fn of<H: Host>(vote: &VoteOf<Types<H>>) -> Self {
         Self { term: vote.leader_id.term(), node: *vote.leader_id.node_id(), committed: vote.committed }
     }
 
-    /// What the record stands for.
+    /// Converts to openraft's vote.
     pub fn vote<H: Host>(self) -> VoteOf<Types<H>> {
         let mut vote = VoteOf::<Types<H>>::new(self.term, self.node);
         vote.committed = self.committed;
@@ -174,12 +175,12 @@ impl VoteRecord {
     }
 }
 
-/// Who is in the cluster, as it is written.
+/// The serialized form of the cluster's membership.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MembershipRecord {
-    /// The entry that made it so; none before the first.
+    /// The log entry that set this membership. `None` before the first one.
     pub log_id: Option<LogIdRecord>,
-    /// Sets of voters; two while a change is under way.
+    /// The voter sets. There are two during a joint-consensus change, and one otherwise.
     #[serde(deserialize_with = "codec::at_most::<MAX_MEMBERS, _, _>")]
     pub voters: Vec<BTreeSet<NodeId>>,
     /// Voters and learners.
@@ -187,19 +188,19 @@ pub struct MembershipRecord {
     pub peers: BTreeMap<NodeId, Peer>,
 }
 
-/// A map is written as a list of its pairs is.
+/// Decodes the peer map with a length limit. A map has the same encoding as a list of its pairs.
 fn bounded_peers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<NodeId, Peer>, D::Error> {
     codec::at_most::<MAX_MEMBERS, (NodeId, Peer), D>(deserializer).map(|pairs| pairs.into_iter().collect())
 }
 
 impl MembershipRecord {
-    /// The record of `stored`.
+    /// Converts from openraft's stored membership.
     pub fn of<H: Host>(stored: &StoredMembershipOf<Types<H>>) -> Self {
         let log_id = stored.log_id().as_ref().map(LogIdRecord::of::<H>);
         Self { log_id, ..Self::of_plain(stored.membership()) }
     }
 
-    /// The record of a membership whose place in the log is kept elsewhere.
+    /// Converts from a membership whose log id is stored elsewhere.
     pub fn of_plain(membership: &openraft::Membership<NodeId, Peer>) -> Self {
         Self {
             log_id: None,
@@ -208,33 +209,33 @@ impl MembershipRecord {
         }
     }
 
-    /// What the record stands for, without its place in the log.
+    /// Converts to openraft's membership, without the log id.
     ///
     /// # Errors
-    /// When a voter is not among the peers, which no record made by [`Self::of`] can be.
+    /// Fails if a voter is not among the peers, which cannot happen for a record made by [`Self::of`].
     pub fn membership(self) -> io::Result<openraft::Membership<NodeId, Peer>> {
         openraft::Membership::new(self.voters, self.peers)
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error.to_string()))
     }
 
-    /// What the record stands for.
+    /// Converts to openraft's stored membership.
     ///
     /// # Errors
-    /// As [`Self::membership`].
+    /// See [`Self::membership`].
     pub fn stored<H: Host>(self) -> io::Result<StoredMembershipOf<Types<H>>> {
         let log_id = self.log_id.map(LogIdRecord::log_id::<H>);
         Ok(StoredMembershipOf::<Types<H>>::new(log_id, self.membership()?))
     }
 }
 
-/// What an entry carries, as it is written. A proposal's bytes are kept apart: they were encoded once and are
-/// copied as they are.
+/// The serialized form of an entry's payload. A proposal's bytes are stored separately, because they are already encoded and are
+/// copied verbatim.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PayloadRecord {
-    /// The first entry of a leader.
+    /// The no-op entry that a new leader appends.
     Blank,
-    /// The model's entry follows as bytes.
+    /// A proposal, whose encoded model entry follows.
     Normal,
-    /// Who is in the cluster from here on.
+    /// A membership change.
     Membership(MembershipRecord),
 }

@@ -1,53 +1,53 @@
-//! How a replica stands, for operators.
+//! The status report of a replica, which `node` serves to operators.
 
 use holdfast_model::{Digest, Seq};
 
 use crate::types::Member;
 
-/// What a member does.
+/// A member's role in the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    /// Decides the order of commands.
+    /// Orders commands and replicates the log.
     Leader,
-    /// Votes and follows.
+    /// Replicates the leader's log and votes in elections.
     Follower,
-    /// Follows without a vote.
+    /// Replicates the leader's log but does not vote.
     Learner,
-    /// Seeks votes.
+    /// Is campaigning in an election.
     Candidate,
-    /// Has no cluster yet: waits for its peers.
+    /// Is waiting to bootstrap or join a cluster.
     Waiting,
-    /// Does not take part any more; see the reason in [`Status::stopped`].
+    /// No longer participates. [`Status::stopped`] has the reason.
     Stopped,
 }
 
-/// One member as another sees it.
+/// One member of the cluster, as the reporting member sees it.
 #[derive(Debug, Clone)]
 pub struct MemberStatus {
-    /// Which.
+    /// The member's id and addresses.
     pub member: Member,
-    /// Counts towards a majority.
+    /// Whether the member counts towards a quorum.
     pub voter: bool,
-    /// The last log index known to be durable there; only the leader knows, and only while it leads.
+    /// The last log index known to be durable on that member. Only the current leader reports it.
     pub matched_index: Option<u64>,
 }
 
-/// How a replica stands.
+/// A point-in-time status report of one replica.
 #[derive(Debug, Clone)]
 pub struct Status {
     /// The cluster's id, once there is one.
     pub cluster_id: Option<String>,
-    /// The feed's epoch: names the cluster's history and changes when it does.
+    /// The feed's epoch. It identifies the cluster's history and changes when that history is replaced.
     pub epoch: String,
     /// This member.
     pub me: Member,
-    /// What it does.
+    /// This member's role.
     pub role: Role,
     /// Raft term.
     pub term: u64,
-    /// Who leads, as far as is known.
+    /// The current leader, if known.
     pub leader: Option<Member>,
-    /// Everything up to this index was cut from the log: a member that is further behind is sent a snapshot.
+    /// The last index removed by log compaction. A member that is further behind is sent a snapshot.
     pub purged_index: u64,
     /// Last index in the log.
     pub last_log_index: u64,
@@ -65,10 +65,10 @@ pub struct Status {
     pub ledger_size_bytes: u64,
     /// Digest of the state at `applied_index`.
     pub digest: Digest,
-    /// Everyone in the cluster.
+    /// All voters and learners.
     pub members: Vec<MemberStatus>,
     /// Commands waiting to be proposed.
     pub queued: usize,
-    /// Why it has stopped, when it has.
+    /// The reason why the replica stopped, if it has.
     pub stopped: Option<String>,
 }

@@ -1,10 +1,10 @@
-//! Why a member has stopped by itself, told once.
+//! The stop signal that a replica's tasks share. Any task can raise it with a reason.
 
 use std::sync::OnceLock;
 
 use tokio::sync::Notify;
 
-/// Set once, when the member stops taking part.
+/// A one-shot signal that the member has stopped participating.
 #[derive(Default)]
 pub struct Stop {
     reason: OnceLock<String>,
@@ -12,19 +12,19 @@ pub struct Stop {
 }
 
 impl Stop {
-    /// Stops the member; the first reason stays.
+    /// Stops the member. Only the first reason is kept.
     pub fn halt(&self, reason: String) {
         if self.reason.set(reason).is_ok() {
             self.told.notify_waiters();
         }
     }
 
-    /// Why it has stopped, when it has.
+    /// The reason for stopping, or `None` while the member is running.
     pub fn reason(&self) -> Option<&str> {
         self.reason.get().map(String::as_str)
     }
 
-    /// Resolves once it has stopped.
+    /// Waits until the member has stopped, and returns the reason.
     pub async fn stopped(&self) -> &str {
         loop {
             let told = self.told.notified();
