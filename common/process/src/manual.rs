@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::{Command, Subcommand};
 use clap_complete::Shell;
 
-/// What a program can be asked to say of itself.
+#[allow(missing_docs, reason = "clap would print a doc comment in place of each program's own description")]
 #[derive(Debug, Subcommand)]
 pub enum Manual {
     /// Write manual pages for the program and each of its subcommands
