@@ -11,22 +11,22 @@ const TABLES: usize = 256;
 /// Places of records that lie elsewhere, all over the memory. Half of each hash is kept here, so that neither a search for
 /// what is not there nor a growing table looks at them.
 #[derive(Clone, Default)]
-pub struct Index(Vec<HashTable<Found>>);
+pub struct Index(Vec<HashTable<IndexEntry>>);
 
 #[derive(Clone, Copy)]
-struct Found {
+struct IndexEntry {
     hash: u32,
     place: u32,
 }
 
 /// The half of a hash that is kept, as the whole that a table needs: it looks at both ends.
-fn whole(half: u32) -> u64 {
+fn widen(half: u32) -> u64 {
     u64::from(half) << 32 | u64::from(half)
 }
 
 /// The table that a hash belongs to, and the half that is kept there.
 #[expect(clippy::cast_possible_truncation, reason = "keeps the low 32 bits on purpose")]
-fn parts(hash: u64) -> (usize, u32) {
+fn split_hash(hash: u64) -> (usize, u32) {
     ((hash >> 56) as usize % TABLES, hash as u32)
 }
 
@@ -34,8 +34,8 @@ impl Index {
     /// The place of the record with this hash that `is` the one.
     #[inline]
     pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
-        let (table, half) = parts(hash);
-        let found = self.0.get(table)?.find(whole(half), |found| found.hash == half && is(found.place));
+        let (table, half) = split_hash(hash);
+        let found = self.0.get(table)?.find(widen(half), |found| found.hash == half && is(found.place));
         found.map(|found| found.place)
     }
 
@@ -50,16 +50,16 @@ impl Index {
         if self.0.is_empty() {
             self.0.resize_with(TABLES, HashTable::new);
         }
-        let (table, half) = parts(hash);
-        let found = Found { hash: half, place };
-        self.0[table].insert_unique(whole(half), found, |found| whole(found.hash));
+        let (table, half) = split_hash(hash);
+        let found = IndexEntry { hash: half, place };
+        self.0[table].insert_unique(widen(half), found, |found| widen(found.hash));
     }
 
     /// Takes the place of a record away, when it is here.
     pub fn remove(&mut self, hash: u64, place: u32) {
-        let (table, half) = parts(hash);
+        let (table, half) = split_hash(hash);
         let Some(table) = self.0.get_mut(table) else { return };
-        if let Ok(found) = table.find_entry(whole(half), |found| found.place == place) {
+        if let Ok(found) = table.find_entry(widen(half), |found| found.place == place) {
             found.remove();
         }
     }

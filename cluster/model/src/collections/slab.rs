@@ -31,7 +31,7 @@ impl<T> Default for Slab<T> {
 /// How long ids with the time in them, which most are, lead to the same table of the index, in the power of two of milliseconds:
 /// what was made together is found, changed and ended together, in memory that is near by then. Ids that all say the same time share
 /// one table, which takes longer to grow.
-const TOGETHER: u32 = 6;
+const TIME_BUCKET_BITS: u32 = 6;
 
 fn spread(id: Uuid) -> u64 {
     let hash = xxh3_64(id.as_bytes());
@@ -39,7 +39,7 @@ fn spread(id: Uuid) -> u64 {
         return hash;
     }
     let (millis, _) = id.as_u64_pair();
-    hash << 8 >> 8 | millis >> 16 >> TOGETHER << 56
+    hash << 8 >> 8 | millis >> 16 >> TIME_BUCKET_BITS << 56
 }
 
 impl<T: Clone + Identified> Slab<T> {
@@ -104,7 +104,7 @@ impl<T: Clone + Identified> Slab<T> {
     }
 
     /// All places, for a frozen state; empty ones are none.
-    pub fn places(&self) -> Paged<Option<T>> {
+    pub fn slots(&self) -> Paged<Option<T>> {
         self.places.clone()
     }
 }
@@ -126,7 +126,7 @@ mod tests {
     fn places_are_used_again_and_lead_to_the_new_record_alone() {
         let mut slab = Slab::default();
         let places: Vec<u32> = (0..1000).map(|id| slab.insert(Thing(id, "old"))).collect();
-        let frozen = slab.places();
+        let frozen = slab.slots();
         assert_eq!(slab.remove(places[700]), Thing(700, "old"));
         assert_eq!((slab.find(Uuid::from_u128(700)), slab.len()), (None, 999));
         let again = slab.insert(Thing(5000, "new"));

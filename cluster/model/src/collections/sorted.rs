@@ -8,19 +8,19 @@ use std::collections::VecDeque;
 /// before: on its way to the end of a tree it would be compared with nearly all that it meets, and leave behind nodes that are half
 /// empty. A list has `MOST` elements at most; a hundred turns of holds take 2 KB.
 #[derive(Debug, Clone)]
-pub struct Sorted<T, const MOST: usize = 100> {
+pub struct SortedSet<T, const CHUNK_LEN: usize = 100> {
     /// None is empty, and two neighbours have more than half a list together.
     lists: VecDeque<VecDeque<T>>,
     len: usize,
 }
 
-impl<T, const MOST: usize> Default for Sorted<T, MOST> {
+impl<T, const CHUNK_LEN: usize> Default for SortedSet<T, CHUNK_LEN> {
     fn default() -> Self {
         Self { lists: VecDeque::new(), len: 0 }
     }
 }
 
-impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
+impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
     /// How many elements there are.
     pub fn len(&self) -> usize {
         self.len
@@ -59,7 +59,7 @@ impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
     #[inline(always)]
     pub fn insert(&mut self, element: T) {
         match self.lists.back_mut() {
-            Some(last) if last.back() < Some(&element) && last.len() < MOST => last.push_back(element),
+            Some(last) if last.back() < Some(&element) && last.len() < CHUNK_LEN => last.push_back(element),
             _ => self.insert_elsewhere(element),
         }
         self.len += 1;
@@ -77,8 +77,8 @@ impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
             return;
         }
         let mut at = self.list_of(&element);
-        if self.lists[at].len() == MOST {
-            let upper = Self::list_with(self.lists[at].drain(MOST / 2..));
+        if self.lists[at].len() == CHUNK_LEN {
+            let upper = Self::list_with(self.lists[at].drain(CHUNK_LEN / 2..));
             let is_upper = upper[0] < element;
             self.lists.insert(at + 1, upper);
             at += usize::from(is_upper);
@@ -95,7 +95,7 @@ impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
         self.len -= 1;
         if list.is_empty() {
             self.lists.remove(at);
-        } else if list.len() <= MOST / 2 {
+        } else if list.len() <= CHUNK_LEN / 2 {
             self.join(at);
             self.join(at.wrapping_sub(1));
         }
@@ -114,7 +114,7 @@ impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
     fn join(&mut self, at: usize) {
         let len = |at: usize| self.lists.get(at).map(VecDeque::len);
         if let (Some(one), Some(next)) = (len(at), len(at.wrapping_add(1)))
-            && one + next <= MOST / 2
+            && one + next <= CHUNK_LEN / 2
             && let Some(next) = self.lists.remove(at + 1)
         {
             self.lists[at].extend(next);
@@ -123,7 +123,7 @@ impl<T: Copy + Ord, const MOST: usize> Sorted<T, MOST> {
 
     /// A list of some elements, with room for as many as there may be.
     fn list_with(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
-        let mut list = VecDeque::with_capacity(MOST);
+        let mut list = VecDeque::with_capacity(CHUNK_LEN);
         list.extend(elements);
         list
     }
@@ -137,11 +137,11 @@ mod tests {
 
     use super::*;
 
-    const MOST: usize = 100;
+    const CHUNK_LEN: usize = 100;
 
     /// Makes both sets do the same, and compares them.
     fn check(changes: impl Iterator<Item = u64>) {
-        let (mut sorted, mut tree) = (Sorted::<_, MOST>::default(), BTreeSet::new());
+        let (mut sorted, mut tree) = (SortedSet::<_, CHUNK_LEN>::default(), BTreeSet::new());
         for (step, number) in changes.enumerate() {
             if tree.remove(&number) {
                 sorted.remove(&number);
@@ -158,8 +158,8 @@ mod tests {
                 assert!(sorted.iter().eq(&tree));
                 assert!(sorted.after(number).eq(tree.range(number + 1..)), "{number}");
                 let lens: Vec<usize> = sorted.lists.iter().map(VecDeque::len).collect();
-                assert!(lens.iter().all(|len| (1..=MOST).contains(len)), "{lens:?}");
-                assert!(lens.windows(2).all(|two| two[0] + two[1] > MOST / 2), "{lens:?}");
+                assert!(lens.iter().all(|len| (1..=CHUNK_LEN).contains(len)), "{lens:?}");
+                assert!(lens.windows(2).all(|two| two[0] + two[1] > CHUNK_LEN / 2), "{lens:?}");
             }
         }
     }

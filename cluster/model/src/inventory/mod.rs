@@ -26,14 +26,14 @@ pub use audit::{Audit, Replay, Violation};
 pub use snapshot::{Frozen, Piece, RestoreError};
 pub use state::{CountQuery, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Stats};
 
-use self::commands::{Done, Step};
+use self::commands::{Step, Success};
 use self::dedup::{DedupLookup, DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
-use self::tables::digest::Kind;
+use self::tables::digest::DigestKind;
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
 /// From so many records on an entry shows them before its end: few enough to be in the processor's cache.
-const MANY_RECORDS: usize = 128;
+const DRAIN_THRESHOLD: usize = 128;
 
 impl Inventory {
     /// Decides one entry.
@@ -74,13 +74,13 @@ impl Inventory {
             let replies = Vec::with_capacity(entry.requests.len());
             let decide =
                 |inventory: &mut Self, step: &mut _, request: &_| Some(inventory.decide(step, request));
-            self.apply_and(entry, replies, decide, take)
+            self.apply_with(entry, replies, decide, take)
         } else {
-            self.apply_and(entry, Vec::new(), Self::execute, take)
+            self.apply_with(entry, Vec::new(), Self::execute, take)
         }
     }
 
-    fn apply_and(
+    fn apply_with(
         &mut self,
         entry: &Entry,
         mut replies: Vec<Reply>,
@@ -91,11 +91,11 @@ impl Inventory {
             self.clock.utc_offset_ms = Some(offset);
         }
         self.clock.now = self.clock.now.max(entry.stamp);
-        self.holds.pass(self.clock.now);
-        let room = (4 * entry.requests.len()).min(2 * MANY_RECORDS);
+        self.holds.advance_to(self.clock.now);
+        let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
-        self.forget(entry.requests.len());
+        self.evict(entry.requests.len());
         for next in entry.requests.chunks(PREFETCH_REQUESTS) {
             let hints = self.prefetch_requests(next);
             for (request, hint) in next.iter().zip(&hints) {
@@ -104,7 +104,7 @@ impl Inventory {
                     replies.push(reply);
                 }
             }
-            if step.records.len() >= MANY_RECORDS {
+            if step.records.len() >= DRAIN_THRESHOLD {
                 take(&mut step.records);
             }
         }
@@ -139,9 +139,9 @@ impl Inventory {
         }
         let reply = self.decide_once(step, request);
         if let Some(record) = self.record(key, &reply, command) {
-            self.sums.keys = self.sums.keys.wrapping_add(record.digest(Kind::Key));
+            self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Key));
             self.keys.push(record);
-            self.keep_ended(command);
+            self.renew_retention(command);
         }
         reply
     }
@@ -156,7 +156,7 @@ impl Inventory {
             DedupLookup::Other => return refused(Refusal::EventExists),
             DedupLookup::New => {}
         }
-        if let Some(refusal) = self.refuses_event(event) {
+        if let Some(refusal) = self.event_refusal(event) {
             return refused(refusal);
         }
         let reply = self.perform_and_reply(step, request);
@@ -164,7 +164,7 @@ impl Inventory {
         if reply.result.is_ok()
             && let Some(record) = self.record(key, &reply, command)
         {
-            self.sums.keys = self.sums.keys.wrapping_add(record.digest(Kind::Event));
+            self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
             self.events.push(record);
         }
         reply
@@ -175,7 +175,7 @@ impl Inventory {
         record.outcome.reply(command, self).unwrap_or_else(|| refused(otherwise))
     }
 
-    fn refuses_event(&self, event: &Event) -> Option<Refusal> {
+    fn event_refusal(&self, event: &Event) -> Option<Refusal> {
         let window_ms = self.config.event_window_ms;
         if let Some(offset) = self.clock.utc_offset_ms {
             let oldest = self.clock.now.to_utc(offset).0.saturating_sub_unsigned(window_ms);
@@ -195,10 +195,10 @@ impl Inventory {
     fn perform_and_reply(&mut self, step: &mut Step, request: &Request) -> Reply {
         let before = self.clock.last_seq;
         match self.perform(step, request) {
-            Ok(Done { what, repeats: Some(seq) }) => {
+            Ok(Success { what, repeats: Some(seq) }) => {
                 Reply { result: Ok(self.outcome(what)), seq, replayed: true }
             }
-            Ok(Done { what, repeats: None }) => {
+            Ok(Success { what, repeats: None }) => {
                 let made = self.clock.last_seq > before;
                 let seq = if made { self.clock.last_seq } else { Seq(0) };
                 Reply { result: Ok(self.outcome(what)), seq, replayed: false }

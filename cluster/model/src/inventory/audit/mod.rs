@@ -11,13 +11,13 @@ use std::collections::BTreeMap;
 pub use replay::Replay;
 pub use report::{Audit, Violation};
 
-use self::replay::ToldOpen;
+use self::replay::OpenQuantity;
 use crate::Seq;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::rows::{self, Row, RowNames};
 
 /// In place of names where two rows are known to have the same.
-const NAMELESS: RowNames = RowNames { store: 0, item: 0 };
+const PLACEHOLDER_NAMES: RowNames = RowNames { store: 0, item: 0 };
 
 impl Frozen {
     /// Checks invariants 1 to 3, 5 and 6 on every row, hold, transfer, order and key, and that the digest is the sum of its
@@ -56,27 +56,27 @@ impl Frozen {
             audit.fault(4, || format!("replayed records {first} to {last}, expected {start} to {end}"));
             return audit;
         }
-        self.audit_told_rows(&mut audit, replay);
-        self.audit_told_holds(&mut audit, replay);
-        self.audit_told_shortfalls(&mut audit, replay);
-        self.audit_told_orders(&mut audit, replay);
+        self.audit_replayed_rows(&mut audit, replay);
+        self.audit_replayed_holds(&mut audit, replay);
+        self.audit_replayed_shortfalls(&mut audit, replay);
+        self.audit_replayed_orders(&mut audit, replay);
         audit
     }
 
     /// Compares each row with what the ledger tells of it.
-    fn audit_told_rows(&self, audit: &mut Audit, replay: &Replay) {
+    fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
         for row in self.rows.iter().filter(|row| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
-            let same = match replay.place(store, item).and_then(|place| replay.row(place)) {
+            let same = match replay.slot_of(store, item).and_then(|place| replay.row(place)) {
                 None => row.last_seq < replay.first_seq().0,
                 Some(told) => {
                     met += usize::from(!told.maybe_gone);
                     let told_row = &told.row;
                     let balances = |row: &Row| (row.available, row.reserved, row.version, row.last_seq);
                     let same_sums = || {
-                        told_row.digest(NAMELESS)
-                            == Row { number: told_row.number, ..row.clone() }.digest(NAMELESS)
+                        told_row.digest(PLACEHOLDER_NAMES)
+                            == Row { number: told_row.number, ..row.clone() }.digest(PLACEHOLDER_NAMES)
                     };
                     balances(told_row) == balances(row) && (!told.whole || same_sums())
                 }
@@ -95,9 +95,9 @@ impl Frozen {
     }
 
     /// Compares what each line of a hold reserves with what the ledger tells of it.
-    fn audit_told_holds(&self, audit: &mut Audit, replay: &Replay) {
+    fn audit_replayed_holds(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
-        let place = |row: &Row| replay.place(self.stores.text(row.store), self.items.text(row.item));
+        let place = |row: &Row| replay.slot_of(self.stores.text(row.store), self.items.text(row.item));
         let places: Vec<Option<u32>> = self.rows.iter().map(place).collect();
         for hold in self.holds() {
             let is_older = hold.made_seq < replay.first_seq().0 + hold.lines.len() as u64;
@@ -105,11 +105,11 @@ impl Frozen {
             for line in hold.lines.iter().filter(|line| line.reserved > 0) {
                 let told = places[line.row as usize].and_then(|place| replay.open().get(&(hold.id, place)));
                 let same = match told {
-                    Some(ToldOpen::Exactly(open)) => {
+                    Some(OpenQuantity::Exactly(open)) => {
                         met += 1;
                         *open == line.reserved
                     }
-                    Some(ToldOpen::Less(_)) | None => is_older,
+                    Some(OpenQuantity::Less(_)) | None => is_older,
                 };
                 if !same {
                     let (id, reserved) = (hold.id, line.reserved);
@@ -117,7 +117,7 @@ impl Frozen {
                 }
             }
         }
-        let told = replay.open().values().filter(|told| matches!(told, ToldOpen::Exactly(_))).count();
+        let told = replay.open().values().filter(|told| matches!(told, OpenQuantity::Exactly(_))).count();
         if told != met {
             audit.fault(4, || {
                 format!("{} open hold lines of the ledger are missing from the state", told - met)
@@ -126,7 +126,7 @@ impl Frozen {
     }
 
     /// Compares what fell short of each item with what the ledger tells.
-    fn audit_told_shortfalls(&self, audit: &mut Audit, replay: &Replay) {
+    fn audit_replayed_shortfalls(&self, audit: &mut Audit, replay: &Replay) {
         for (number, item) in (0_u32..).zip(self.items.iter()) {
             let known = (number as usize) < self.item_sums.len();
             let shortfall = if known { self.item_sums.get(number).shortfall } else { 0 };
@@ -145,7 +145,7 @@ impl Frozen {
             audit.holds += 1;
             for line in hold.lines.iter() {
                 *reserved.entry(line.row).or_default() += u128::from(line.reserved);
-                if !line.is_whole() {
+                if !line.is_consistent() {
                     audit.fault(3, || format!("hold {}: a line's quantities do not add up", hold.id));
                 }
             }

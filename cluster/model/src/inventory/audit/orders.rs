@@ -8,14 +8,14 @@ use super::report::Audit;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
-use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, are_numbered};
+use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_numbers};
 use crate::{HoldId, HoldStatus, OrderStatus, PaymentState, Seq};
 
 impl Frozen {
     /// Checks each order against its hold and its payments, and that no hold of an order is left over.
     pub(super) fn audit_orders(&self, audit: &mut Audit) {
         let mut kept: BTreeMap<HoldId, &Hold> =
-            self.holds().filter(|hold| hold.is_kept()).map(|hold| (hold.id, hold)).collect();
+            self.holds().filter(|hold| hold.is_retained_by_order()).map(|hold| (hold.id, hold)).collect();
         for order in self.orders() {
             audit.orders += 1;
             let id = order.id;
@@ -26,7 +26,7 @@ impl Frozen {
                 }),
                 None => audit.fault(6, || format!("order {id} has no hold that belongs to it")),
             }
-            if !is_whole(order) {
+            if !is_consistent(order) {
                 audit.fault(6, || format!("order {id}: {:?} does not match its payments", order.status));
             }
         }
@@ -38,7 +38,7 @@ impl Frozen {
     /// Checks that subscriptions and dead letters are numbered as they came, and that a subscription can be signed for.
     pub(super) fn audit_registry(&self, audit: &mut Audit) {
         let last = self.clock.last_number;
-        if !are_numbered(self.subscriptions(), last) || !are_numbered(self.letters(), last) {
+        if !have_valid_numbers(self.subscriptions(), last) || !have_valid_numbers(self.letters(), last) {
             audit
                 .fault(0, || "a subscription or dead letter has a duplicate or unassigned number".to_owned());
         }
@@ -49,7 +49,7 @@ impl Frozen {
     }
 
     /// Compares the orders that may be paid, and the payments that are owed, with what the ledger tells of them.
-    pub(super) fn audit_told_orders(&self, audit: &mut Audit, replay: &Replay) {
+    pub(super) fn audit_replayed_orders(&self, audit: &mut Audit, replay: &Replay) {
         let first = replay.first_seq();
         let is_older = |seq: u64| Seq(seq) < first;
         let (mut placed, mut due) = (0, 0);
@@ -92,7 +92,7 @@ fn status_of_hold(status: OrderStatus) -> HoldStatus {
 }
 
 /// Whether one payment was accepted where the order was paid and none elsewhere, and it ended where it is not to be paid.
-fn is_whole(order: &Order) -> bool {
+fn is_consistent(order: &Order) -> bool {
     let is_paid = order.status == OrderStatus::Paid;
     order.count(PaymentState::Accepted) == usize::from(is_paid)
         && order.ended_at.is_none() == (order.status == OrderStatus::Placed)

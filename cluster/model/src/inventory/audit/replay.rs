@@ -31,11 +31,11 @@ pub struct Replay {
     stores: Interner<StoreId>,
     items: Interner<ItemId>,
     /// Rows in the order in which the ledger first tells of them; those that are gone are marked as removed.
-    rows: Paged<ToldRow>,
+    rows: Paged<ReplayedRow>,
     /// Their places by their names.
     places: Index,
     /// By hold and place of the row.
-    open: BTreeMap<(HoldId, u32), ToldOpen>,
+    open: BTreeMap<(HoldId, u32), OpenQuantity>,
     shortfalls: BTreeMap<ItemId, u64>,
     /// Orders that may be paid.
     placed: BTreeSet<OrderId>,
@@ -45,7 +45,7 @@ pub struct Replay {
 
 /// A row as far as the ledger tells of it.
 #[derive(Clone)]
-pub(super) struct ToldRow {
+pub(super) struct ReplayedRow {
     pub row: Row,
     /// The ledger has the row's first movement.
     pub whole: bool,
@@ -56,7 +56,7 @@ pub(super) struct ToldRow {
 
 /// What is open of one line of a hold, as far as the ledger tells.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ToldOpen {
+pub(super) enum OpenQuantity {
     /// So much.
     Exactly(u64),
     /// So much less than at the ledger's start.
@@ -100,17 +100,17 @@ impl Replay {
     }
 
     /// All rows that are there, or may be.
-    pub(super) fn rows(&self) -> impl Iterator<Item = &ToldRow> {
+    pub(super) fn rows(&self) -> impl Iterator<Item = &ReplayedRow> {
         self.rows.iter().filter(|told| !told.row.removed)
     }
 
     /// The row in a place; none when it is gone.
-    pub(super) fn row(&self, place: u32) -> Option<&ToldRow> {
+    pub(super) fn row(&self, place: u32) -> Option<&ReplayedRow> {
         Some(self.rows.get(place)).filter(|told| !told.row.removed)
     }
 
     /// The place of a row that the ledger tells of.
-    pub(super) fn place(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+    pub(super) fn slot_of(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         let (store, item) = (self.stores.find(store.as_str())?, self.items.find(item.as_str())?);
         self.places.find(self.row_hash((store, item)), |place| self.rows.get(place).names() == (store, item))
     }
@@ -121,7 +121,7 @@ impl Replay {
     }
 
     /// What is open of each hold, by the place of the row.
-    pub(super) fn open(&self) -> &BTreeMap<(HoldId, u32), ToldOpen> {
+    pub(super) fn open(&self) -> &BTreeMap<(HoldId, u32), OpenQuantity> {
         &self.open
     }
 
@@ -144,7 +144,7 @@ impl Replay {
     /// ledger was trimmed.
     #[must_use]
     pub fn stock_digest(&self) -> u128 {
-        let digest = |told: &ToldRow| told.row.digest(rows::names(&told.row, &self.stores, &self.items));
+        let digest = |told: &ReplayedRow| told.row.digest(rows::names(&told.row, &self.stores, &self.items));
         self.rows().fold(0, |sum, told| sum.wrapping_add(digest(told)))
     }
 
@@ -159,17 +159,17 @@ impl Replay {
             return Err(fault(format!("out of sequence after record {}", self.last_seq)));
         }
         match record {
-            Record::Movement(movement) => self.follow_movement(movement),
-            Record::Order(event) => self.follow_order(event),
+            Record::Movement(movement) => self.replay_movement(movement),
+            Record::Order(event) => self.replay_order(event),
         }
         .map_err(fault)?;
         self.last_seq = seq;
         Ok(())
     }
 
-    fn follow_movement(&mut self, movement: &Movement) -> Result<(), String> {
-        let place = self.follow_row(movement)?;
-        self.follow_hold(movement, place)?;
+    fn replay_movement(&mut self, movement: &Movement) -> Result<(), String> {
+        let place = self.replay_row(movement)?;
+        self.replay_hold(movement, place)?;
         if movement.kind == MovementKind::Shortfall {
             let sum = self.shortfalls.entry(movement.item.clone()).or_default();
             *sum = sum.saturating_add(movement.qty.unsigned_abs());
@@ -178,7 +178,7 @@ impl Replay {
     }
 
     /// Keeps whether the order may be paid, and what is owed for it.
-    fn follow_order(&mut self, event: &OrderEvent) -> Result<(), String> {
+    fn replay_order(&mut self, event: &OrderEvent) -> Result<(), String> {
         let is_placed = event.status == OrderStatus::Placed;
         let may_be_placed = self.placed.contains(&event.order) || self.first > Seq(1);
         let is_possible = match event.kind {
@@ -203,10 +203,10 @@ impl Replay {
         } else {
             self.placed.remove(&event.order);
         }
-        self.follow_refund(event)
+        self.replay_refund(event)
     }
 
-    fn follow_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
+    fn replay_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
         let due = event.payment.clone().map(|payment| (event.order, payment));
         let is_possible = match (event.kind, due) {
             (OrderEventKind::RefundDue, Some(due)) => self.due.insert(due),
@@ -229,21 +229,21 @@ impl Replay {
     }
 
     /// Lets the movement's row follow; returns its place.
-    fn follow_row(&mut self, movement: &Movement) -> Result<u32, String> {
-        let place = self.place(&movement.store, &movement.item).unwrap_or_else(|| self.add_place(movement));
+    fn replay_row(&mut self, movement: &Movement) -> Result<u32, String> {
+        let place = self.slot_of(&movement.store, &movement.item).unwrap_or_else(|| self.add_slot(movement));
         let creates = movement.kind == MovementKind::Created;
         let told = self.rows.get_mut(place);
         if creates {
             if !told.row.removed && !told.maybe_gone {
                 return Err("the row already exists".to_owned());
             }
-            *told = ToldRow::new(told.names(), self.next_number);
+            *told = ReplayedRow::new(told.names(), self.next_number);
             self.next_number = self.next_number.next();
         } else if told.row.removed {
             if movement.prev_seq == Seq(0) || movement.prev_seq >= self.first {
                 return Err("the row does not exist".to_owned());
             }
-            *told = ToldRow::before(told.names(), movement).ok_or("its quantity is invalid")?;
+            *told = ReplayedRow::before(told.names(), movement).ok_or("its quantity is invalid")?;
         }
         let was_retired = told.row.retired;
         told.follow(movement)?;
@@ -252,9 +252,9 @@ impl Replay {
     }
 
     /// A place for a row that is not there yet.
-    fn add_place(&mut self, movement: &Movement) -> u32 {
+    fn add_slot(&mut self, movement: &Movement) -> u32 {
         let (store, item) = (self.stores.intern(&movement.store), self.items.intern(&movement.item));
-        let mut told = ToldRow::new((store, item), Number::default());
+        let mut told = ReplayedRow::new((store, item), Number::default());
         told.row.removed = true;
         let place = self.rows.push(told);
         self.places.insert(self.row_hash((store, item)), place);
@@ -262,7 +262,7 @@ impl Replay {
     }
 
     /// Keeps what is open of the movement's hold on the row in `place`.
-    fn follow_hold(&mut self, movement: &Movement, place: u32) -> Result<(), String> {
+    fn replay_hold(&mut self, movement: &Movement, place: u32) -> Result<(), String> {
         let Cause::Hold { hold, .. } = movement.cause else { return Ok(()) };
         let (qty, is_whole) = (movement.qty.unsigned_abs(), self.first == Seq(1));
         let entry = self.open.entry((hold, place));
@@ -272,8 +272,8 @@ impl Replay {
         };
         let now = match (movement.kind, told) {
             // A line is reserved when it is made, or taken again: when nothing of it is open.
-            (MovementKind::Reserved, None | Some(ToldOpen::Less(_))) => ToldOpen::Exactly(qty),
-            (MovementKind::Extended, Some(ToldOpen::Exactly(open))) if open != qty => {
+            (MovementKind::Reserved, None | Some(OpenQuantity::Less(_))) => OpenQuantity::Exactly(qty),
+            (MovementKind::Extended, Some(OpenQuantity::Exactly(open))) if open != qty => {
                 return Err(format!(
                     "it extends a different quantity than the {open} that the hold reserves"
                 ));
@@ -281,15 +281,15 @@ impl Replay {
             (MovementKind::Extended, None) if is_whole => {
                 return Err("it extends a hold that reserves nothing".to_owned());
             }
-            (MovementKind::Extended, _) => ToldOpen::Exactly(qty),
+            (MovementKind::Extended, _) => OpenQuantity::Exactly(qty),
             (MovementKind::Confirmed | MovementKind::Released | MovementKind::Expired, told) => {
                 less(told, qty, is_whole).ok_or("it ends more units than the hold reserves")?
             }
             _ => return Err("the hold reserves more than it was granted".to_owned()),
         };
         match (entry, now) {
-            (Entry::Vacant(_), ToldOpen::Exactly(0)) => {}
-            (Entry::Occupied(told), ToldOpen::Exactly(0)) => _ = told.remove(),
+            (Entry::Vacant(_), OpenQuantity::Exactly(0)) => {}
+            (Entry::Occupied(told), OpenQuantity::Exactly(0)) => _ = told.remove(),
             (Entry::Occupied(mut told), now) => _ = told.insert(now),
             (Entry::Vacant(place), now) => _ = place.insert(now),
         }
@@ -298,16 +298,16 @@ impl Replay {
 }
 
 /// What is open of a line when `qty` of it has ended, in a ledger that is whole or was trimmed.
-fn less(told: Option<ToldOpen>, qty: u64, is_whole: bool) -> Option<ToldOpen> {
+fn less(told: Option<OpenQuantity>, qty: u64, is_whole: bool) -> Option<OpenQuantity> {
     match told {
-        Some(ToldOpen::Exactly(open)) => open.checked_sub(qty).map(ToldOpen::Exactly),
-        Some(ToldOpen::Less(less)) => less.checked_add(qty).map(ToldOpen::Less),
-        None if !is_whole => Some(ToldOpen::Less(qty)),
+        Some(OpenQuantity::Exactly(open)) => open.checked_sub(qty).map(OpenQuantity::Exactly),
+        Some(OpenQuantity::Less(less)) => less.checked_add(qty).map(OpenQuantity::Less),
+        None if !is_whole => Some(OpenQuantity::Less(qty)),
         None => None,
     }
 }
 
-impl ToldRow {
+impl ReplayedRow {
     /// A row that is about to be made.
     fn new(names: (u32, u32), number: Number) -> Self {
         Self { row: Row::new(names, number, 0), whole: true, maybe_gone: false }

@@ -1,8 +1,8 @@
 //! Administrative commands: set a row's policy, retire or reactivate a row, change settings, trim the ledger and raise the model
 //! version. Called by [`Inventory::perform`].
 
-use super::done::{Decision, Done, What};
-use super::step::{By, RowName, Step};
+use super::step::{Attribution, RowName, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::{Inventory, MODEL_VERSION, TIMED_FACTS_VERSION};
 use crate::{Cause, Config, ConfigChange, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting};
 
@@ -10,7 +10,7 @@ impl Inventory {
     pub(super) fn set_policy(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         (safety_stock, backorder_limit): (Option<u64>, Option<u64>),
         expected_version: Option<u64>,
@@ -30,13 +30,13 @@ impl Inventory {
                 row.set_policy(policy);
             });
         }
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     pub(super) fn retire_sku(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         remove: bool,
     ) -> Decision {
@@ -50,23 +50,28 @@ impl Inventory {
             self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |row| row.retired = true);
         }
         match (remove, was_retired) {
-            (true, _) => Ok(Done::now(Outcome::Removed(self.remove_row(step, by, ix)))),
-            (false, true) => Ok(Done::before(What::Row(ix), last_seq)),
-            (false, false) => Ok(Done::now(What::Row(ix))),
+            (true, _) => Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix)))),
+            (false, true) => Ok(Success::replayed(OutcomeRef::Row(ix), last_seq)),
+            (false, false) => Ok(Success::applied(OutcomeRef::Row(ix))),
         }
     }
 
-    pub(super) fn reactivate_sku(&mut self, step: &mut Step, by: By<'_>, name: RowName<'_>) -> Decision {
+    pub(super) fn reactivate_sku(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        name: RowName<'_>,
+    ) -> Decision {
         if self.clock.model_version < TIMED_FACTS_VERSION {
             return Err(self.needs_newer_model());
         }
         let ix = self.known_row(name)?;
         let row = self.rows.get(ix);
         if !row.retired {
-            return Ok(Done::before(What::Row(ix), Seq(row.last_seq)));
+            return Ok(Success::replayed(OutcomeRef::Row(ix), Seq(row.last_seq)));
         }
         self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row), |row| row.retired = false);
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     /// The refusal for a command that the model version in force does not have.
@@ -80,7 +85,7 @@ impl Inventory {
         if reserved > 0 {
             reserved -= self.due_on(ix);
         }
-        let under_way = self.transfers.under_way(ix);
+        let under_way = self.transfers.in_transit_on(ix);
         if on_hand == 0 && reserved == 0 && under_way == 0 {
             self.expire_due_on(step, ix, |row| row.reserved == 0);
             return Ok(());
@@ -90,7 +95,7 @@ impl Inventory {
     }
 
     /// Takes a retired row away: a second movement says so. Its transfers stay in the sums of its item.
-    fn remove_row(&mut self, step: &mut Step, by: By<'_>, ix: u32) -> RowView {
+    fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_| {});
         let view = self.row_view(ix);
         self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix));
@@ -114,7 +119,7 @@ impl Inventory {
         }
         check_windows(&config, changes)?;
         self.config = config;
-        Ok(Done::now(Outcome::Configured(self.config.clone())))
+        Ok(Success::applied(Outcome::Configured(self.config.clone())))
     }
 
     pub(super) fn trim_ledger(&mut self, step: &mut Step, before: Seq) -> Decision {
@@ -129,7 +134,7 @@ impl Inventory {
                 self.timeline.note_trim(&mut self.sums.keys, self.clock.utc().0);
             }
         }
-        Ok(Done::now(Outcome::Trimmed(self.clock.ledger_start)))
+        Ok(Success::applied(Outcome::Trimmed(self.clock.ledger_start)))
     }
 
     pub(super) fn raise_model_version(&mut self, to: u32) -> Decision {
@@ -139,7 +144,7 @@ impl Inventory {
         }
         self.clock.model_version = to;
         let outcome = Outcome::ModelVersion(to);
-        Ok(if to == current { Done::before(outcome, Seq(0)) } else { Done::now(outcome) })
+        Ok(if to == current { Success::replayed(outcome, Seq(0)) } else { Success::applied(outcome) })
     }
 }
 

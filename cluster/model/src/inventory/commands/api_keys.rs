@@ -1,7 +1,7 @@
 //! Creates and revokes API keys. These commands move no stock, so they write nothing to the ledger. Called by
 //! [`Inventory::perform`].
 
-use super::done::{Decision, Done};
+use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::{
@@ -18,7 +18,7 @@ impl Inventory {
                 let unknown = || Refusal::UnknownApiKey { name: name.clone() };
                 let key = self.api_keys.remove(name).ok_or_else(unknown)?;
                 self.sums.registry = self.sums.registry.wrapping_sub(key.digest());
-                Ok(Done::now(Outcome::ApiKeyRevoked(key.name)))
+                Ok(Success::applied(Outcome::ApiKeyRevoked(key.name)))
             }
         }
     }
@@ -37,7 +37,7 @@ impl Inventory {
             let is_same = (known.secret, known.roles, known.stores.as_deref()) == (secret, roles, stores);
             let exists = Refusal::ApiKeyExists { name: name.clone() };
             return if is_same {
-                Ok(Done::before(Outcome::ApiKeyCreated(name.clone()), Seq(0)))
+                Ok(Success::replayed(Outcome::ApiKeyCreated(name.clone()), Seq(0)))
             } else {
                 Err(exists)
             };
@@ -48,12 +48,12 @@ impl Inventory {
         let stores = stores.map(<[StoreId]>::to_vec);
         let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now };
         // The same secret under two names would leave open who asked.
-        if !self.api_keys.has_room_for(&key) {
+        if !self.api_keys.can_insert(&key) {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
         }
         self.sums.registry = self.sums.registry.wrapping_add(key.digest());
         self.api_keys.insert(key);
-        Ok(Done::now(Outcome::ApiKeyCreated(name.clone())))
+        Ok(Success::applied(Outcome::ApiKeyCreated(name.clone())))
     }
 }
 

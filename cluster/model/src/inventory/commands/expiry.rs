@@ -3,16 +3,16 @@
 //! `apply` does a bounded amount of both at the start of each entry. A command also expires the overdue holds that it refers to
 //! or whose stock it needs.
 
-use super::step::{By, Step};
+use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::digest::Kind;
+use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{Cause, ClusterTime, Command, MovementKind};
 
 /// How many records of each kind an entry forgets at most, beyond two for each of its commands: a backlog always shrinks,
 /// since a command adds one of a kind, and no entry takes long.
-const FORGET_PER_ENTRY: usize = 64;
+const EVICTIONS_PER_ENTRY: usize = 64;
 
 impl Inventory {
     /// Expires what is due, oldest first, up to the limit of an entry.
@@ -54,7 +54,7 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            self.give_back(step, By::default(), row, qty, (MovementKind::Expired, cause.clone()));
+            self.unreserve(step, Attribution::default(), row, qty, (MovementKind::Expired, cause.clone()));
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
@@ -69,10 +69,10 @@ impl Inventory {
     }
 
     /// Moves `qty` of a row from reserved back to available.
-    pub(super) fn give_back(
+    pub(super) fn unreserve(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         row: u32,
         qty: u64,
         (kind, cause): (MovementKind, Cause),
@@ -84,15 +84,10 @@ impl Inventory {
     }
 
     /// Forgets keys, events, holds, transfers and orders whose windows are over, up to the limit of an entry.
-    pub(crate) fn forget(&mut self, requests: usize) {
-        let limit = FORGET_PER_ENTRY.saturating_add(requests.saturating_mul(2));
-        let kinds = [
-            Self::forget_key,
-            Self::forget_event,
-            Self::forget_hold,
-            Self::forget_transfer,
-            Self::forget_order,
-        ];
+    pub(crate) fn evict(&mut self, requests: usize) {
+        let limit = EVICTIONS_PER_ENTRY.saturating_add(requests.saturating_mul(2));
+        let kinds =
+            [Self::evict_key, Self::evict_event, Self::evict_hold, Self::evict_transfer, Self::evict_order];
         for forget in kinds {
             for _ in 0..limit {
                 if !forget(self) {
@@ -102,35 +97,35 @@ impl Inventory {
         }
     }
 
-    fn is_over(&self, at: ClusterTime, window_ms: u64) -> bool {
+    fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
         self.clock.now.since(at) > window_ms
     }
 
-    fn forget_key(&mut self) -> bool {
+    fn evict_key(&mut self) -> bool {
         match self.keys.oldest() {
-            Some(key) if self.is_over(key.at, self.config.key_window_ms) => {
-                self.sums.keys = self.sums.keys.wrapping_sub(key.digest(Kind::Key));
-                self.keys.forget_oldest();
+            Some(key) if self.is_past_window(key.at, self.config.key_window_ms) => {
+                self.sums.keys = self.sums.keys.wrapping_sub(key.digest(DigestKind::Key));
+                self.keys.evict_oldest();
                 true
             }
             _ => false,
         }
     }
 
-    fn forget_event(&mut self) -> bool {
+    fn evict_event(&mut self) -> bool {
         match self.events.oldest() {
-            Some(event) if self.is_over(event.at, self.config.event_window_ms) => {
-                self.sums.keys = self.sums.keys.wrapping_sub(event.digest(Kind::Event));
-                self.events.forget_oldest();
+            Some(event) if self.is_past_window(event.at, self.config.event_window_ms) => {
+                self.sums.keys = self.sums.keys.wrapping_sub(event.digest(DigestKind::Event));
+                self.events.evict_oldest();
                 true
             }
             _ => false,
         }
     }
 
-    fn forget_hold(&mut self) -> bool {
+    fn evict_hold(&mut self) -> bool {
         match self.holds.first_ended() {
-            Some((at, ix)) if self.may_forget_ended(at) => {
+            Some((at, ix)) if self.may_evict_ended(at) => {
                 self.drop_hold(ix);
                 true
             }
@@ -141,15 +136,15 @@ impl Inventory {
     fn drop_hold(&mut self, ix: u32) {
         let digest = self.hold_digest(self.holds.get(ix));
         self.sums.holds = self.sums.holds.wrapping_sub(digest);
-        self.holds.forget(ix);
+        self.holds.evict(ix);
     }
 
-    fn forget_transfer(&mut self) -> bool {
+    fn evict_transfer(&mut self) -> bool {
         match self.transfers.first_ended() {
-            Some((at, ix)) if self.may_forget_ended(at) => {
+            Some((at, ix)) if self.may_evict_ended(at) => {
                 let digest = self.transfer_digest(self.transfers.get(ix));
                 self.sums.transfers = self.sums.transfers.wrapping_sub(digest);
-                self.transfers.forget(ix);
+                self.transfers.evict(ix);
                 true
             }
             _ => false,
@@ -157,12 +152,12 @@ impl Inventory {
     }
 
     /// Forgets an order and the hold that it keeps.
-    fn forget_order(&mut self) -> bool {
+    fn evict_order(&mut self) -> bool {
         match self.orders.first_ended() {
-            Some((at, ix)) if self.may_forget_ended(at) => {
+            Some((at, ix)) if self.may_evict_ended(at) => {
                 self.drop_hold(self.hold_of(ix));
                 self.sums.orders = self.sums.orders.wrapping_sub(self.orders.get(ix).digest());
-                self.orders.forget(ix);
+                self.orders.evict(ix);
                 true
             }
             _ => false,
@@ -170,13 +165,13 @@ impl Inventory {
     }
 
     /// A key remembers a hold, a transfer or an order by its id alone, so nothing is forgotten before the keys that tell of it.
-    fn may_forget_ended(&self, at: ClusterTime) -> bool {
+    fn may_evict_ended(&self, at: ClusterTime) -> bool {
         let key_remains = self.keys.oldest().is_some_and(|key| key.at <= at);
-        self.is_over(at, self.config.ended_window_ms) && !key_remains
+        self.is_past_window(at, self.config.ended_window_ms) && !key_remains
     }
 
     /// Starts the window of the ended hold, transfer or order of `command` again: a key that tells of it was just remembered.
-    pub(crate) fn keep_ended(&mut self, command: &Command) {
+    pub(crate) fn renew_retention(&mut self, command: &Command) {
         let now = self.clock.now;
         if let Some(ix) = command.hold().and_then(|hold| self.holds.find(hold))
             && self.holds.get(ix).ended_by.is_some()

@@ -5,9 +5,9 @@
 //!
 //! `state::count_lookup` is the leader's part of a late count. `stock` keeps the rules of versions 1 and 2 for replay.
 
-use super::done::{Decision, Done, What};
-use super::step::{By, RowName, Step};
+use super::step::{Attribution, RowName, Step};
 use super::stock::out_of_range;
+use super::success::{Decision, OutcomeRef, Success};
 use crate::fact::FactRef;
 use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
 use crate::inventory::tables::rows::signed;
@@ -32,9 +32,14 @@ enum Placement {
 
 impl Inventory {
     /// Applies a command that reports a fact, under the rules in force.
-    pub(super) fn report_fact(&mut self, step: &mut Step, by: By<'_>, command: &Command) -> Decision {
+    pub(super) fn report_fact(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        command: &Command,
+    ) -> Decision {
         let fact = command.fact().expect("only facts are routed here");
-        let by = By { reason: fact.reason, reference: fact.reference, ..by };
+        let by = Attribution { reason: fact.reason, reference: fact.reference, ..by };
         let name = RowName { store: fact.store, item: fact.item };
         if self.clock.model_version < TIMED_FACTS_VERSION {
             return match command {
@@ -58,14 +63,14 @@ impl Inventory {
                 self.book_count(step, by, ix, &fact, counted, as_of_seq)?;
             }
         }
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     /// Books a sale, or a receipt of `receipt_kind`. If the latest count already includes it, a correction cancels it.
     fn book_change(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
         fact: &FactRef<'_>,
         qty: Quantity,
@@ -76,7 +81,7 @@ impl Inventory {
             None => (MovementKind::Sold, -signed(qty), row.sold.get() + qty),
             Some(_) => (MovementKind::Received, signed(qty), row.received.get() + qty),
         };
-        self.check_room(ix, delta, total)?;
+        self.check_overflow(ix, delta, total)?;
         let occurred_at = self.stated_time(fact);
         let is_counted = occurred_at.is_some_and(|time| {
             self.timeline.of_row(ix).latest_count.is_some_and(|count| time <= count.utc(clock))
@@ -85,7 +90,7 @@ impl Inventory {
         let is_counted = is_counted
             && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
         if is_counted {
-            self.check_room(ix, 0, (row.counted - delta).unsigned_abs())?;
+            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
         }
         let cause = self.cause_of_fact(ix, fact, occurred_at, receipt_kind);
         self.book(step, by, ix, (kind, signed(qty), cause), |row| {
@@ -98,7 +103,7 @@ impl Inventory {
         }
         if is_counted {
             let reason = Reason::new(ALREADY_COUNTED).ok();
-            self.book_correction(step, By { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
+            self.book_correction(step, Attribution { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
         }
         Ok(())
     }
@@ -106,7 +111,7 @@ impl Inventory {
     fn book_count(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
         fact: &FactRef<'_>,
         counted: u64,
@@ -139,7 +144,7 @@ impl Inventory {
         };
         let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
         let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix)))?;
-        self.check_room(ix, correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        self.check_overflow(ix, correction, row.counted.saturating_add(correction).unsigned_abs())?;
         let cause = self.cause_of_fact(ix, fact, occurred_at, None);
         self.book_correction(step, by, ix, correction, cause);
         if let Some(time) = time {
@@ -180,7 +185,14 @@ impl Inventory {
         Ok(Placement::Latest { time: past.time, changed_after })
     }
 
-    fn book_correction(&mut self, step: &mut Step, by: By<'_>, ix: u32, correction: i64, cause: Cause) {
+    fn book_correction(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        correction: i64,
+        cause: Cause,
+    ) {
         self.book(step, by, ix, (MovementKind::Counted, correction, cause), |row| {
             row.available += correction;
             row.counted += correction;

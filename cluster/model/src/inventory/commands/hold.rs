@@ -4,16 +4,16 @@
 
 use std::collections::BTreeMap;
 
-use super::done::{Decision, Done, What};
-use super::lines::{Few, Merged, merge};
-use super::step::{By, Step};
+use super::lines::{LineVec, MergedLine, merge};
+use super::step::{Attribution, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{Cause, HoldId, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
 /// So much of one line of a hold.
-struct Part {
+struct LinePart {
     /// Which line.
     line: usize,
     row: u32,
@@ -24,7 +24,7 @@ impl Inventory {
     pub(super) fn confirm(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: HoldId,
         lines: Option<&[Line]>,
         reacquire: bool,
@@ -37,7 +37,7 @@ impl Inventory {
             let merged = part_lines(lines, has_key)?;
             return self.sell_parts(step, by, ix, merged.as_deref());
         }
-        let found = self.meet_hold(step, id);
+        let found = self.find_and_expire_hold(step, id);
         let merged = part_lines(lines, has_key)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_no_order(ix)?;
@@ -46,33 +46,39 @@ impl Inventory {
             Some(EndedBy::Expiry) if reacquire => self.reacquire(step, by, ix, merged.as_deref()),
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: id }),
             Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: id }),
-            Some(EndedBy::Confirm) => self.repeat_or_exceed(ix, merged.as_deref()),
+            Some(EndedBy::Confirm) => self.replay_or_exceed(ix, merged.as_deref()),
         }
     }
 
     pub(super) fn release(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: HoldId,
         lines: Option<&[Line]>,
         has_key: bool,
     ) -> Decision {
-        let found = self.meet_hold(step, id);
+        let found = self.find_and_expire_hold(step, id);
         let merged = part_lines(lines, has_key)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_no_order(ix)?;
         match self.holds.get(ix).ended_by {
-            None => self.give_back_parts(step, by, ix, merged.as_deref(), EndedBy::Release),
+            None => self.release_parts(step, by, ix, merged.as_deref(), EndedBy::Release),
             Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold: id }),
             Some(EndedBy::Release | EndedBy::Replacement | EndedBy::Expiry) => {
-                self.repeat_or_exceed(ix, merged.as_deref())
+                self.replay_or_exceed(ix, merged.as_deref())
             }
         }
     }
 
-    pub(super) fn extend(&mut self, step: &mut Step, by: By<'_>, id: HoldId, ttl_ms: u64) -> Decision {
-        let found = self.meet_hold(step, id);
+    pub(super) fn extend(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: HoldId,
+        ttl_ms: u64,
+    ) -> Decision {
+        let found = self.find_and_expire_hold(step, id);
         self.check_ttl(ttl_ms)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         let hold = self.holds.get(ix);
@@ -86,7 +92,7 @@ impl Inventory {
         }
         let deadline = self.clock.now.plus(ttl_ms);
         if hold.deadline().is_none_or(|old| old >= deadline) {
-            return Ok(Done::now(What::Hold(ix)));
+            return Ok(Success::applied(OutcomeRef::Hold(ix)));
         }
         let cause = Cause::Hold { hold: id, expires_at: Some(deadline), order: hold.order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
@@ -98,11 +104,11 @@ impl Inventory {
             hold.deadline = Some(deadline).into();
             hold.last_seq = last_seq;
         });
-        Ok(Done::now(What::Hold(ix)))
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
     /// The hold with an id, ended first when it is due: no command meets a hold that is over but not ended.
-    pub(super) fn meet_hold(&mut self, step: &mut Step, id: HoldId) -> Option<u32> {
+    pub(super) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<u32> {
         let ix = self.holds.find_with_hint(id, step.hint.hold)?;
         self.expire_if_due(step, ix);
         Some(ix)
@@ -121,19 +127,19 @@ impl Inventory {
     fn parts(
         &self,
         ix: u32,
-        lines: Option<&[Merged<'_>]>,
+        lines: Option<&[MergedLine<'_>]>,
         open: impl Fn(&HoldLine) -> u64,
-    ) -> Result<Vec<Part>, Refusal> {
+    ) -> Result<Vec<LinePart>, Refusal> {
         let hold = self.holds.get(ix);
         let whole = hold.lines.iter().enumerate().map(|(line, held)| (held.row, line, open(&held)));
-        let part = |(row, line, qty)| Part { line, row, qty };
+        let part = |(row, line, qty)| LinePart { line, row, qty };
         let Some(lines) = lines else {
             return Ok(whole.filter(|&(_, _, qty)| qty > 0).map(part).collect());
         };
         let whole: BTreeMap<u32, (usize, u64)> = whole.map(|(row, line, qty)| (row, (line, qty))).collect();
         let (mut parts, mut short) = (Vec::with_capacity(lines.len()), Vec::new());
         for merged in lines {
-            let row = self.row_place(&merged.line.store, &merged.line.item);
+            let row = self.row_slot(&merged.line.store, &merged.line.item);
             let found = row.and_then(|row| Some((row, *whole.get(&row)?)));
             match found {
                 Some((row, (line, open))) if open >= merged.qty => {
@@ -154,23 +160,23 @@ impl Inventory {
     }
 
     /// A repeat of the action that ended a hold is answered with the hold; a part of what is gone is too much.
-    fn repeat_or_exceed(&self, ix: u32, lines: Option<&[Merged<'_>]>) -> Decision {
+    fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
         if lines.is_some() {
             self.parts(ix, lines, |line| line.reserved)?;
         }
-        Ok(Done::before(What::Hold(ix), Seq(self.holds.get(ix).last_seq)))
+        Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)))
     }
 
     pub(super) fn sell_parts(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
-        lines: Option<&[Merged<'_>]>,
+        lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         self.prefetch_rows(parts.iter().map(|part| part.row));
-        self.check_sold(&parts)?;
+        self.check_sold_total(&parts)?;
         let cause = self.cause_of_hold(ix);
         for part in &parts {
             self.sell(step, by, part, cause.clone());
@@ -179,47 +185,47 @@ impl Inventory {
             line.reserved -= qty;
             line.confirmed += qty;
         });
-        Ok(Done::now(What::Hold(ix)))
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    pub(super) fn give_back_parts(
+    pub(super) fn release_parts(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
-        lines: Option<&[Merged<'_>]>,
+        lines: Option<&[MergedLine<'_>]>,
         ended_by: EndedBy,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         self.prefetch_rows(parts.iter().map(|part| part.row));
         let cause = self.cause_of_hold(ix);
         for part in &parts {
-            self.give_back(step, by, part.row, part.qty, (MovementKind::Released, cause.clone()));
+            self.unreserve(step, by, part.row, part.qty, (MovementKind::Released, cause.clone()));
         }
         self.settle(ix, &parts, ended_by, |line, qty| {
             line.reserved -= qty;
             line.released += qty;
         });
-        Ok(Done::now(What::Hold(ix)))
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
     /// Takes again what a hold lost to its deadline, and sells it in the same step.
     pub(super) fn reacquire(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
-        lines: Option<&[Merged<'_>]>,
+        lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
         let parts = self.parts(ix, lines, HoldLine::expired)?;
-        self.check_there(&parts)?;
+        self.check_rows_exist(&parts)?;
         self.check_not_retired(&parts)?;
         let short = self.short_parts(&parts);
         if !short.is_empty() {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
-        self.check_sold(&parts)?;
-        if let Some(part) = parts.iter().find(|part| !self.has_room_for(part.row, part.qty)) {
+        self.check_sold_total(&parts)?;
+        if let Some(part) = parts.iter().find(|part| !self.reserved_total_fits(part.row, part.qty)) {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) });
         }
         for part in &parts {
@@ -227,7 +233,7 @@ impl Inventory {
         }
         let cause = self.cause_of_hold(ix);
         for part in &parts {
-            self.take(step, by, part.row, part.qty, cause.clone());
+            self.reserve_units(step, by, part.row, part.qty, cause.clone());
         }
         for part in &parts {
             self.sell(step, by, part, cause.clone());
@@ -237,10 +243,10 @@ impl Inventory {
         if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
             self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
         }
-        Ok(Done::now(What::Hold(ix)))
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    fn sell(&mut self, step: &mut Step, by: By<'_>, part: &Part, cause: Cause) {
+    fn sell(&mut self, step: &mut Step, by: Attribution<'_>, part: &LinePart, cause: Cause) {
         self.book(step, by, part.row, (MovementKind::Confirmed, signed(part.qty), cause), |row| {
             row.reserved -= part.qty;
             row.sold += part.qty;
@@ -248,7 +254,13 @@ impl Inventory {
     }
 
     /// Changes the lines of a hold, and ends it when nothing is left reserved.
-    fn settle(&mut self, ix: u32, parts: &[Part], ended_by: EndedBy, change: impl Fn(&mut HoldLine, u64)) {
+    fn settle(
+        &mut self,
+        ix: u32,
+        parts: &[LinePart],
+        ended_by: EndedBy,
+        change: impl Fn(&mut HoldLine, u64),
+    ) {
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
             hold.lines.change(|lines| {
@@ -264,21 +276,21 @@ impl Inventory {
         });
     }
 
-    fn check_sold(&self, parts: &[Part]) -> Result<(), Refusal> {
+    fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         match parts.iter().find(|part| self.rows.get(part.row).sold.get() + part.qty > MAX_TOTAL) {
             Some(part) => Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(part.row)) }),
             None => Ok(()),
         }
     }
 
-    fn check_there(&self, parts: &[Part]) -> Result<(), Refusal> {
+    fn check_rows_exist(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         let gone = parts.iter().filter(|part| self.rows.get(part.row).removed);
         let rows: Vec<_> = gone.map(|part| self.row_key(part.row)).collect();
         if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 
     /// Reacquiring makes a new reservation, which a retired row refuses. Model versions 1 and 2 allowed it.
-    fn check_not_retired(&self, parts: &[Part]) -> Result<(), Refusal> {
+    fn check_not_retired(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         if self.clock.model_version < TIMED_FACTS_VERSION {
             return Ok(());
         }
@@ -287,7 +299,7 @@ impl Inventory {
         if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
     }
 
-    fn short_parts(&mut self, parts: &[Part]) -> Vec<ShortLine> {
+    fn short_parts(&mut self, parts: &[LinePart]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for part in parts {
             let sellable = self.sellable_for(part.row, part.qty);
@@ -306,7 +318,7 @@ impl Inventory {
 }
 
 /// The lines of a partial action, merged. Repeating one would count twice, so it needs a key.
-fn part_lines(lines: Option<&[Line]>, has_key: bool) -> Result<Option<Few<Merged<'_>>>, Refusal> {
+fn part_lines(lines: Option<&[Line]>, has_key: bool) -> Result<Option<LineVec<MergedLine<'_>>>, Refusal> {
     match lines {
         None => Ok(None),
         Some(_) if !has_key => Err(Refusal::KeyRequired),

@@ -8,20 +8,20 @@ use crate::inventory::state::Inventory;
 use crate::{Line, MAX_TOTAL, Refusal, RowKey};
 
 /// So many lines are compared with each other sooner than they are put in order.
-const FEW: usize = 16;
+const LINEAR_SCAN_LINES: usize = 16;
 
 /// A list of what mostly is one: that takes no memory of its own.
-pub type Few<T> = SmallVec<[T; 1]>;
+pub type LineVec<T> = SmallVec<[T; 1]>;
 
 /// A line of a command, merged with the others of its row.
-pub struct Merged<'a> {
+pub struct MergedLine<'a> {
     /// The first line of the row.
     pub line: &'a Line,
     /// The sum over all of them.
     pub qty: u64,
 }
 
-impl Merged<'_> {
+impl MergedLine<'_> {
     /// The row's names.
     pub fn key(&self) -> RowKey {
         key_of(self.line)
@@ -36,25 +36,26 @@ fn key_of(line: &Line) -> RowKey {
 ///
 /// # Errors
 /// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] for a sum that is too large.
-pub fn merge(lines: &[Line]) -> Result<Few<Merged<'_>>, Refusal> {
+pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
     match lines {
         [] => return Err(Refusal::NoLines),
-        [line] => return Ok(smallvec![Merged { line, qty: line.qty.get() }]),
+        [line] => return Ok(smallvec![MergedLine { line, qty: line.qty.get() }]),
         _ => {}
     }
     let mut places = None;
-    let mut merged: Few<Merged<'_>> = SmallVec::with_capacity(lines.len());
+    let mut merged: LineVec<MergedLine<'_>> = SmallVec::with_capacity(lines.len());
     for line in lines {
         let next = merged.len();
-        let place = if lines.len() <= FEW {
-            let is_same = |other: &Merged<'_>| other.line.item == line.item && other.line.store == line.store;
+        let place = if lines.len() <= LINEAR_SCAN_LINES {
+            let is_same =
+                |other: &MergedLine<'_>| other.line.item == line.item && other.line.store == line.store;
             merged.iter().position(is_same).unwrap_or(next)
         } else {
             let places = places.get_or_insert_with(BTreeMap::new);
             *places.entry((line.store.as_str(), line.item.as_str())).or_insert(next)
         };
         if place == next {
-            merged.push(Merged { line, qty: 0 });
+            merged.push(MergedLine { line, qty: 0 });
         }
         // Two numbers of 53 bits: their sum fits.
         merged[place].qty += line.qty.get();
@@ -68,7 +69,7 @@ pub fn merge(lines: &[Line]) -> Result<Few<Merged<'_>>, Refusal> {
 impl Inventory {
     /// The rows of several lines, when all exist. Their memory is waited for together: one search after the other would wait for
     /// each.
-    pub(super) fn find_rows(&self, lines: &[Merged<'_>]) -> Option<Vec<u32>> {
+    pub(super) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<u32>> {
         let rows: Vec<u32> =
             lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;
         self.prefetch_rows(rows.iter().copied());
@@ -99,10 +100,12 @@ mod tests {
         let seen: Vec<(&str, u64)> =
             merged.iter().map(|merged| (merged.line.item.as_str(), merged.qty)).collect();
         assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)]);
-        let many = vec![lines.clone(); FEW].concat();
+        let many = vec![lines.clone(); LINEAR_SCAN_LINES].concat();
         let merged = merge(&many).unwrap();
-        let seen: Vec<(&str, u64)> =
-            merged.iter().map(|merged| (merged.line.item.as_str(), merged.qty / FEW as u64)).collect();
+        let seen: Vec<(&str, u64)> = merged
+            .iter()
+            .map(|merged| (merged.line.item.as_str(), merged.qty / LINEAR_SCAN_LINES as u64))
+            .collect();
         assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)], "however many there are");
     }
 

@@ -5,7 +5,6 @@
 
 mod admin;
 mod api_keys;
-mod done;
 mod expiry;
 mod facts;
 mod hold;
@@ -15,23 +14,24 @@ mod registry;
 mod reserve;
 mod step;
 mod stock;
+mod success;
 mod transfer;
 
-pub use done::Done;
 pub use step::Step;
+pub use success::Success;
 
-use self::done::{Decision, What};
-use self::step::{By, RowName};
+use self::step::{Attribution, RowName};
+use self::success::{Decision, OutcomeRef};
 use super::state::Inventory;
 use crate::{Command, Request};
 
 impl Inventory {
     /// Routes a request to its command's handler. The caller has already deduplicated it.
     pub(super) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
-        let by = By { actor: request.actor.as_ref(), ..By::default() };
+        let by = Attribution { actor: request.actor.as_ref(), ..Attribution::default() };
         let has_key = request.key.is_some();
         match &request.command {
-            Command::Tick => Ok(Done::now(What::Ticked)),
+            Command::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
             Command::CreateSku { store, item, opening } => {
                 self.create_sku(step, by, RowName { store, item }, *opening)
             }
@@ -45,12 +45,12 @@ impl Inventory {
                 self.confirm(step, by, *hold, lines.as_deref(), *reacquire, has_key)
             }
             Command::Release { hold, lines, reason } => {
-                let by = By { reason: reason.as_ref(), ..by };
+                let by = Attribution { reason: reason.as_ref(), ..by };
                 self.release(step, by, *hold, lines.as_deref(), has_key)
             }
             Command::Extend { hold, ttl_ms } => self.extend(step, by, *hold, *ttl_ms),
             Command::Adjust { store, item, delta, reason, reference, expected_version } => {
-                let by = By { reason: Some(reason), reference: reference.as_ref(), ..by };
+                let by = Attribution { reason: Some(reason), reference: reference.as_ref(), ..by };
                 self.adjust(step, by, RowName { store, item }, *delta, *expected_version)
             }
             Command::Count { .. }
@@ -58,7 +58,7 @@ impl Inventory {
             | Command::Receive { .. }
             | Command::Fact(_) => self.report_fact(step, by, &request.command),
             Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference } => {
-                let by = By { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
+                let by = Attribution { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
                 let route = transfer::Route { item, from, to };
                 self.transfer_goods(step, by, *transfer, route, *qty, *at_once)
             }
@@ -66,10 +66,10 @@ impl Inventory {
                 self.receive_transfer(step, by, *transfer, *qty, has_key)
             }
             Command::CloseTransfer { transfer, reason } => {
-                self.close_transfer(step, By { reason: Some(reason), ..by }, *transfer)
+                self.close_transfer(step, Attribution { reason: Some(reason), ..by }, *transfer)
             }
             Command::CancelTransfer { transfer, reason } => {
-                self.cancel_transfer(step, By { reason: reason.as_ref(), ..by }, *transfer)
+                self.cancel_transfer(step, Attribution { reason: reason.as_ref(), ..by }, *transfer)
             }
             Command::Order { order, action } => self.act_on_order(step, by, *order, action),
             Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version } => {

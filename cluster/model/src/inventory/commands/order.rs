@@ -4,10 +4,10 @@
 
 use xxhash_rust::xxh3::Xxh3;
 
-use super::done::{Decision, Done, What};
-use super::lines::{Merged, merge};
+use super::lines::{MergedLine, merge};
 use super::reserve::{HoldRequest, content_hash};
-use super::step::{By, Step};
+use super::step::{Attribution, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
@@ -20,20 +20,20 @@ use crate::{
 const LINES_REPLACED: &str = "the order's lines were replaced";
 
 /// What an order is asked for: the fields of [`OrderAction::Place`].
-struct Placing<'a> {
+struct PlaceOrderArgs<'a> {
     ask: HoldRequest<'a>,
     reference: Option<&'a Reference>,
 }
 
 /// What is said of a payment: the fields of [`OrderAction::Pay`].
-struct Paying<'a> {
+struct PaymentReport<'a> {
     payment: &'a PaymentId,
     outcome: PaymentOutcome,
     amount: Option<Amount>,
     reacquire: bool,
 }
 
-impl Paying<'_> {
+impl PaymentReport<'_> {
     fn in_state(&self, state: PaymentState) -> Payment {
         Payment { id: self.payment.clone(), state, amount: self.amount }
     }
@@ -43,7 +43,7 @@ impl Inventory {
     pub(super) fn act_on_order(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: OrderId,
         action: &OrderAction,
     ) -> Decision {
@@ -51,36 +51,42 @@ impl Inventory {
             OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
                 let (hold, ttl_ms, owner) = (*hold, *ttl_ms, owner.as_ref());
                 let ask = HoldRequest { hold, lines, ttl_ms, allow_partial: false, owner, order: Some(id) };
-                self.place_order(step, by, id, &Placing { ask, reference: reference.as_ref() })
+                self.place_order(step, by, id, &PlaceOrderArgs { ask, reference: reference.as_ref() })
             }
             OrderAction::ReplaceLines { hold, lines } => self.replace_lines(step, by, id, *hold, lines),
             OrderAction::Pay { payment, outcome, amount, reacquire } => {
                 let (outcome, amount, reacquire) = (*outcome, *amount, *reacquire);
-                self.pay_order(step, by, id, &Paying { payment, outcome, amount, reacquire })
+                self.pay_order(step, by, id, &PaymentReport { payment, outcome, amount, reacquire })
             }
             OrderAction::Cancel { reason } => {
-                self.cancel_order(step, By { reason: reason.as_ref(), ..by }, id)
+                self.cancel_order(step, Attribution { reason: reason.as_ref(), ..by }, id)
             }
             OrderAction::Refund { payment } => self.refund(step, by, id, payment),
         }
     }
 
-    fn place_order(&mut self, step: &mut Step, by: By<'_>, id: OrderId, placing: &Placing<'_>) -> Decision {
-        let Placing { ask, reference } = placing;
+    fn place_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        placing: &PlaceOrderArgs<'_>,
+    ) -> Decision {
+        let PlaceOrderArgs { ask, reference } = placing;
         let merged = merge(ask.lines);
-        if let Some(ix) = self.meet_order(step, id) {
+        if let Some(ix) = self.find_and_expire_order(step, id) {
             let known = self.orders.get(ix);
             let is_same = merged
                 .is_ok_and(|merged| known.content == order_content(content_hash(ask, &merged), *reference));
             return if is_same {
-                Ok(Done::before(What::Order(ix), Seq(known.made_seq)))
+                Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq)))
             } else {
                 Err(Refusal::OrderExists { order: id, state: known.status })
             };
         }
         self.check_new_hold(step, ask.hold)?;
         let merged = merged?;
-        self.check_shape(merged.len(), ask.ttl_ms)?;
+        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let (content, goods) = (content_hash(ask, &merged), goods_content(ask, &merged));
         let mut claims = self.claims(merged, None, None)?;
         self.grant(step, &mut claims, false)?;
@@ -99,13 +105,19 @@ impl Inventory {
         };
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
-        self.tell(step, By { reference: *reference, ..by }, ix, OrderEventKind::Placed, None);
-        Ok(Done::now(What::Order(ix)))
+        self.emit_order_event(
+            step,
+            Attribution { reference: *reference, ..by },
+            ix,
+            OrderEventKind::Placed,
+            None,
+        );
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// A hold's id that an order brings along must be new: another use of it is not the order's.
     fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
-        match self.meet_hold(step, id) {
+        match self.find_and_expire_hold(step, id) {
             Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
             None => Ok(()),
         }
@@ -114,12 +126,12 @@ impl Inventory {
     fn replace_lines(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: OrderId,
         hold: HoldId,
         lines: &[Line],
     ) -> Decision {
-        let found = self.meet_order(step, id);
+        let found = self.find_and_expire_order(step, id);
         let merged = merge(lines);
         let ix = found.ok_or(Refusal::UnknownOrder { order: id })?;
         let old = self.hold_of(ix);
@@ -140,33 +152,39 @@ impl Inventory {
             && known.order == Some(id)
             && known.content == content
         {
-            return Ok(Done::before(What::Order(ix), Seq(known.made_seq).next()));
+            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq).next()));
         }
         self.check_placed(ix)?;
         if had.content == content {
-            return Ok(Done::before(What::Order(ix), Seq(had.made_seq).next()));
+            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(had.made_seq).next()));
         }
         self.check_new_hold(step, hold)?;
-        self.check_shape(merged.len(), None)?;
+        self.check_hold_limits(merged.len(), None)?;
         let mut claims = self.claims(merged, Some(old), None)?;
         self.grant(step, &mut claims, false)?;
         let reason = Reason::new(LINES_REPLACED).ok();
-        let giving_back = By { reason: reason.as_ref(), ..by };
-        self.give_back_parts(step, giving_back, old, None, EndedBy::Replacement)?;
+        let giving_back = Attribution { reason: reason.as_ref(), ..by };
+        self.release_parts(step, giving_back, old, None, EndedBy::Replacement)?;
         self.make_hold(step, by, &ask, (content, deadline), &claims);
         self.change_order(ix, |order| order.hold = hold);
-        self.tell(step, by, ix, OrderEventKind::LinesReplaced, None);
-        Ok(Done::now(What::Order(ix)))
+        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    fn pay_order(&mut self, step: &mut Step, by: By<'_>, id: OrderId, paying: &Paying<'_>) -> Decision {
+    fn pay_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        paying: &PaymentReport<'_>,
+    ) -> Decision {
         let ix = self.known_order(step, id)?;
         if let Some(known) = self.orders.get(ix).payment(paying.payment) {
             let (state, amount) = (known.payment.state, known.payment.amount);
             let had_failed = state == PaymentState::Failed;
             let is_same = had_failed == (paying.outcome == PaymentOutcome::Failed);
             if is_same && amount == paying.amount {
-                return Ok(Done::before(What::Order(ix), Seq(known.seq)));
+                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq)));
             }
             // One that failed may go through after all; nothing else may change.
             if is_same || !had_failed {
@@ -174,14 +192,20 @@ impl Inventory {
             }
         }
         match paying.outcome {
-            PaymentOutcome::Succeeded => self.take_money(step, by, ix, paying),
-            PaymentOutcome::Failed => self.note_failure(step, by, ix, paying)?,
+            PaymentOutcome::Succeeded => self.record_successful_payment(step, by, ix, paying),
+            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying)?,
         }
-        Ok(Done::now(What::Order(ix)))
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// Sells the goods for a payment, or keeps it as owed to the buyer. Never refused: the money is there.
-    fn take_money(&mut self, step: &mut Step, by: By<'_>, ix: u32, paying: &Paying<'_>) {
+    fn record_successful_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        paying: &PaymentReport<'_>,
+    ) {
         let hold = self.hold_of(ix);
         let is_sold = match self.orders.get(ix).status {
             OrderStatus::Placed => self.sell_parts(step, by, hold, None).is_ok(),
@@ -192,82 +216,82 @@ impl Inventory {
             let payment = paying.in_state(PaymentState::Accepted);
             let (now, seq) = (self.clock.now, self.clock.last_seq.next());
             self.change_order(ix, |order| {
-                order.turn(OrderStatus::Paid, now, seq);
-                order.keep(payment.clone(), seq);
+                order.set_status(OrderStatus::Paid, now, seq);
+                order.upsert_payment(payment.clone(), seq);
             });
-            self.tell(step, by, ix, OrderEventKind::Paid, Some(&payment));
+            self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
         } else {
             let payment = paying.in_state(PaymentState::RefundDue);
-            self.keep_payment(step, by, ix, payment, OrderEventKind::RefundDue);
+            self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
         }
     }
 
-    fn note_failure(
+    fn record_failed_payment(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
-        paying: &Paying<'_>,
+        paying: &PaymentReport<'_>,
     ) -> Result<(), Refusal> {
         let limit = self.config.max_order_payments;
         if self.orders.get(ix).payments.len() as u64 >= limit {
             return Err(Refusal::TooManyPayments { limit });
         }
         let payment = paying.in_state(PaymentState::Failed);
-        self.keep_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
+        self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
         Ok(())
     }
 
-    fn cancel_order(&mut self, step: &mut Step, by: By<'_>, id: OrderId) -> Decision {
+    fn cancel_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
         match order.status {
             OrderStatus::Cancelled | OrderStatus::Expired => {
-                return Ok(Done::before(What::Order(ix), Seq(order.status_seq)));
+                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
             OrderStatus::Paid | OrderStatus::Placed => self.check_placed(ix)?,
         }
-        self.give_back_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
-        self.turn(ix, OrderStatus::Cancelled);
-        self.tell(step, by, ix, OrderEventKind::Cancelled, None);
-        Ok(Done::now(What::Order(ix)))
+        self.release_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
+        self.set_status(ix, OrderStatus::Cancelled);
+        self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    fn refund(&mut self, step: &mut Step, by: By<'_>, id: OrderId, payment: &PaymentId) -> Decision {
+    fn refund(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId, payment: &PaymentId) -> Decision {
         let ix = self.known_order(step, id)?;
         let known = self.orders.get(ix).payment(payment);
         let known = known.ok_or_else(|| Refusal::UnknownPayment { order: id, payment: payment.clone() })?;
         match known.payment.state {
             PaymentState::RefundDue => {}
-            PaymentState::Refunded => return Ok(Done::before(What::Order(ix), Seq(known.seq))),
+            PaymentState::Refunded => return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq))),
             state @ (PaymentState::Failed | PaymentState::Accepted) => {
                 return Err(Refusal::RefundNotDue { payment: payment.clone(), state });
             }
         }
         let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
         let now = self.clock.now;
-        self.keep_payment(step, by, ix, refunded, OrderEventKind::Refunded);
+        self.record_payment(step, by, ix, refunded, OrderEventKind::Refunded);
         self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
-        Ok(Done::now(What::Order(ix)))
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// An order's hold was over before it was paid.
     pub(super) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
-            self.turn(ix, OrderStatus::Expired);
-            self.tell(step, By::default(), ix, OrderEventKind::Expired, None);
+            self.set_status(ix, OrderStatus::Expired);
+            self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
         }
     }
 
     /// The order with an id, expired first when its hold is due: no command meets an order that is over but not ended.
-    fn meet_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
+    fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
         Some(ix)
     }
 
     fn known_order(&mut self, step: &mut Step, id: OrderId) -> Result<u32, Refusal> {
-        self.meet_order(step, id).ok_or(Refusal::UnknownOrder { order: id })
+        self.find_and_expire_order(step, id).ok_or(Refusal::UnknownOrder { order: id })
     }
 
     /// The place of an order's hold.
@@ -289,23 +313,30 @@ impl Inventory {
     }
 
     /// Brings an order to where the next event says that it stands.
-    fn turn(&mut self, ix: u32, status: OrderStatus) {
+    fn set_status(&mut self, ix: u32, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
-        self.change_order(ix, |order| order.turn(status, now, seq));
+        self.change_order(ix, |order| order.set_status(status, now, seq));
     }
 
     /// Keeps a payment as the next event tells it, and tells it.
-    fn keep_payment(&mut self, step: &mut Step, by: By<'_>, ix: u32, payment: Payment, kind: OrderEventKind) {
+    fn record_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        payment: Payment,
+        kind: OrderEventKind,
+    ) {
         let seq = self.clock.last_seq.next();
-        self.change_order(ix, |order| order.keep(payment.clone(), seq));
-        self.tell(step, by, ix, kind, Some(&payment));
+        self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
+        self.emit_order_event(step, by, ix, kind, Some(&payment));
     }
 
     /// Writes down what happened to an order, as it stands after it.
-    fn tell(
+    fn emit_order_event(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
         kind: OrderEventKind,
         payment: Option<&Payment>,
@@ -339,7 +370,7 @@ impl Inventory {
 }
 
 /// Hash of an order's goods alone: what its hold is known by, whoever it is for and however long it lasts.
-fn goods_content(ask: &HoldRequest<'_>, merged: &[Merged<'_>]) -> u64 {
+fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     content_hash(&HoldRequest { ttl_ms: None, owner: None, ..*ask }, merged)
 }
 

@@ -1,9 +1,11 @@
 //! Creates, updates and removes webhook subscriptions and dead letters. These commands move no stock, so they write nothing to the
 //! ledger. Called by [`Inventory::perform`].
 
-use super::done::{Decision, Done};
+use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::registry::{DeadLetter, LIVE_SECRETS, OfStore, Subscription, letter_bytes};
+use crate::inventory::tables::registry::{
+    DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
+};
 use crate::{
     DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, Seq, SubscriptionAction, SubscriptionId,
 };
@@ -19,7 +21,7 @@ impl Inventory {
             let ix = found.ok_or(Refusal::UnknownSubscription { subscription: id })?;
             let digest = self.subscriptions.remove(ix).digest();
             self.sums.registry = self.sums.registry.wrapping_sub(digest);
-            return Ok(Done::now(Outcome::Unsubscribed(id)));
+            return Ok(Success::applied(Outcome::Unsubscribed(id)));
         };
         if let Some(ix) = found {
             let known = self.subscriptions.get(ix);
@@ -27,13 +29,13 @@ impl Inventory {
                 return Err(Refusal::SubscriptionExists { subscription: id });
             }
             if known.secrets.contains(secret) {
-                return Ok(Done::before(Outcome::Subscribed(id), Seq(0)));
+                return Ok(Success::replayed(Outcome::Subscribed(id), Seq(0)));
             }
             self.change_subscription(ix, |known| {
                 known.secrets.insert(0, secret.clone());
                 known.secrets.truncate(LIVE_SECRETS);
             });
-            return Ok(Done::now(Outcome::Subscribed(id)));
+            return Ok(Success::applied(Outcome::Subscribed(id)));
         }
         let limit = self.config.max_subscriptions;
         if self.subscriptions.len() >= limit {
@@ -49,7 +51,7 @@ impl Inventory {
         };
         self.sums.registry = self.sums.registry.wrapping_add(subscription.digest());
         self.subscriptions.insert(subscription);
-        Ok(Done::now(Outcome::Subscribed(id)))
+        Ok(Success::applied(Outcome::Subscribed(id)))
     }
 
     fn change_subscription(&mut self, ix: u32, change: impl FnOnce(&mut Subscription)) {
@@ -88,16 +90,16 @@ impl Inventory {
             LetterAction::Requeue => {
                 let ix = known?;
                 if self.letters.get(ix).status == LetterStatus::Requeued {
-                    return Ok(Done::before(Outcome::DeadLetter(id), Seq(0)));
+                    return Ok(Success::replayed(Outcome::DeadLetter(id), Seq(0)));
                 }
                 self.change_letter(ix, |known| known.status = LetterStatus::Requeued);
-                Ok(Done::now(Outcome::DeadLetter(id)))
+                Ok(Success::applied(Outcome::DeadLetter(id)))
             }
             LetterAction::Remove => {
                 let letter = self.letters.remove(known?);
                 self.letter_bytes -= letter.bytes();
                 self.sums.registry = self.sums.registry.wrapping_sub(letter.digest());
-                Ok(Done::now(Outcome::DeadLetterRemoved(id)))
+                Ok(Success::applied(Outcome::DeadLetterRemoved(id)))
             }
         }
     }
@@ -117,7 +119,7 @@ impl Inventory {
         self.sums.registry = self.sums.registry.wrapping_add(letter.digest());
         let id = letter.id;
         self.letters.insert(letter);
-        Ok(Done::now(Outcome::DeadLetter(id)))
+        Ok(Success::applied(Outcome::DeadLetter(id)))
     }
 
     /// A letter that comes again was tried again in vain: it waits for a person once more, for the reason of now.
@@ -128,13 +130,13 @@ impl Inventory {
         }
         let outcome = Outcome::DeadLetter(known.id);
         if known.status == LetterStatus::Dead {
-            return Ok(Done::before(outcome, Seq(0)));
+            return Ok(Success::replayed(outcome, Seq(0)));
         }
         self.change_letter(ix, |known| {
             known.status = LetterStatus::Dead;
             known.reason = again.reason.clone();
         });
-        Ok(Done::now(outcome))
+        Ok(Success::applied(outcome))
     }
 
     fn change_letter(&mut self, ix: u32, change: impl FnOnce(&mut DeadLetter)) {

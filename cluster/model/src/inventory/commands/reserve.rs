@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::done::{Decision, Done, What};
-use super::lines::{Few, Merged, merge};
-use super::step::{By, Step};
+use super::lines::{LineVec, MergedLine, merge};
+use super::step::{Attribution, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
@@ -29,7 +29,7 @@ pub struct HoldRequest<'a> {
 
 /// One line that is asked for, its row, and what it gets.
 pub struct Claim<'a> {
-    merged: Merged<'a>,
+    merged: MergedLine<'a>,
     row: u32,
     /// What the hold that this one takes the place of has of the row. It can always be had again.
     own: u64,
@@ -44,13 +44,18 @@ impl Claim<'_> {
 }
 
 impl Inventory {
-    pub(super) fn reserve(&mut self, step: &mut Step, by: By<'_>, ask: &HoldRequest<'_>) -> Decision {
+    pub(super) fn reserve(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+    ) -> Decision {
         let merged = merge(ask.lines);
-        if let Some(ix) = self.meet_hold(step, ask.hold) {
-            return self.same_hold(ix, merged.is_ok_and(|merged| self.is_content(ix, ask, &merged)));
+        if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
+            return self.replay_hold(ix, merged.is_ok_and(|merged| self.has_same_content(ix, ask, &merged)));
         }
         let merged = merged?;
-        self.check_shape(merged.len(), ask.ttl_ms)?;
+        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let content = content_hash(ask, &merged);
         let mut claims = self.claims(merged, None, step.hint.row)?;
         self.grant(step, &mut claims, ask.allow_partial)?;
@@ -59,24 +64,24 @@ impl Inventory {
             claims.pop();
         }
         let ix = self.make_hold(step, by, ask, (content, self.deadline_of(ask.ttl_ms)), &claims);
-        Ok(Done::now(What::Hold(ix)))
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    fn is_content(&self, ix: u32, ask: &HoldRequest<'_>, merged: &[Merged<'_>]) -> bool {
+    fn has_same_content(&self, ix: u32, ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> bool {
         self.holds.get(ix).content == content_hash(ask, merged)
     }
 
     /// The answer to a second use of a hold's id.
-    fn same_hold(&self, ix: u32, same_content: bool) -> Decision {
+    fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
         let hold = self.holds.get(ix);
         if same_content {
-            Ok(Done::before(What::Hold(ix), Seq(hold.made_seq)))
+            Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(hold.made_seq)))
         } else {
             Err(Refusal::HoldExists { hold: hold.id, state: hold.status() })
         }
     }
 
-    pub(super) fn check_shape(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
+    pub(super) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
         let (got, limit) = (lines as u64, self.config.max_hold_lines);
         if got > limit {
             return Err(Refusal::TooManyLines { got, limit });
@@ -93,12 +98,12 @@ impl Inventory {
     /// `old` is the hold that the new one takes the place of, `hint` the prefetched row of a single line.
     pub(super) fn claims<'a>(
         &self,
-        merged: Few<Merged<'a>>,
+        merged: LineVec<MergedLine<'a>>,
         old: Option<u32>,
         hint: Option<u32>,
-    ) -> Result<Few<Claim<'a>>, Refusal> {
+    ) -> Result<LineVec<Claim<'a>>, Refusal> {
         let had: Option<BTreeMap<u32, u64>> = old.map(|old| self.holds.get(old).reserved_lines().collect());
-        let find = |merged: &Merged<'_>| self.find_row(&merged.line.store, &merged.line.item);
+        let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
         let (one, several);
         let rows = if let [merged] = &merged[..] {
             one = hint.filter(|&row| self.is_row_of(row, merged.line)).or_else(|| find(merged));
@@ -109,9 +114,9 @@ impl Inventory {
         };
         if rows.len() < merged.len() {
             let missing = merged.iter().filter(|merged| find(merged).is_none());
-            return Err(Refusal::UnknownItem { rows: missing.map(Merged::key).collect(), omitted: 0 });
+            return Err(Refusal::UnknownItem { rows: missing.map(MergedLine::key).collect(), omitted: 0 });
         }
-        let mut claims = Few::with_capacity(merged.len());
+        let mut claims = LineVec::with_capacity(merged.len());
         let mut retired = Vec::new();
         for (merged, &row) in merged.into_iter().zip(rows) {
             let own = had.as_ref().and_then(|had| had.get(&row)).copied().unwrap_or_default();
@@ -139,7 +144,7 @@ impl Inventory {
         if !short.is_empty() && (!allow_partial || nothing) {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
-        if let Some(claim) = claims.iter().find(|claim| !self.has_room_for(claim.row, claim.more())) {
+        if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
             return Err(Refusal::QuantityOutOfRange { row: Some(claim.merged.key()) });
         }
         for claim in claims.iter().filter(|claim| claim.more() > 0) {
@@ -174,7 +179,7 @@ impl Inventory {
     }
 
     /// Whether a row's reserved total has room for `qty` more, without what holds that are over reserve of it.
-    pub(super) fn has_room_for(&mut self, row: u32, qty: u64) -> bool {
+    pub(super) fn reserved_total_fits(&mut self, row: u32, qty: u64) -> bool {
         let total = self.rows.get(row).reserved + qty;
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
     }
@@ -187,14 +192,14 @@ impl Inventory {
     pub(super) fn make_hold(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ask: &HoldRequest<'_>,
         (content, deadline): (u64, Option<ClusterTime>),
         claims: &[Claim<'_>],
     ) -> u32 {
         let cause = Cause::Hold { hold: ask.hold, expires_at: deadline, order: ask.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
-            self.take(step, by, claim.row, claim.granted, cause.clone());
+            self.reserve_units(step, by, claim.row, claim.granted, cause.clone());
         }
         let line = |claim: &Claim<'_>| HoldLine {
             row: claim.row,
@@ -223,7 +228,14 @@ impl Inventory {
     }
 
     /// Moves `qty` of a row from available to reserved.
-    pub(super) fn take(&mut self, step: &mut Step, by: By<'_>, row: u32, qty: u64, cause: Cause) {
+    pub(super) fn reserve_units(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        row: u32,
+        qty: u64,
+        cause: Cause,
+    ) {
         self.book(step, by, row, (MovementKind::Reserved, signed(qty), cause), |row| {
             row.available -= signed(qty);
             row.reserved += qty;
@@ -232,7 +244,7 @@ impl Inventory {
 }
 
 /// Hash of what a hold is asked for.
-pub fn content_hash(ask: &HoldRequest<'_>, merged: &[Merged<'_>]) -> u64 {
+pub fn content_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     /// What a line takes, with names of usual length.
     const USUAL_LINE_BYTES: usize = 48;
     let mut bytes = Vec::with_capacity(USUAL_LINE_BYTES * (merged.len() + 1));

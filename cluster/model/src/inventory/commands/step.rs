@@ -19,7 +19,7 @@ pub struct Step {
 
 /// Who asked for a movement, why, and what it belongs to.
 #[derive(Default, Clone, Copy)]
-pub struct By<'a> {
+pub struct Attribution<'a> {
     pub actor: Option<&'a Actor>,
     pub reason: Option<&'a Reason>,
     pub reference: Option<&'a Reference>,
@@ -43,7 +43,7 @@ impl Inventory {
     pub(super) fn book(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         ix: u32,
         (kind, qty, cause): (MovementKind, i64, Cause),
         change: impl FnOnce(&mut Row),

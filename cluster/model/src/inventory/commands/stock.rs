@@ -3,8 +3,8 @@
 //! Those versions apply facts in arrival order, which is wrong for late ones. They must not change: old log entries and backups
 //! replay under them. `facts` has the current rules and calls these for the older versions.
 
-use super::done::{Decision, Done, What};
-use super::step::{By, RowName, Step};
+use super::step::{Attribution, RowName, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::{Row, signed, spread};
 use crate::{Cause, CountBasis, Event, MAX_TOTAL, MovementKind, Quantity, Refusal, RowKey};
@@ -13,7 +13,7 @@ impl Inventory {
     pub(super) fn create_sku(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         opening: u64,
     ) -> Decision {
@@ -28,13 +28,13 @@ impl Inventory {
         let hash = spread(store, self.items.hash(item));
         let ix = self.rows.create(hash, (store, item), opening);
         self.book(step, by, ix, (MovementKind::Created, signed(opening), Cause::Row), |_| {});
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     pub(super) fn adjust(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         delta: i64,
         expected_version: Option<u64>,
@@ -55,18 +55,18 @@ impl Inventory {
         }
         let row = self.rows.get(ix);
         let adjusted = row.adjusted.saturating_add(delta);
-        self.check_room(ix, delta, adjusted.unsigned_abs())?;
+        self.check_overflow(ix, delta, adjusted.unsigned_abs())?;
         self.book(step, by, ix, (MovementKind::Adjusted, delta, Cause::Row), |row| {
             row.available += delta;
             row.adjusted = adjusted;
         });
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     pub(super) fn count_in_arrival_order(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         counted: u64,
         as_of: Option<&CountBasis>,
@@ -83,12 +83,12 @@ impl Inventory {
         }
         let correction = signed(counted) - then;
         let sum = row.counted + correction;
-        self.check_room(ix, correction, sum.unsigned_abs())?;
+        self.check_overflow(ix, correction, sum.unsigned_abs())?;
         self.book(step, by, ix, (MovementKind::Counted, correction, cause_of(event)), |row| {
             row.available += correction;
             row.counted = sum;
         });
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     /// What was on hand when a stocktake was made, as the leader looked it up.
@@ -106,37 +106,37 @@ impl Inventory {
     pub(super) fn sell_in_arrival_order(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         qty: Quantity,
         event: Option<&Event>,
     ) -> Decision {
         let ix = self.known_row(name)?;
         let qty = qty.get();
-        self.check_room(ix, -signed(qty), self.rows.get(ix).sold.get() + qty)?;
+        self.check_overflow(ix, -signed(qty), self.rows.get(ix).sold.get() + qty)?;
         self.book(step, by, ix, (MovementKind::Sold, signed(qty), cause_of(event)), |row| {
             row.available -= signed(qty);
             row.sold += qty;
         });
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     pub(super) fn receive_in_arrival_order(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         name: RowName<'_>,
         qty: Quantity,
         event: Option<&Event>,
     ) -> Decision {
         let ix = self.known_row(name)?;
         let qty = qty.get();
-        self.check_room(ix, signed(qty), self.rows.get(ix).received.get() + qty)?;
+        self.check_overflow(ix, signed(qty), self.rows.get(ix).received.get() + qty)?;
         self.book(step, by, ix, (MovementKind::Received, signed(qty), cause_of(event)), |row| {
             row.available += signed(qty);
             row.received += qty;
         });
-        Ok(Done::now(What::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     pub(super) fn known_row(&self, name: RowName<'_>) -> Result<u32, Refusal> {
@@ -155,8 +155,8 @@ impl Inventory {
     }
 
     /// Refuses what would change a row's balances by `delta`, or bring one of its sums to `sum`, beyond the largest total.
-    pub(super) fn check_room(&self, ix: u32, delta: i64, sum: u64) -> Result<(), Refusal> {
-        if self.rows.get(ix).has_room(delta) && sum <= MAX_TOTAL {
+    pub(super) fn check_overflow(&self, ix: u32, delta: i64, sum: u64) -> Result<(), Refusal> {
+        if self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL {
             Ok(())
         } else {
             Err(out_of_range(self.row_key(ix)))

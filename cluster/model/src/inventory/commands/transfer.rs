@@ -2,8 +2,8 @@
 
 use xxhash_rust::xxh3::Xxh3;
 
-use super::done::{Decision, Done, What};
-use super::step::{By, RowName, Step};
+use super::step::{Attribution, RowName, Step};
+use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
@@ -24,7 +24,7 @@ impl Inventory {
     pub(super) fn transfer_goods(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: TransferId,
         route: Route<'_>,
         qty: Quantity,
@@ -32,14 +32,14 @@ impl Inventory {
     ) -> Decision {
         let content = content_hash(route, qty, at_once);
         if let Some(ix) = self.transfers.find(id) {
-            return self.same_transfer(ix, content);
+            return self.replay_transfer(ix, content);
         }
         let (from, to) = self.rows_of_route(route)?;
         let qty = qty.get();
         self.check_sendable(step, from, qty)?;
-        self.check_room(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
+        self.check_overflow(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
         if at_once {
-            self.check_room(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+            self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
         }
         self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)), |row| {
             row.available -= signed(qty);
@@ -65,14 +65,14 @@ impl Inventory {
         };
         self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
         let ix = self.transfers.insert(transfer);
-        Ok(Done::now(What::Transfer(ix)))
+        Ok(Success::applied(OutcomeRef::Transfer(ix)))
     }
 
     /// The answer to a second use of a transfer's id.
-    fn same_transfer(&self, ix: u32, content: u64) -> Decision {
+    fn replay_transfer(&self, ix: u32, content: u64) -> Decision {
         let known = self.transfers.get(ix);
         if known.content == content {
-            Ok(Done::before(What::Transfer(ix), Seq(known.made_seq)))
+            Ok(Success::replayed(OutcomeRef::Transfer(ix), Seq(known.made_seq)))
         } else {
             Err(Refusal::TransferExists { transfer: known.id, state: known.status })
         }
@@ -81,7 +81,7 @@ impl Inventory {
     pub(super) fn receive_transfer(
         &mut self,
         step: &mut Step,
-        by: By<'_>,
+        by: Attribution<'_>,
         id: TransferId,
         qty: Option<Quantity>,
         has_key: bool,
@@ -92,7 +92,9 @@ impl Inventory {
         let ix = self.known_transfer(id)?;
         let transfer = self.transfers.get(ix);
         match (transfer.status, qty) {
-            (TransferStatus::Received, None) if transfer.shortfall == 0 => return Ok(self.repeat(ix)),
+            (TransferStatus::Received, None) if transfer.shortfall == 0 => {
+                return Ok(self.replay_ended_transfer(ix));
+            }
             (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) => {
                 return Err(conflict(transfer));
             }
@@ -103,16 +105,21 @@ impl Inventory {
         if qty > remaining {
             return Err(Refusal::OverReceipt { transfer: id, remaining });
         }
-        self.check_room(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+        self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
         self.arrive(step, by, to, qty, id);
-        Ok(self.moved(ix, TransferStatus::Received, |transfer| transfer.received += qty))
+        Ok(self.advance_transfer(ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
 
-    pub(super) fn close_transfer(&mut self, step: &mut Step, by: By<'_>, id: TransferId) -> Decision {
+    pub(super) fn close_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: TransferId,
+    ) -> Decision {
         let ix = self.known_transfer(id)?;
         let transfer = self.transfers.get(ix);
         match transfer.status {
-            TransferStatus::Received if transfer.shortfall > 0 => return Ok(self.repeat(ix)),
+            TransferStatus::Received if transfer.shortfall > 0 => return Ok(self.replay_ended_transfer(ix)),
             TransferStatus::Received | TransferStatus::Cancelled => return Err(conflict(transfer)),
             TransferStatus::Shipped => {}
         }
@@ -123,22 +130,27 @@ impl Inventory {
         }
         self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)), |_| {});
         self.change_sums(item, |sums| sums.shortfall += rest);
-        Ok(self.moved(ix, TransferStatus::Received, |transfer| transfer.shortfall = rest))
+        Ok(self.advance_transfer(ix, TransferStatus::Received, |transfer| transfer.shortfall = rest))
     }
 
-    pub(super) fn cancel_transfer(&mut self, step: &mut Step, by: By<'_>, id: TransferId) -> Decision {
+    pub(super) fn cancel_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: TransferId,
+    ) -> Decision {
         let ix = self.known_transfer(id)?;
         let transfer = self.transfers.get(ix);
         match transfer.status {
-            TransferStatus::Cancelled => return Ok(self.repeat(ix)),
+            TransferStatus::Cancelled => return Ok(self.replay_ended_transfer(ix)),
             TransferStatus::Received => return Err(conflict(transfer)),
             TransferStatus::Shipped if transfer.received > 0 => return Err(conflict(transfer)),
             TransferStatus::Shipped => {}
         }
         let (from, qty) = (transfer.from, transfer.qty);
-        self.check_room(from, signed(qty), self.rows.get(from).transferred_in.get() + qty)?;
+        self.check_overflow(from, signed(qty), self.rows.get(from).transferred_in.get() + qty)?;
         self.arrive(step, by, from, qty, id);
-        Ok(self.moved(ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
+        Ok(self.advance_transfer(ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
 
     fn rows_of_route(&self, route: Route<'_>) -> Result<(u32, u32), Refusal> {
@@ -170,7 +182,7 @@ impl Inventory {
         Ok(())
     }
 
-    fn arrive(&mut self, step: &mut Step, by: By<'_>, row: u32, qty: u64, id: TransferId) {
+    fn arrive(&mut self, step: &mut Step, by: Attribution<'_>, row: u32, qty: u64, id: TransferId) {
         self.book(step, by, row, (MovementKind::TransferIn, signed(qty), cause_of(id)), |row| {
             row.available += signed(qty);
             row.transferred_in += qty;
@@ -178,7 +190,12 @@ impl Inventory {
     }
 
     /// Changes a transfer after its movement, and ends it as `end` when nothing is under way any more.
-    fn moved(&mut self, ix: u32, end: TransferStatus, change: impl FnOnce(&mut Transfer)) -> Done {
+    fn advance_transfer(
+        &mut self,
+        ix: u32,
+        end: TransferStatus,
+        change: impl FnOnce(&mut Transfer),
+    ) -> Success {
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_transfer(ix, |transfer| {
             change(transfer);
@@ -188,12 +205,12 @@ impl Inventory {
                 transfer.ended_at = Some(now);
             }
         });
-        Done::now(What::Transfer(ix))
+        Success::applied(OutcomeRef::Transfer(ix))
     }
 
     /// The answer to a repeat of the action that ended a transfer.
-    fn repeat(&self, ix: u32) -> Done {
-        Done::before(What::Transfer(ix), Seq(self.transfers.get(ix).last_seq))
+    fn replay_ended_transfer(&self, ix: u32) -> Success {
+        Success::replayed(OutcomeRef::Transfer(ix), Seq(self.transfers.get(ix).last_seq))
     }
 
     fn known_transfer(&self, id: TransferId) -> Result<u32, Refusal> {

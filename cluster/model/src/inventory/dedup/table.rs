@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::stored_outcome::StoredOutcome;
 use crate::collections::index::Index;
-use crate::inventory::tables::digest::{self, Kind};
+use crate::inventory::tables::digest::{self, DigestKind};
 use crate::{ClusterTime, Command, Key, codec, fingerprint};
 
 /// Bytes that one record takes: what the caps of the tables count.
@@ -32,7 +32,7 @@ pub struct DedupRecord {
 
 impl DedupRecord {
     /// The record's share of the digest.
-    pub fn digest(&self, kind: Kind) -> u128 {
+    pub fn digest(&self, kind: DigestKind) -> u128 {
         // Encoded numbers take up to one byte more than they have.
         let mut buffer = [0; RECORD_BYTES as usize + 16];
         digest::hash(kind, codec::encode_in(self, &mut buffer))
@@ -125,7 +125,7 @@ impl DedupTable {
     }
 
     /// Forgets the oldest record, if any.
-    pub fn forget_oldest(&mut self) {
+    pub fn evict_oldest(&mut self) {
         let Some(id) = self.oldest().map(|record| record.id) else { return };
         self.index.remove(spread(id), low(self.head));
         self.head += 1;
@@ -187,7 +187,7 @@ mod tests {
         let frozen = table.frozen();
         for id in 0..600 {
             assert_eq!(table.oldest(), Some(&record(id)));
-            table.forget_oldest();
+            table.evict_oldest();
             assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
         }
         assert_eq!((table.len(), frozen.len()), (400, 1000));
@@ -204,14 +204,14 @@ mod tests {
         assert!(table.is_full(63) && !table.is_full(64));
         table.push(record(1));
         assert!(table.is_full(127) && !table.is_full(128));
-        table.forget_oldest();
-        table.forget_oldest();
+        table.evict_oldest();
+        table.evict_oldest();
         assert!(!table.is_full(64));
     }
 
     #[test]
     fn a_record_hashes_by_all_that_it_says() {
-        assert_ne!(record(1).digest(Kind::Key), record(2).digest(Kind::Key));
-        assert_ne!(record(1).digest(Kind::Key), record(1).digest(Kind::Event));
+        assert_ne!(record(1).digest(DigestKind::Key), record(2).digest(DigestKind::Key));
+        assert_ne!(record(1).digest(DigestKind::Key), record(1).digest(DigestKind::Event));
     }
 }

@@ -11,10 +11,10 @@ use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::clock::Clock;
-use crate::inventory::tables::digest::{Kind, Sums};
+use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::holds::{self, Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
-use crate::inventory::tables::registry::{DeadLetter, OfStore, Subscription};
+use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
@@ -298,10 +298,10 @@ impl Frozen {
             add(&mut sums.registry, key.digest());
         }
         for key in self.keys.iter() {
-            add(&mut sums.keys, key.digest(Kind::Key));
+            add(&mut sums.keys, key.digest(DigestKind::Key));
         }
         for event in self.events.iter() {
-            add(&mut sums.keys, event.digest(Kind::Event));
+            add(&mut sums.keys, event.digest(DigestKind::Event));
         }
         add(&mut sums.keys, self.timeline.digest(names));
         sums

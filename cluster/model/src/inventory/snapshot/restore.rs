@@ -24,7 +24,7 @@ pub enum RestoreError {
     Unknown(String),
 }
 
-type Restored = Result<(), RestoreError>;
+type RestoreResult = Result<(), RestoreError>;
 
 /// A chunk of [`crate::Frozen::chunks`] that was read: half of the work of making a state of one, which another thread can do.
 pub struct Piece(Chunk);
@@ -57,14 +57,14 @@ impl Inventory {
         mut pieces: impl Iterator<Item = Result<Piece, RestoreError>>,
     ) -> Result<Self, RestoreError> {
         let Some(Piece(Chunk::Header(header))) = pieces.next().transpose()? else {
-            return Err(broken("it does not begin with a header"));
+            return Err(corrupt("it does not begin with a header"));
         };
         if header.clock.model_version > MODEL_VERSION {
             return Err(RestoreError::Unknown(format!("model version {}", header.clock.model_version)));
         }
-        let mut loading = Loading::new(&header);
+        let mut loading = Restorer::new(&header);
         for piece in pieces {
-            loading.take(piece?.0)?;
+            loading.load_chunk(piece?.0)?;
         }
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::SnapshotForgetsKeys) {
@@ -76,57 +76,57 @@ impl Inventory {
     }
 }
 
-fn broken(what: &str) -> RestoreError {
+fn corrupt(what: &str) -> RestoreError {
     RestoreError::Broken(what.to_owned())
 }
 
 /// A state that is being read.
-struct Loading {
+struct Restorer {
     inventory: Inventory,
     counts: Counts,
 }
 
-impl Loading {
+impl Restorer {
     fn new(header: &Header) -> Self {
         let (clock, config, sums) = (header.clock.clone(), header.config.clone(), header.sums);
         let mut inventory = Inventory { clock, config, sums, ..Inventory::new() };
-        inventory.holds.pass(inventory.clock.now);
+        inventory.holds.advance_to(inventory.clock.now);
         Self { inventory, counts: Counts::default() }
     }
 
-    fn take(&mut self, chunk: Chunk) -> Restored {
+    fn load_chunk(&mut self, chunk: Chunk) -> RestoreResult {
         match chunk {
-            Chunk::Header(_) => Err(broken("it has two headers")),
-            Chunk::Stores(mut stores) => stores.drain(..).try_for_each(|store| self.take_store(&store)),
-            Chunk::Items(mut items) => items.drain(..).try_for_each(|item| self.take_item(&item)),
-            Chunk::Rows(mut rows) => rows.drain(..).try_for_each(|row| self.take_row(row)),
-            Chunk::Holds(mut holds) => holds.drain(..).try_for_each(|hold| self.take_hold(hold)),
+            Chunk::Header(_) => Err(corrupt("it has two headers")),
+            Chunk::Stores(mut stores) => stores.drain(..).try_for_each(|store| self.load_store(&store)),
+            Chunk::Items(mut items) => items.drain(..).try_for_each(|item| self.load_item(&item)),
+            Chunk::Rows(mut rows) => rows.drain(..).try_for_each(|row| self.load_row(row)),
+            Chunk::Holds(mut holds) => holds.drain(..).try_for_each(|hold| self.load_hold(hold)),
             Chunk::Transfers(mut transfers) => {
-                transfers.drain(..).try_for_each(|transfer| self.take_transfer(transfer))
+                transfers.drain(..).try_for_each(|transfer| self.load_transfer(transfer))
             }
             Chunk::ItemSums(mut sums) => {
-                sums.drain(..).try_for_each(|(item, sums)| self.take_sums(item, sums))
+                sums.drain(..).try_for_each(|(item, sums)| self.load_sums(item, sums))
             }
-            Chunk::Orders(mut orders) => orders.drain(..).try_for_each(|order| self.take_order(order)),
+            Chunk::Orders(mut orders) => orders.drain(..).try_for_each(|order| self.load_order(order)),
             Chunk::Subscriptions(mut subscriptions) => {
-                subscriptions.drain(..).try_for_each(|subscription| self.take_subscription(subscription))
+                subscriptions.drain(..).try_for_each(|subscription| self.load_subscription(subscription))
             }
             Chunk::DeadLetters(mut letters) => {
-                letters.drain(..).try_for_each(|letter| self.take_letter(letter))
+                letters.drain(..).try_for_each(|letter| self.load_letter(letter))
             }
             Chunk::Keys(mut keys) => {
                 self.counts.keys += keys.len() as u64;
-                keys.drain(..).try_for_each(|key| take_record(&mut self.inventory.keys, key))
+                keys.drain(..).try_for_each(|key| load_record(&mut self.inventory.keys, key))
             }
             Chunk::Events(mut events) => {
                 self.counts.events += events.len() as u64;
-                events.drain(..).try_for_each(|event| take_record(&mut self.inventory.events, event))
+                events.drain(..).try_for_each(|event| load_record(&mut self.inventory.events, event))
             }
-            Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.take_api_key(key)),
+            Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.load_api_key(key)),
             Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
                 let at = &mut self.inventory;
                 check(
-                    u64::from(row) < at.rows.places() && at.timeline.restore_row(row, times),
+                    u64::from(row) < at.rows.slot_count() && at.timeline.restore_row(row, times),
                     "a row's timeline record",
                 )
             }),
@@ -139,19 +139,19 @@ impl Loading {
         }
     }
 
-    fn take_store(&mut self, store: &StoreId) -> Restored {
+    fn load_store(&mut self, store: &StoreId) -> RestoreResult {
         self.inventory.stores.intern(store);
         self.counts.stores += 1;
         Ok(())
     }
 
-    fn take_item(&mut self, item: &ItemId) -> Restored {
+    fn load_item(&mut self, item: &ItemId) -> RestoreResult {
         self.inventory.items.intern(item);
         self.counts.items += 1;
         Ok(())
     }
 
-    fn take_row(&mut self, row: Row) -> Restored {
+    fn load_row(&mut self, row: Row) -> RestoreResult {
         let at = &mut self.inventory;
         let known = (row.store as usize) < at.stores.len() && (row.item as usize) < at.items.len();
         check(known, "a row")?;
@@ -163,26 +163,26 @@ impl Loading {
         Ok(())
     }
 
-    fn take_hold(&mut self, hold: Hold) -> Restored {
-        let rows = self.inventory.rows.places();
-        let whole = hold.lines.iter().all(|line| line.is_whole() && u64::from(line.row) < rows);
+    fn load_hold(&mut self, hold: Hold) -> RestoreResult {
+        let rows = self.inventory.rows.slot_count();
+        let whole = hold.lines.iter().all(|line| line.is_consistent() && u64::from(line.row) < rows);
         check(whole && self.inventory.holds.find(hold.id).is_none(), "a hold")?;
         self.inventory.holds.insert(hold);
         self.counts.holds += 1;
         Ok(())
     }
 
-    fn take_transfer(&mut self, transfer: Transfer) -> Restored {
-        let rows = self.inventory.rows.places();
+    fn load_transfer(&mut self, transfer: Transfer) -> RestoreResult {
+        let rows = self.inventory.rows.slot_count();
         let known = [transfer.from, transfer.to].iter().all(|&row| u64::from(row) < rows);
         let is_new = self.inventory.transfers.find(transfer.id).is_none();
-        check(known && is_new && transfer.is_whole(), "a transfer")?;
+        check(known && is_new && transfer.is_consistent(), "a transfer")?;
         self.inventory.transfers.insert(transfer);
         self.counts.transfers += 1;
         Ok(())
     }
 
-    fn take_sums(&mut self, item: u32, sums: ItemSums) -> Restored {
+    fn load_sums(&mut self, item: u32, sums: ItemSums) -> RestoreResult {
         check((item as usize) < self.inventory.items.len(), "an item's transfer total")?;
         self.inventory.transfers.set_sums(item, sums);
         self.counts.item_sums += 1;
@@ -190,17 +190,17 @@ impl Loading {
     }
 
     /// An order comes after its hold, which must be its own.
-    fn take_order(&mut self, order: Order) -> Restored {
+    fn load_order(&mut self, order: Order) -> RestoreResult {
         let at = &mut self.inventory;
         let hold = at.holds.find(order.hold).map(|ix| at.holds.get(ix));
-        let has_hold = hold.is_some_and(|hold| hold.order == Some(order.id) && hold.is_kept());
+        let has_hold = hold.is_some_and(|hold| hold.order == Some(order.id) && hold.is_retained_by_order());
         check(has_hold && at.orders.find(order.id).is_none(), "an order")?;
         at.orders.insert(order);
         self.counts.orders += 1;
         Ok(())
     }
 
-    fn take_subscription(&mut self, subscription: Subscription) -> Restored {
+    fn load_subscription(&mut self, subscription: Subscription) -> RestoreResult {
         let at = &mut self.inventory;
         let is_new = at.subscriptions.find(subscription.id.uuid()).is_none()
             && !at.subscriptions.has_number(subscription.number);
@@ -210,7 +210,7 @@ impl Loading {
         Ok(())
     }
 
-    fn take_letter(&mut self, letter: DeadLetter) -> Restored {
+    fn load_letter(&mut self, letter: DeadLetter) -> RestoreResult {
         let at = &mut self.inventory;
         let is_new = at.letters.find(letter.id.uuid()).is_none() && !at.letters.has_number(letter.number);
         check(is_new, "a dead letter")?;
@@ -220,34 +220,34 @@ impl Loading {
         Ok(())
     }
 
-    fn take_api_key(&mut self, key: ApiKey) -> Restored {
-        check(self.inventory.api_keys.has_room_for(&key), "an API key")?;
+    fn load_api_key(&mut self, key: ApiKey) -> RestoreResult {
+        check(self.inventory.api_keys.can_insert(&key), "an API key")?;
         self.inventory.api_keys.insert(key);
         Ok(())
     }
 
     fn finish(mut self, header: &Header) -> Result<Inventory, RestoreError> {
         if self.counts != header.counts {
-            return Err(broken("its record counts do not match its header"));
+            return Err(corrupt("its record counts do not match its header"));
         }
         let frozen = self.inventory.freeze();
         if frozen.recomputed() != header.sums || frozen.digest().config != header.config_digest {
-            return Err(broken("its records do not match its digest"));
+            return Err(corrupt("its records do not match its digest"));
         }
         // A crowd of holds that is about to be due is listed here, where nobody waits for it.
-        self.inventory.holds.pass(self.inventory.clock.now);
+        self.inventory.holds.advance_to(self.inventory.clock.now);
         Ok(self.inventory)
     }
 }
 
-fn take_record(table: &mut DedupTable, record: DedupRecord) -> Restored {
+fn load_record(table: &mut DedupTable, record: DedupRecord) -> RestoreResult {
     let key = Key { id: record.id, fingerprint: record.fingerprint };
     check(matches!(table.look_up(key), DedupLookup::New), "a dedup record")?;
     table.push(record);
     Ok(())
 }
 
-fn check(possible: bool, what: &str) -> Restored {
+fn check(possible: bool, what: &str) -> RestoreResult {
     if possible { Ok(()) } else { Err(RestoreError::Broken(format!("{what} is invalid or duplicated"))) }
 }
 

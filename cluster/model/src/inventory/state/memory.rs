@@ -22,12 +22,13 @@ impl Inventory {
             return brought;
         }
         let mut made = BTreeMap::new();
-        let named: usize = requests.iter().map(|request| self.named(&request.command, &mut made)).sum();
+        let named: usize =
+            requests.iter().map(|request| self.referenced_lines(&request.command, &mut made)).sum();
         brought + named * LINE_BYTES
     }
 
     /// How many lines and payments a command names: of what is there, and of what those before it will have `made`.
-    fn named(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
+    fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len();
         match properties.target {

@@ -17,7 +17,7 @@ use super::tables::clock::Clock;
 use super::tables::digest::Sums;
 use super::tables::holds::{Hold, Holds};
 use super::tables::orders::Orders;
-use super::tables::registry::{DeadLetter, Listed, Subscription};
+use super::tables::registry::{DeadLetter, RegistryTable, Subscription};
 use super::tables::rows::{self, Row, RowNames, Rows, spread};
 use super::tables::timeline::Timeline;
 use super::tables::transfers::{Transfer, Transfers};
@@ -41,8 +41,8 @@ pub struct Inventory {
     pub(super) holds: Holds,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
-    pub(super) subscriptions: Listed<Subscription>,
-    pub(super) letters: Listed<DeadLetter>,
+    pub(super) subscriptions: RegistryTable<Subscription>,
+    pub(super) letters: RegistryTable<DeadLetter>,
     /// What all dead letters count for.
     pub(super) letter_bytes: u64,
     pub(super) api_keys: ApiKeys,
@@ -78,8 +78,8 @@ impl Inventory {
             holds: Holds::default(),
             transfers: Transfers::default(),
             orders: Orders::default(),
-            subscriptions: Listed::default(),
-            letters: Listed::default(),
+            subscriptions: RegistryTable::default(),
+            letters: RegistryTable::default(),
             letter_bytes: 0,
             api_keys: ApiKeys::default(),
             keys: DedupTable::default(),
@@ -106,11 +106,11 @@ impl Inventory {
     }
 
     pub(super) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
-        self.row_place(store, item).filter(|&ix| !self.rows.get(ix).removed)
+        self.row_slot(store, item).filter(|&ix| !self.rows.get(ix).removed)
     }
 
     /// The place of a row, also of one that was taken away.
-    pub(super) fn row_place(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
+    pub(super) fn row_slot(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)

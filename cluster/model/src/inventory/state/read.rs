@@ -10,7 +10,7 @@ use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
-use crate::inventory::tables::registry::{DeadLetter, OfStore, Subscription};
+use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
@@ -281,7 +281,7 @@ impl Inventory {
     /// about to be due. The latter changes no outcome, and may differ between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
-        self.next_deadline().into_iter().chain(self.holds.next_listing()).min()
+        self.next_deadline().into_iter().chain(self.holds.next_indexing_time()).min()
     }
 
     /// How much there is of everything.
@@ -392,7 +392,7 @@ fn subscription_view(subscription: &Subscription) -> SubscriptionView {
 }
 
 /// The page of what was found, which is one more than fits when there is another page.
-fn numbered_page<T: OfStore, V>(found: &[&T], limit: usize, view: impl Fn(&T) -> V) -> Page<V> {
+fn numbered_page<T: RegistryRecord, V>(found: &[&T], limit: usize, view: impl Fn(&T) -> V) -> Page<V> {
     let shown = &found[..found.len().min(limit)];
     let next = if found.len() > limit { shown.last().map(|last| last.number()) } else { None };
     Page { items: shown.iter().map(|record| view(record)).collect(), next }

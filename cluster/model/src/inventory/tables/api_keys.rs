@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::digest::{self, Kind};
+use super::digest::{self, DigestKind};
 use crate::{Actor, ClusterTime, Roles, SecretHash, StoreId, codec};
 
 /// An API key as it is kept.
@@ -21,7 +21,7 @@ pub struct ApiKey {
 impl ApiKey {
     /// The key's share of the digest.
     pub fn digest(&self) -> u128 {
-        digest::hash(Kind::ApiKey, &codec::encode(self))
+        digest::hash(DigestKind::ApiKey, &codec::encode(self))
     }
 
     /// What it takes in a snapshot, about, in bytes.
@@ -75,7 +75,7 @@ impl ApiKeys {
     }
 
     /// Whether neither the name nor the secret of a key is taken.
-    pub fn has_room_for(&self, key: &ApiKey) -> bool {
+    pub fn can_insert(&self, key: &ApiKey) -> bool {
         !self.by_name.contains_key(&key.name) && !self.names.contains_key(&key.secret)
     }
 

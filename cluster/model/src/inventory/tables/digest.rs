@@ -17,7 +17,7 @@ pub struct Sums {
 
 /// What a record is: records of different kinds never hash alike, even when their bytes do.
 #[derive(Debug, Clone, Copy)]
-pub enum Kind {
+pub enum DigestKind {
     Row = 1,
     Hold,
     HoldLine,
@@ -36,18 +36,18 @@ pub enum Kind {
 }
 
 /// The longest record, in bytes: a stock row.
-const LONGEST: usize = 152;
+const MAX_RECORD_BYTES: usize = 152;
 
 /// The bytes of one record: numbers in little endian, names as their hashes, since the number that stands for a name is
 /// no part of the state that members agree on.
-pub struct Bytes {
-    bytes: [u8; LONGEST],
+pub struct DigestInput {
+    bytes: [u8; MAX_RECORD_BYTES],
     len: usize,
 }
 
-impl Bytes {
+impl DigestInput {
     pub fn new() -> Self {
-        Self { bytes: [0; LONGEST], len: 0 }
+        Self { bytes: [0; MAX_RECORD_BYTES], len: 0 }
     }
 
     fn put(&mut self, bytes: &[u8]) -> &mut Self {
@@ -76,14 +76,14 @@ impl Bytes {
 
     /// The hash of the record.
     #[inline]
-    pub fn hash(&self, kind: Kind) -> u128 {
+    pub fn hash(&self, kind: DigestKind) -> u128 {
         hash(kind, &self.bytes[..self.len])
     }
 }
 
 /// The hash of a record's bytes.
 #[inline]
-pub fn hash(kind: Kind, bytes: &[u8]) -> u128 {
+pub fn hash(kind: DigestKind, bytes: &[u8]) -> u128 {
     xxh3_128_with_seed(bytes, kind as u64)
 }
 
@@ -93,13 +93,16 @@ mod tests {
 
     #[test]
     fn a_hash_depends_on_kind_and_on_every_field() {
-        let hash = |fields: &[u64]| Bytes::new().wide(7).numbers(fields).hash(Kind::Row);
+        let hash = |fields: &[u64]| DigestInput::new().wide(7).numbers(fields).hash(DigestKind::Row);
         assert_eq!(hash(&[1, 2]), hash(&[1, 2]));
         assert_ne!(hash(&[1, 2]), hash(&[2, 1]));
-        assert_ne!(Bytes::new().wide(7).hash(Kind::Key), Bytes::new().wide(7).hash(Kind::Event));
         assert_ne!(
-            Bytes::new().optional(None).hash(Kind::Hold),
-            Bytes::new().optional(Some(0)).hash(Kind::Hold)
+            DigestInput::new().wide(7).hash(DigestKind::Key),
+            DigestInput::new().wide(7).hash(DigestKind::Event)
+        );
+        assert_ne!(
+            DigestInput::new().optional(None).hash(DigestKind::Hold),
+            DigestInput::new().optional(Some(0)).hash(DigestKind::Hold)
         );
     }
 }

@@ -7,29 +7,29 @@ use std::collections::btree_map::Entry;
 use std::hint::black_box;
 
 use crate::ClusterTime;
-use crate::collections::sorted::Sorted;
+use crate::collections::sorted::SortedSet;
 
 /// Lists that the rows share. A list takes as much as five lines, so one for each row would outweigh the holds where these are
 /// spread over many rows. Of so many, one is short enough to be changed in its middle.
-const LISTS: usize = 1 << 14;
+const BUCKETS: usize = 1 << 14;
 
 /// Lines that a list takes room for at a time: 1 KiB.
-const AT_A_TIME: usize = 32;
+const CHUNK_LINES: usize = 32;
 
 /// So many lines are added together.
-const TOGETHER: usize = 64;
+const INSERT_BATCH_LINES: usize = 64;
 
 /// What orders holds that are due or ended together: by time, then in the order in which they were made. There is one for
 /// each hold, so it takes no room for its alignment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(Rust, packed(4))]
-pub struct Turn {
+pub struct HoldSortKey {
     pub(super) at: ClusterTime,
     pub(super) made_seq: u64,
     pub(super) ix: u32,
 }
 
-impl Turn {
+impl HoldSortKey {
     /// After every other at a time.
     pub const fn last_at(at: ClusterTime) -> Self {
         Self { at, made_seq: u64::MAX, ix: u32::MAX }
@@ -39,65 +39,65 @@ impl Turn {
 /// Lines of holds by row.
 #[derive(Default)]
 pub struct ExpiryIndex {
-    lists: Vec<Sorted<Line, AT_A_TIME>>,
+    lists: Vec<SortedSet<IndexedLine, CHUNK_LINES>>,
     /// Of rows that were asked for and have something due. Each line is added once, however often a row that is sold out is
     /// asked for.
-    sums: BTreeMap<u32, Sum>,
+    sums: BTreeMap<u32, OverdueTotal>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Line {
+struct IndexedLine {
     row: u32,
-    turn: Turn,
+    turn: HoldSortKey,
     qty: u64,
 }
 
 /// What the lines on a row reserve up to a turn.
 #[derive(Clone, Copy, Default)]
-struct Sum {
+struct OverdueTotal {
     units: u64,
-    upto: Turn,
+    upto: HoldSortKey,
 }
 
 impl ExpiryIndex {
     /// What the lines on a row reserve that are due by `now`, which is not before what it was.
     pub fn units_due(&mut self, row: u32, now: ClusterTime) -> u64 {
-        let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), Turn::last_at(now));
+        let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), HoldSortKey::last_at(now));
         let new = self.after(row, known.upto).take_while(|line| line.turn <= upto);
         let units = known.units + new.map(|line| line.qty).sum::<u64>();
         if units > 0 {
-            self.sums.insert(row, Sum { units, upto });
+            self.sums.insert(row, OverdueTotal { units, upto });
         }
         units
     }
 
     /// The first turn on a row, due or not.
-    pub fn first(&self, row: u32) -> Option<Turn> {
-        self.after(row, Turn::default()).next().map(|line| line.turn)
+    pub fn first(&self, row: u32) -> Option<HoldSortKey> {
+        self.after(row, HoldSortKey::default()).next().map(|line| line.turn)
     }
 
     /// Adds a line that is not here.
-    pub fn insert(&mut self, row: u32, turn: Turn, qty: u64) {
-        let list = list_of(row);
+    pub fn insert(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
+        let list = bucket_of(row);
         if self.lists.len() <= list {
-            self.lists.resize_with(list + 1, Sorted::default);
+            self.lists.resize_with(list + 1, SortedSet::default);
         }
-        self.lists[list].insert(Line { row, turn, qty });
+        self.lists[list].insert(IndexedLine { row, turn, qty });
         if let Some(sum) = self.sums.get_mut(&row).filter(|sum| turn <= sum.upto) {
             sum.units += qty;
         }
     }
 
     /// Adds lines that are not here, each with its row, turn and quantity. The memory of their lists is waited for together.
-    pub fn extend(&mut self, mut lines: impl Iterator<Item = (u32, Turn, u64)>) {
+    pub fn extend(&mut self, mut lines: impl Iterator<Item = (u32, HoldSortKey, u64)>) {
         let mut next = Vec::new();
         loop {
-            next.extend(lines.by_ref().take(TOGETHER));
+            next.extend(lines.by_ref().take(INSERT_BATCH_LINES));
             if next.is_empty() {
                 return;
             }
             for &(row, ..) in &next {
-                black_box(self.lists.get(list_of(row)).and_then(Sorted::last).map(|line| line.row));
+                black_box(self.lists.get(bucket_of(row)).and_then(SortedSet::last).map(|line| line.row));
             }
             for (row, turn, qty) in next.drain(..) {
                 self.insert(row, turn, qty);
@@ -106,8 +106,8 @@ impl ExpiryIndex {
     }
 
     /// Takes away a line that was added.
-    pub fn remove(&mut self, row: u32, turn: Turn, qty: u64) {
-        self.lists[list_of(row)].remove(&Line { row, turn, qty });
+    pub fn remove(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
+        self.lists[bucket_of(row)].remove(&IndexedLine { row, turn, qty });
         if let Entry::Occupied(mut sum) = self.sums.entry(row)
             && turn <= sum.get().upto
         {
@@ -119,15 +119,15 @@ impl ExpiryIndex {
     }
 
     /// The lines on a row after a turn, in order.
-    fn after(&self, row: u32, turn: Turn) -> impl Iterator<Item = &Line> {
-        let list = self.lists.get(list_of(row)).into_iter();
-        let lines = list.flat_map(move |list| list.after(Line { row, turn, qty: u64::MAX }));
+    fn after(&self, row: u32, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
+        let list = self.lists.get(bucket_of(row)).into_iter();
+        let lines = list.flat_map(move |list| list.after(IndexedLine { row, turn, qty: u64::MAX }));
         lines.take_while(move |line| line.row == row)
     }
 }
 
-fn list_of(row: u32) -> usize {
-    row as usize % LISTS
+fn bucket_of(row: u32) -> usize {
+    row as usize % BUCKETS
 }
 
 #[cfg(test)]
@@ -143,19 +143,19 @@ mod tests {
             let (random, kind, now) =
                 (xxh3_64(&step.to_le_bytes()), step % 10, ClusterTime((step / 50).into()));
             // Three or four rows share a list.
-            let row = kind % 3 + kind / 3 * LISTS as u32;
+            let row = kind % 3 + kind / 3 * BUCKETS as u32;
             // Rows with few turns are often empty; the others have lines on both sides of now.
-            let turn = Turn::last_at(ClusterTime(random % (1 << kind)));
+            let turn = HoldSortKey::last_at(ClusterTime(random % (1 << kind)));
             if let Some(qty) = tree.remove(&(row, turn)) {
                 expiry_index.remove(row, turn, qty);
             } else {
                 tree.insert((row, turn), 1 + (random >> 60));
                 expiry_index.insert(row, turn, 1 + (random >> 60));
             }
-            let first = tree.range((row, Turn::default())..(row + 1, Turn::default())).next();
+            let first = tree.range((row, HoldSortKey::default())..(row + 1, HoldSortKey::default())).next();
             assert_eq!(expiry_index.first(row), first.map(|((_, turn), _)| *turn));
             if step % 7 == 0 {
-                let due = tree.range((row, Turn::default())..=(row, Turn::last_at(now)));
+                let due = tree.range((row, HoldSortKey::default())..=(row, HoldSortKey::last_at(now)));
                 assert_eq!(expiry_index.units_due(row, now), due.map(|(_, qty)| qty).sum::<u64>());
             }
         }

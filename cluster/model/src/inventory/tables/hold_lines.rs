@@ -24,7 +24,7 @@ impl HoldLine {
     }
 
     /// Whether the line's parts fit into what was granted.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_consistent(&self) -> bool {
         let used = self.reserved.checked_add(self.confirmed).and_then(|used| used.checked_add(self.released));
         used.is_some_and(|used| used <= self.granted) && self.granted <= self.requested
     }

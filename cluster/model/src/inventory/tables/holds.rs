@@ -7,13 +7,13 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::clock::Clock;
-use super::digest::{Bytes, Kind};
-use super::expiry_index::{ExpiryIndex, Turn};
+use super::digest::{DigestInput, DigestKind};
+use super::expiry_index::{ExpiryIndex, HoldSortKey};
 pub use super::hold_lines::{HoldLine, HoldLines};
 use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
-use crate::collections::sorted::Sorted;
+use crate::collections::sorted::SortedSet;
 use crate::{ClusterTime, HoldId, HoldLineView, HoldStatus, HoldView, OrderId, Owner, RowKey};
 
 /// What ended a hold.
@@ -127,7 +127,7 @@ impl Hold {
     }
 
     /// Whether its order keeps it: then it is forgotten along with that.
-    pub fn is_kept(&self) -> bool {
+    pub fn is_retained_by_order(&self) -> bool {
         self.order.is_some() && self.ended_by != Some(EndedBy::Replacement)
     }
 
@@ -137,48 +137,48 @@ impl Hold {
         let owner = self.owner.as_ref().map_or(0, |owner| xxh3_128(owner.as_str().as_bytes()));
         let order = self.order.map_or(0, |order| order.uuid().as_u128());
         let ended_by = self.ended_by.map_or(0, |by| by as u64);
-        let head = Bytes::new()
+        let head = DigestInput::new()
             .wide(id)
             .wide(owner)
             .wide(order)
             .numbers(&[u64::from(self.order.is_some())])
             .optional(self.deadline().map(|deadline| deadline.0))
             .numbers(&[self.content, self.made_seq, self.last_seq, ended_by, self.ended_at.0])
-            .hash(Kind::Hold);
+            .hash(DigestKind::Hold);
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
             let row = names(line.row);
             let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];
-            let mut line = Bytes::new();
+            let mut line = DigestInput::new();
             line.wide(id).wide(row.store).wide(row.item).numbers(&numbers);
-            sum.wrapping_add(line.hash(Kind::HoldLine))
+            sum.wrapping_add(line.hash(DigestKind::HoldLine))
         })
     }
 }
 
 /// Holds that are counted at most each time that time passes: to count a million takes 25 ms, and everybody waits meanwhile.
-const COUNTED_AT_ONCE: usize = 4096;
+const MAX_COUNTED_PER_ENTRY: usize = 4096;
 
 /// So many holds may come due without being listed by row: the first command that is short of stock lists them in no time. More
 /// are a crowd, which is listed beforehand, since to list a million at once takes as long as an election timeout.
-const FEW: usize = 512;
+const BURST_THRESHOLD: usize = 512;
 
 /// Lines of a crowd that are listed for each millisecond that passes, beyond as many as the last entry added. It goes by time, so
 /// that a node which applies many entries spends no more on it.
-const LISTED_PER_MS: usize = 60;
+const INDEXED_LINES_PER_MS: usize = 60;
 
 /// A crowd is listed a millisecond earlier for so many open lines, 20 s for a million: a fifth more than all of them would take.
 const LINES_PER_LEAD_MS: usize = 50;
 
 /// How often time is to pass while a crowd is listed, and the most of it that one entry makes up for.
-const LISTING_TICK_MS: u64 = 10;
-const LONGEST_STEP_MS: u64 = 50;
+const INDEXING_TICK_MS: u64 = 10;
+const MAX_STEP_MS: u64 = 50;
 
 /// All holds, and the ways to find them.
 #[derive(Default)]
 pub struct Holds {
     holds: Slab<Hold>,
     /// Open holds that have a deadline.
-    deadlines: Sorted<Turn>,
+    deadlines: SortedSet<HoldSortKey>,
     /// How many lines they have, and how many they had when time passed last.
     lines: usize,
     lines_before: usize,
@@ -187,12 +187,12 @@ pub struct Holds {
     /// How many of them there are up to `counted`.
     due: u64,
     /// Deadlines that have come are counted up to this one.
-    counted: Turn,
+    counted: HoldSortKey,
     /// Lines of open holds by row, up to the turn `listed`, which decides no outcome. Most holds end long before they are due,
     /// and never come here.
     expiry_index: ExpiryIndex,
-    listed: Turn,
-    ended: Sorted<Turn>,
+    listed: HoldSortKey,
+    ended: SortedSet<HoldSortKey>,
     /// Ended holds that their orders keep.
     kept: u64,
     /// Ended holds by how they ended: sold, given back, expired.
@@ -220,34 +220,34 @@ impl Holds {
     /// Adds a hold whose id is new; returns its place.
     pub fn insert(&mut self, hold: Hold) -> u32 {
         let ix = self.holds.insert(hold);
-        self.list(ix);
+        self.add_to_indexes(ix);
         ix
     }
 
     /// Changes a hold and keeps every index right.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
-        self.unlist(ix);
+        self.remove_from_indexes(ix);
         change(self.holds.get_mut(ix));
-        self.list(ix);
+        self.add_to_indexes(ix);
     }
 
     /// Forgets a hold.
-    pub fn forget(&mut self, ix: u32) {
-        self.unlist(ix);
+    pub fn evict(&mut self, ix: u32) {
+        self.remove_from_indexes(ix);
         self.holds.remove(ix);
     }
 
-    fn list(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: u32) {
         let hold = self.holds.get(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] += 1;
         }
-        if hold.ended_by.is_some() && hold.is_kept() {
+        if hold.ended_by.is_some() && hold.is_retained_by_order() {
             self.kept += 1;
         } else if hold.ended_by.is_some() {
-            self.ended.insert(Turn { at: hold.ended_at, made_seq: hold.made_seq, ix });
+            self.ended.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
-            let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
+            let turn = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.insert(turn);
             self.lines += hold.lines.len();
             self.due += u64::from(turn <= self.counted);
@@ -259,17 +259,17 @@ impl Holds {
         }
     }
 
-    fn unlist(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: u32) {
         let hold = self.holds.get(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] -= 1;
         }
-        if hold.ended_by.is_some() && hold.is_kept() {
+        if hold.ended_by.is_some() && hold.is_retained_by_order() {
             self.kept -= 1;
         } else if hold.ended_by.is_some() {
-            self.ended.remove(&Turn { at: hold.ended_at, made_seq: hold.made_seq, ix });
+            self.ended.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
-            let turn = Turn { at: deadline, made_seq: hold.made_seq, ix };
+            let turn = HoldSortKey { at: deadline, made_seq: hold.made_seq, ix };
             self.deadlines.remove(&turn);
             self.lines -= hold.lines.len();
             self.due -= u64::from(turn <= self.counted);
@@ -282,25 +282,25 @@ impl Holds {
     }
 
     /// Lets time pass up to `now`, which is not before what it was.
-    pub fn pass(&mut self, now: ClusterTime) {
-        let step_ms = now.since(self.now).min(LONGEST_STEP_MS);
+    pub fn advance_to(&mut self, now: ClusterTime) {
+        let step_ms = now.since(self.now).min(MAX_STEP_MS);
         self.now = now;
-        let (mut new, last) = (0, Turn::last_at(now));
+        let (mut new, last) = (0, HoldSortKey::last_at(now));
         if self.next_due().is_some_and(|(deadline, _)| deadline <= now) {
             let due = self.deadlines.after(self.counted).take_while(|turn| **turn <= last);
-            for &turn in due.take(COUNTED_AT_ONCE) {
+            for &turn in due.take(MAX_COUNTED_PER_ENTRY) {
                 new += 1;
                 self.counted = turn;
             }
         }
         self.due += new as u64;
-        if new < COUNTED_AT_ONCE {
+        if new < MAX_COUNTED_PER_ENTRY {
             self.counted = last;
         }
         let added = self.lines.saturating_sub(self.lines_before);
         self.lines_before = self.lines;
-        if self.crowded_from().is_some_and(|at| at <= now) {
-            self.list_by_row(now.plus(self.lead_ms()), step_ms as usize * LISTED_PER_MS + added);
+        if self.burst_indexing_start().is_some_and(|at| at <= now) {
+            self.index_by_row(now.plus(self.lead_ms()), step_ms as usize * INDEXED_LINES_PER_MS + added);
         }
     }
 
@@ -310,13 +310,13 @@ impl Holds {
     }
 
     /// When time is to pass next for a crowd to be listed.
-    pub fn next_listing(&self) -> Option<ClusterTime> {
-        Some(self.crowded_from()?.max(self.now.plus(LISTING_TICK_MS)))
+    pub fn next_indexing_time(&self) -> Option<ClusterTime> {
+        Some(self.burst_indexing_start()?.max(self.now.plus(INDEXING_TICK_MS)))
     }
 
     /// From when on there is a crowd to list.
-    fn crowded_from(&self) -> Option<ClusterTime> {
-        let crowd = self.deadlines.after(self.listed).nth(FEW)?.at;
+    fn burst_indexing_start(&self) -> Option<ClusterTime> {
+        let crowd = self.deadlines.after(self.listed).nth(BURST_THRESHOLD)?.at;
         Some(ClusterTime(crowd.0.saturating_sub(self.lead_ms())))
     }
 
@@ -327,23 +327,26 @@ impl Holds {
 
     /// Units of `row` that open holds whose deadline has come still reserve.
     pub fn due_on(&mut self, row: u32) -> u64 {
-        self.list_by_row(self.now, usize::MAX);
+        self.index_by_row(self.now, usize::MAX);
         self.expiry_index.units_due(row, self.now)
     }
 
     /// The open hold on `row` whose deadline has come and whose turn is next.
     pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
-        self.list_by_row(self.now, usize::MAX);
-        self.expiry_index.first(row).filter(|turn| *turn <= Turn::last_at(self.now)).map(|turn| turn.ix)
+        self.index_by_row(self.now, usize::MAX);
+        self.expiry_index
+            .first(row)
+            .filter(|turn| *turn <= HoldSortKey::last_at(self.now))
+            .map(|turn| turn.ix)
     }
 
     /// Lists by row the open holds that are due by `until`, and stops early after so many `lines`.
-    fn list_by_row(&mut self, until: ClusterTime, mut lines: usize) {
+    fn index_by_row(&mut self, until: ClusterTime, mut lines: usize) {
         if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
         }
         let holds = self.deadlines.after(self.listed).map_while(|&turn| {
-            if lines == 0 || turn > Turn::last_at(until) {
+            if lines == 0 || turn > HoldSortKey::last_at(until) {
                 return None;
             }
             let hold = self.holds.get(turn.ix);
@@ -384,7 +387,7 @@ impl Holds {
 
     /// The holds without the ways to find them: enough for a frozen state.
     pub fn frozen(&self) -> Paged<Option<Hold>> {
-        self.holds.places()
+        self.holds.slots()
     }
 }
 
@@ -420,14 +423,14 @@ mod tests {
 
     /// The holds that are due on a row, in turn; what they reserve of it is what is told.
     fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
-        holds.pass(ClusterTime(now));
+        holds.advance_to(ClusterTime(now));
         let units = holds.due_on(row);
         let mut listed = Vec::new();
         while let Some(ix) = holds.next_due_on(row) {
-            holds.unlist(ix);
+            holds.remove_from_indexes(ix);
             listed.push(ix);
         }
-        listed.iter().for_each(|&ix| holds.list(ix));
+        listed.iter().for_each(|&ix| holds.add_to_indexes(ix));
         let reserved = listed.iter().flat_map(|&ix| holds.get(ix).reserved_lines());
         assert_eq!(units, reserved.filter(|&(other, _)| other == row).map(|(_, qty)| qty).sum::<u64>());
         listed.into_iter().map(|ix| holds.get(ix).made_seq).collect()
@@ -457,12 +460,12 @@ mod tests {
     #[test]
     fn a_great_many_that_are_due_at_once_are_counted_by_and_by_and_found_at_once() {
         let mut holds = Holds::default();
-        let (all, part) = (2 * COUNTED_AT_ONCE + 5, COUNTED_AT_ONCE);
+        let (all, part) = (2 * MAX_COUNTED_PER_ENTRY + 5, MAX_COUNTED_PER_ENTRY);
         for id in 1..=all {
             holds.insert(hold(id as u128, 10, &[7]));
         }
         let counted = |holds: &mut Holds, now| {
-            holds.pass(ClusterTime(now));
+            holds.advance_to(ClusterTime(now));
             holds.due_count() as usize
         };
         assert_eq!([9, 10].map(|now| counted(&mut holds, now)), [0, part]);
@@ -485,18 +488,18 @@ mod tests {
 
     /// How many of the crowd are listed when time has passed.
     fn listed(holds: &mut Holds, now: u64) -> u64 {
-        holds.pass(ClusterTime(now));
+        holds.advance_to(ClusterTime(now));
         holds.listed.made_seq
     }
 
     #[test]
     fn a_crowd_is_listed_by_and_by_before_it_is_due_and_counts_only_from_then() {
         let mut holds = crowd();
-        assert_eq!(holds.next_listing(), Some(ClusterTime(920)));
+        assert_eq!(holds.next_indexing_time(), Some(ClusterTime(920)));
         assert_eq!([919, 920, 920, 930].map(|now| listed(&mut holds, now)), [0, 30, 30, 330]);
-        assert_eq!(holds.next_listing(), Some(ClusterTime(940)));
+        assert_eq!(holds.next_indexing_time(), Some(ClusterTime(940)));
         assert_eq!([990, 991].map(|now| listed(&mut holds, now)), [1830, 1830]);
-        assert_eq!(holds.next_listing(), None, "few are left");
+        assert_eq!(holds.next_indexing_time(), None, "few are left");
         assert_eq!(due(&mut holds, 7, 999), [0_u64; 0]);
         assert!(due(&mut holds, 7, 1000).into_iter().eq(1..=2000));
     }

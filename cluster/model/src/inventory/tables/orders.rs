@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::digest::{Bytes, Kind};
+use super::digest::{DigestInput, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{ClusterTime, HoldId, OrderId, OrderStatus, Payment, PaymentId, PaymentState, Reference, Seq};
@@ -54,14 +54,14 @@ impl Order {
     }
 
     /// Brings the order to where the event `seq` says that it stands from `now` on.
-    pub fn turn(&mut self, status: OrderStatus, now: ClusterTime, seq: Seq) {
+    pub fn set_status(&mut self, status: OrderStatus, now: ClusterTime, seq: Seq) {
         self.status = status;
         self.status_seq = seq.0;
         self.ended_at = Some(now);
     }
 
     /// Keeps a payment, in the place of what was known of it.
-    pub fn keep(&mut self, payment: Payment, seq: Seq) {
+    pub fn upsert_payment(&mut self, payment: Payment, seq: Seq) {
         let kept = OrderPayment { payment, seq: seq.0 };
         match self.payments.iter_mut().find(|known| known.payment.id == kept.payment.id) {
             Some(known) => *known = kept,
@@ -79,7 +79,7 @@ impl Order {
     }
 
     /// When its window begins: none while it may be paid, or money is owed for it.
-    fn over_since(&self) -> Option<ClusterTime> {
+    fn retention_start(&self) -> Option<ClusterTime> {
         self.ended_at.filter(|_| !self.is_refund_due())
     }
 
@@ -87,20 +87,20 @@ impl Order {
     pub fn digest(&self) -> u128 {
         let id = self.id.uuid().as_u128();
         let text = |text: &str| xxh3_128(text.as_bytes());
-        let head = Bytes::new()
+        let head = DigestInput::new()
             .wide(id)
             .wide(self.reference.as_ref().map_or(0, |reference| text(reference.as_str())))
             .wide(self.hold.uuid().as_u128())
             .optional(self.ended_at.map(|at| at.0))
             .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
-            .hash(Kind::Order);
+            .hash(DigestKind::Order);
         (0_u64..).zip(&self.payments).fold(head, |sum, (place, OrderPayment { payment, seq })| {
             let (amount, currency) = payment
                 .amount
                 .map_or((None, 0), |amount| (Some(amount.minor_units()), text(amount.currency().as_str())));
-            let mut bytes = Bytes::new();
+            let mut bytes = DigestInput::new();
             bytes.wide(id).wide(text(payment.id.as_str())).wide(currency).optional(amount);
-            sum.wrapping_add(bytes.numbers(&[place, payment.state as u64, *seq]).hash(Kind::Payment))
+            sum.wrapping_add(bytes.numbers(&[place, payment.state as u64, *seq]).hash(DigestKind::Payment))
         })
     }
 }
@@ -128,41 +128,41 @@ impl Orders {
     /// Adds an order whose id is new; returns its place.
     pub fn insert(&mut self, order: Order) -> u32 {
         let ix = self.orders.insert(order);
-        self.list(ix);
+        self.add_to_indexes(ix);
         ix
     }
 
     /// Changes an order and keeps every index right.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
-        self.unlist(ix);
+        self.remove_from_indexes(ix);
         change(self.orders.get_mut(ix));
-        self.list(ix);
+        self.add_to_indexes(ix);
     }
 
     /// Forgets an order.
-    pub fn forget(&mut self, ix: u32) {
-        self.unlist(ix);
+    pub fn evict(&mut self, ix: u32) {
+        self.remove_from_indexes(ix);
         self.orders.remove(ix);
     }
 
-    fn list(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: u32) {
         let order = self.orders.get(ix);
         let turn = (order.made_seq, ix);
         self.by_status[order.status as usize].insert(turn);
         if order.is_refund_due() {
             self.refund_due.insert(turn);
         }
-        if let Some(at) = order.over_since() {
+        if let Some(at) = order.retention_start() {
             self.ended.insert((at, order.made_seq, ix));
         }
     }
 
-    fn unlist(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: u32) {
         let order = self.orders.get(ix);
         let turn = (order.made_seq, ix);
         self.by_status[order.status as usize].remove(&turn);
         self.refund_due.remove(&turn);
-        if let Some(at) = order.over_since() {
+        if let Some(at) = order.retention_start() {
             self.ended.remove(&(at, order.made_seq, ix));
         }
     }
@@ -201,7 +201,7 @@ impl Orders {
 
     /// The orders without the ways to find them: enough for a frozen state.
     pub fn frozen(&self) -> Paged<Option<Order>> {
-        self.orders.places()
+        self.orders.slots()
     }
 }
 
@@ -229,7 +229,7 @@ mod tests {
 
     fn pay(order: &mut Order, state: PaymentState) {
         let payment = Payment { id: PaymentId::new("p").unwrap(), state, amount: None };
-        order.keep(payment, Seq(9));
+        order.upsert_payment(payment, Seq(9));
     }
 
     #[test]
@@ -237,7 +237,7 @@ mod tests {
         let mut orders = Orders::default();
         let first = orders.insert(order(4, OrderStatus::Paid, Some(7)));
         orders.insert(order(5, OrderStatus::Placed, None));
-        orders.forget(first);
+        orders.evict(first);
         for (made_seq, status) in
             [(6, OrderStatus::Expired), (8, OrderStatus::Placed), (9, OrderStatus::Cancelled)]
         {

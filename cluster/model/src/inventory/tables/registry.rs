@@ -8,7 +8,7 @@ use std::ops::Bound;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::digest::{self, Kind};
+use super::digest::{self, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
@@ -61,9 +61,9 @@ pub fn letter_bytes(body: &LetterBody) -> u64 {
 }
 
 /// A record of a store that has a number.
-pub trait OfStore: Identified + Clone + Serialize {
+pub trait RegistryRecord: Identified + Clone + Serialize {
     /// What it is in digests.
-    const KIND: Kind;
+    const KIND: DigestKind;
 
     fn store(&self) -> &StoreId;
 
@@ -82,8 +82,8 @@ impl Identified for Subscription {
     }
 }
 
-impl OfStore for Subscription {
-    const KIND: Kind = Kind::Subscription;
+impl RegistryRecord for Subscription {
+    const KIND: DigestKind = DigestKind::Subscription;
 
     fn store(&self) -> &StoreId {
         &self.store
@@ -100,8 +100,8 @@ impl Identified for DeadLetter {
     }
 }
 
-impl OfStore for DeadLetter {
-    const KIND: Kind = Kind::DeadLetter;
+impl RegistryRecord for DeadLetter {
+    const KIND: DigestKind = DigestKind::DeadLetter;
 
     fn store(&self) -> &StoreId {
         &self.store
@@ -113,19 +113,19 @@ impl OfStore for DeadLetter {
 }
 
 /// Records of stores, and the ways to find them.
-pub struct Listed<T> {
+pub struct RegistryTable<T> {
     records: Slab<T>,
     all: BTreeMap<u64, u32>,
     by_store: BTreeMap<StoreId, BTreeMap<u64, u32>>,
 }
 
-impl<T> Default for Listed<T> {
+impl<T> Default for RegistryTable<T> {
     fn default() -> Self {
         Self { records: Slab::default(), all: BTreeMap::new(), by_store: BTreeMap::new() }
     }
 }
 
-impl<T: OfStore> Listed<T> {
+impl<T: RegistryRecord> RegistryTable<T> {
     pub fn find(&self, id: Uuid) -> Option<u32> {
         self.records.find(id)
     }
@@ -183,14 +183,17 @@ impl<T: OfStore> Listed<T> {
 
     /// The records without the ways to find them: enough for a frozen state.
     pub fn frozen(&self) -> Paged<Option<T>> {
-        self.records.places()
+        self.records.slots()
     }
 }
 
 /// Whether no two of the records have the same number, and none has one that was not given yet.
-pub fn are_numbered<'a, T: OfStore + 'a>(records: impl Iterator<Item = &'a T>, last: u64) -> bool {
+pub fn have_valid_numbers<'a, T: RegistryRecord + 'a>(
+    records: impl Iterator<Item = &'a T>,
+    last: u64,
+) -> bool {
     let mut seen = BTreeSet::new();
-    let mut records = records.map(OfStore::number);
+    let mut records = records.map(RegistryRecord::number);
     records.all(|number| number > 0 && number <= last && seen.insert(number))
 }
 
@@ -213,7 +216,7 @@ mod tests {
 
     #[test]
     fn records_are_listed_by_store_as_they_came() {
-        let mut letters = Listed::default();
+        let mut letters = RegistryTable::default();
         for (number, store) in [(1, "S1"), (2, "S2"), (3, "S1"), (4, "S1")] {
             letters.insert(letter(number, store));
         }

@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::digest::{Bytes, Kind};
+use super::digest::{DigestInput, DigestKind};
 use crate::collections::index::Index;
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
@@ -97,7 +97,7 @@ impl Row {
     }
 
     /// Whether the balances may change by `delta`: no total passes the largest.
-    pub fn has_room(&self, delta: i64) -> bool {
+    pub fn can_change_by(&self, delta: i64) -> bool {
         let fits =
             |total: i64| total.checked_add(delta).is_some_and(|total| total.unsigned_abs() <= MAX_TOTAL);
         fits(self.available) && fits(self.on_hand())
@@ -139,7 +139,7 @@ impl Row {
             u64::from(self.retired),
             self.number.get(),
         ];
-        Bytes::new().wide(names.store).wide(names.item).numbers(&numbers).hash(Kind::Row)
+        DigestInput::new().wide(names.store).wide(names.item).numbers(&numbers).hash(DigestKind::Row)
     }
 }
 
@@ -224,7 +224,7 @@ impl Rows {
         match self.find(hash, |old| (old.store, old.item) == (store, item)) {
             Some(ix) => {
                 *self.rows.get_mut(ix) = row;
-                self.list(ix);
+                self.add_to_indexes(ix);
                 ix
             }
             None => self.push(hash, row),
@@ -240,7 +240,7 @@ impl Rows {
             // No later row may get a number before this one's.
             self.next_number = self.next_number.max(number.next());
         } else {
-            self.list(ix);
+            self.add_to_indexes(ix);
         }
         ix
     }
@@ -259,7 +259,7 @@ impl Rows {
         self.live -= 1;
     }
 
-    fn list(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: u32) {
         let row = self.rows.get(ix);
         let (store, item, number) = (row.store, row.item, row.number);
         self.next_number = self.next_number.max(number.next());
@@ -280,7 +280,7 @@ impl Rows {
     }
 
     /// Places, those of rows that were taken away too.
-    pub fn places(&self) -> u64 {
+    pub fn slot_count(&self) -> u64 {
         self.rows.len() as u64
     }
 
@@ -352,7 +352,7 @@ mod tests {
         assert!(rows.get(places[300]).removed);
         assert_eq!(create(&mut rows, 0, 300, 9), places[300]);
         assert_eq!(*rows.get(places[300]), Row::new((0, 300), Number([0, 0, 0, 0, 2, 88]), 9));
-        assert_eq!((rows.count(), rows.places()), (600, 600));
+        assert_eq!((rows.count(), rows.slot_count()), (600, 600));
         let mut by_number = [&places[..300], &places[301..]].concat();
         by_number.push(places[300]);
         assert_eq!(rows.of_store(0), by_number);

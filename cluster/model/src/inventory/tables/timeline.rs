@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::digest::{self, Kind};
+use super::digest::{self, DigestKind};
 use super::rows::RowNames;
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;
@@ -35,7 +35,7 @@ pub struct RowTimes {
 
 impl RowTimes {
     fn digest(&self, names: RowNames) -> u128 {
-        digest_unless_default(Kind::RowTimes, self, (names.store, names.item))
+        digest_unless_default(DigestKind::RowTimes, self, (names.store, names.item))
     }
 }
 
@@ -54,7 +54,7 @@ pub struct StatedChange {
 
 impl StatedChange {
     fn digest(&self, number: u64) -> u128 {
-        digest_unless_default(Kind::StatedChange, self, number)
+        digest_unless_default(DigestKind::StatedChange, self, number)
     }
 }
 
@@ -69,12 +69,12 @@ pub struct Horizon {
 
 impl Horizon {
     fn digest(&self) -> u128 {
-        digest_unless_default(Kind::Horizon, self, ())
+        digest_unless_default(DigestKind::Horizon, self, ())
     }
 }
 
 fn digest_unless_default<T: Default + PartialEq + Serialize>(
-    kind: Kind,
+    kind: DigestKind,
     record: &T,
     id: impl Serialize,
 ) -> u128 {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::digest::{Bytes, Kind};
+use super::digest::{DigestInput, DigestKind};
 use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
@@ -47,7 +47,7 @@ impl Transfer {
     }
 
     /// Whether the transfer's parts fit into what was sent.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_consistent(&self) -> bool {
         let gone = self.received.checked_add(self.shortfall).and_then(|gone| gone.checked_add(self.returned));
         gone.is_some_and(|gone| gone <= self.qty)
     }
@@ -65,14 +65,14 @@ impl Transfer {
             self.made_seq,
             self.last_seq,
         ];
-        Bytes::new()
+        DigestInput::new()
             .wide(self.id.uuid().as_u128())
             .wide(from.store)
             .wide(to.store)
             .wide(from.item)
             .numbers(&numbers)
             .optional(self.ended_at.map(|at| at.0))
-            .hash(Kind::Transfer)
+            .hash(DigestKind::Transfer)
     }
 }
 
@@ -93,7 +93,7 @@ impl ItemSums {
             return 0;
         }
         let net_out = self.net_out.cast_unsigned();
-        Bytes::new().wide(item).wide(net_out).numbers(&[self.shortfall]).hash(Kind::ItemSums)
+        DigestInput::new().wide(item).wide(net_out).numbers(&[self.shortfall]).hash(DigestKind::ItemSums)
     }
 }
 
@@ -119,24 +119,24 @@ impl Transfers {
     /// Adds a transfer whose id is new; returns its place.
     pub fn insert(&mut self, transfer: Transfer) -> u32 {
         let ix = self.transfers.insert(transfer);
-        self.list(ix);
+        self.add_to_indexes(ix);
         ix
     }
 
     /// Changes a transfer and keeps every index right.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
-        self.unlist(ix);
+        self.remove_from_indexes(ix);
         change(self.transfers.get_mut(ix));
-        self.list(ix);
+        self.add_to_indexes(ix);
     }
 
     /// Forgets a transfer.
-    pub fn forget(&mut self, ix: u32) {
-        self.unlist(ix);
+    pub fn evict(&mut self, ix: u32) {
+        self.remove_from_indexes(ix);
         self.transfers.remove(ix);
     }
 
-    fn list(&mut self, ix: u32) {
+    fn add_to_indexes(&mut self, ix: u32) {
         let transfer = self.transfers.get(ix);
         if let Some(at) = transfer.ended_at {
             self.ended.insert((at, transfer.made_seq, ix));
@@ -148,7 +148,7 @@ impl Transfers {
         }
     }
 
-    fn unlist(&mut self, ix: u32) {
+    fn remove_from_indexes(&mut self, ix: u32) {
         let transfer = self.transfers.get(ix);
         if let Some(at) = transfer.ended_at {
             self.ended.remove(&(at, transfer.made_seq, ix));
@@ -166,7 +166,7 @@ impl Transfers {
     }
 
     /// What is under way to or from a row.
-    pub fn under_way(&self, row: u32) -> u128 {
+    pub fn in_transit_on(&self, row: u32) -> u128 {
         self.under_way.get(&row).copied().unwrap_or_default()
     }
 
@@ -194,7 +194,7 @@ impl Transfers {
 
     /// The transfers without the ways to find them, and the sums by item: enough for a frozen state.
     pub fn frozen(&self) -> (Paged<Option<Transfer>>, Paged<ItemSums>) {
-        (self.transfers.places(), self.sums.clone())
+        (self.transfers.slots(), self.sums.clone())
     }
 }
 
@@ -222,14 +222,14 @@ mod tests {
         let first = transfers.insert(transfer(1, 10, 11, 5));
         let second = transfers.insert(transfer(2, 11, 12, u64::MAX));
         assert_eq!(
-            [10, 11, 12, 13].map(|row| transfers.under_way(row)),
+            [10, 11, 12, 13].map(|row| transfers.in_transit_on(row)),
             [5, u128::from(u64::MAX) + 5, u128::from(u64::MAX), 0]
         );
         transfers.change(first, |transfer| transfer.received = 3);
         transfers.change(second, |transfer| transfer.ended_at = Some(ClusterTime(9)));
-        assert_eq!([10, 11, 12].map(|row| transfers.under_way(row)), [2, 2, 0]);
+        assert_eq!([10, 11, 12].map(|row| transfers.in_transit_on(row)), [2, 2, 0]);
         assert_eq!((transfers.open_count(), transfers.first_ended()), (1, Some((ClusterTime(9), second))));
-        transfers.forget(second);
+        transfers.evict(second);
         assert_eq!((transfers.first_ended(), transfers.find(transfer(2, 0, 0, 0).id)), (None, None));
     }
 }

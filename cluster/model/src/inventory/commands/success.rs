@@ -5,17 +5,17 @@
 use crate::inventory::state::Inventory;
 use crate::{Outcome, Refusal, Seq};
 
-pub type Decision = Result<Done, Refusal>;
+pub type Decision = Result<Success, Refusal>;
 
 /// What a command that was not refused did.
-pub struct Done {
-    pub what: What,
+pub struct Success {
+    pub what: OutcomeRef,
     /// The command was a repeat, of something whose last movement this is.
     pub repeats: Option<Seq>,
 }
 
 /// Where what it did is seen: nothing is made of that for members whom nobody asked.
-pub enum What {
+pub enum OutcomeRef {
     Row(u32),
     Hold(u32),
     Transfer(u32),
@@ -24,32 +24,32 @@ pub enum What {
     Other(Box<Outcome>),
 }
 
-impl From<Outcome> for What {
+impl From<Outcome> for OutcomeRef {
     fn from(outcome: Outcome) -> Self {
         Self::Other(Box::new(outcome))
     }
 }
 
-impl Done {
-    pub fn now(what: impl Into<What>) -> Self {
+impl Success {
+    pub fn applied(what: impl Into<OutcomeRef>) -> Self {
         Self { what: what.into(), repeats: None }
     }
 
-    pub fn before(what: impl Into<What>, seq: Seq) -> Self {
+    pub fn replayed(what: impl Into<OutcomeRef>, seq: Seq) -> Self {
         Self { what: what.into(), repeats: Some(seq) }
     }
 }
 
 impl Inventory {
     /// What a command did, as it stands right after it.
-    pub(crate) fn outcome(&self, what: What) -> Outcome {
+    pub(crate) fn outcome(&self, what: OutcomeRef) -> Outcome {
         match what {
-            What::Row(ix) => Outcome::Row(self.row_view(ix)),
-            What::Hold(ix) => Outcome::Hold(self.hold_view(self.holds.get(ix))),
-            What::Transfer(ix) => Outcome::Transfer(self.transfer_view(self.transfers.get(ix))),
-            What::Order(ix) => Outcome::Order(self.order_view(self.orders.get(ix))),
-            What::Ticked => Outcome::Ticked,
-            What::Other(outcome) => *outcome,
+            OutcomeRef::Row(ix) => Outcome::Row(self.row_view(ix)),
+            OutcomeRef::Hold(ix) => Outcome::Hold(self.hold_view(self.holds.get(ix))),
+            OutcomeRef::Transfer(ix) => Outcome::Transfer(self.transfer_view(self.transfers.get(ix))),
+            OutcomeRef::Order(ix) => Outcome::Order(self.order_view(self.orders.get(ix))),
+            OutcomeRef::Ticked => Outcome::Ticked,
+            OutcomeRef::Other(outcome) => *outcome,
         }
     }
 }
