@@ -3,7 +3,7 @@
 use axum::body::Body;
 use axum::http::header::{CONNECTION, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};
-use axum::response::Response;
+use axum::response::{IntoResponse, Response};
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use serde::Serialize;
 
@@ -15,6 +15,24 @@ pub const JSON: &str = "application/json";
 
 /// Initial buffer size: enough for the JSON of one row, or of a hold with a few lines.
 const USUAL_JSON_BYTES: usize = 512;
+
+/// What a fallible route handler returns. `?` converts a [`Problem`] into its error.
+pub type HandlerResult = Result<Response, ProblemResponse>;
+
+/// A [`Problem`] that axum can send. `holdfast-api` does not depend on axum, so `Problem` itself cannot implement the trait.
+pub struct ProblemResponse(Problem);
+
+impl From<Problem> for ProblemResponse {
+    fn from(problem: Problem) -> Self {
+        Self(problem)
+    }
+}
+
+impl IntoResponse for ProblemResponse {
+    fn into_response(self) -> Response {
+        problem(&self.0)
+    }
+}
 
 /// An answer with a JSON body.
 pub fn json<T: Serialize>(status: u16, body: &T) -> Response {

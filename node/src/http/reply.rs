@@ -2,30 +2,12 @@
 //! their own responses.
 
 use axum::http::{HeaderName, HeaderValue};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use holdfast_api::{AnswerBody, Problem, header, hold_json, status_name};
 use holdfast_http::response::{JSON, json, problem, with_body};
 use holdfast_model::{Outcome, Refusal, Reply};
 
 use super::App;
-
-/// What a fallible route handler returns. `?` converts a [`Problem`] into its error.
-pub type HandlerResult = Result<Response, ProblemResponse>;
-
-/// A [`Problem`] that axum can send. `holdfast-api` does not depend on axum, so `Problem` itself cannot implement the trait.
-pub struct ProblemResponse(Problem);
-
-impl From<Problem> for ProblemResponse {
-    fn from(problem: Problem) -> Self {
-        Self(problem)
-    }
-}
-
-impl IntoResponse for ProblemResponse {
-    fn into_response(self) -> Response {
-        problem(&self.0)
-    }
-}
 
 /// The answer to a command; `created` is for commands that make something.
 pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {

@@ -5,7 +5,8 @@ use axum::http::Uri;
 use axum::response::Response;
 use holdfast_api::routes::HealthRoute;
 use holdfast_http::query::Params;
-use holdfast_http::{Routes, endpoint, response};
+use holdfast_http::response::{self, HandlerResult};
+use holdfast_http::{Routes, endpoint};
 use holdfast_metrics::CONTENT_TYPE;
 use serde_json::json;
 
@@ -27,19 +28,16 @@ async fn live() -> Response {
 }
 
 /// Ready: the cluster answers, and the service is not about to stop.
-async fn ready(State(app): State<App>, uri: Uri) -> Response {
-    let is_verbose = match Params::of(&uri, &["verbose"]).and_then(|params| params.flag("verbose")) {
-        Ok(is_verbose) => is_verbose,
-        Err(refused) => return response::problem(&refused),
-    };
+async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
     let (answers, stays) = (app.cluster_answers().await, !app.is_draining());
     let is_ready = answers && stays;
     let status = if is_ready { 200 } else { 503 };
     if is_verbose {
         let checks = json!({"clusterAnswers": answers, "notStopping": stays});
-        response::json(status, &json!({"ready": is_ready, "checks": checks}))
+        Ok(response::json(status, &json!({"ready": is_ready, "checks": checks})))
     } else {
-        response::json(status, &json!({"ready": is_ready}))
+        Ok(response::json(status, &json!({"ready": is_ready})))
     }
 }
 

@@ -2,11 +2,10 @@
 
 use axum::extract::{Path, Request, State};
 use axum::http::Method;
-use axum::response::Response;
 use holdfast_api::routes::RowHoldRoute;
-use holdfast_api::{Confirm, Problem, Release, Reserve};
+use holdfast_api::{Confirm, Release, Reserve};
 use holdfast_http::query::id;
-use holdfast_http::response::problem;
+use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
@@ -29,7 +28,7 @@ pub fn routes() -> Routes<App> {
 }
 
 /// No hold that is made here lasts for ever: whoever made it may die before it is confirmed.
-async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> Response {
+async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
     let complete = |whole: &Whole, mut body: Reserve| {
         body.ttl_seconds.get_or_insert(app.config.hold_ttl_seconds);
         if !whole.has_key() {
@@ -40,11 +39,11 @@ async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> Re
     answer(&app, &row, "reserve", request, complete).await
 }
 
-async fn confirm(State(app): State<App>, Path(row): Row, request: Request) -> Response {
+async fn confirm(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
     answer(&app, &row, "confirm", request, |_, body: Confirm| body).await
 }
 
-async fn release(State(app): State<App>, Path(row): Row, request: Request) -> Response {
+async fn release(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
     answer(&app, &row, "release", request, |_, body: Release| body).await
 }
 
@@ -54,13 +53,10 @@ async fn answer<B: Serialize + DeserializeOwned>(
     action: &str,
     request: Request,
     complete: impl FnOnce(&Whole, B) -> B,
-) -> Response {
-    let passed_on = async {
-        let whole = Whole::read(app, request).await?;
-        let (store, item): (StoreId, ItemId) = (id(&row.0)?, id(&row.1)?);
-        let body = complete(&whole, whole.json()?);
-        let path = format!("/inventory/{store}/items/{item}/{action}");
-        whole.pass_on(app, Method::POST, path, &body, None).await
-    };
-    passed_on.await.unwrap_or_else(|refused: Problem| problem(&refused))
+) -> HandlerResult {
+    let whole = Whole::read(app, request).await?;
+    let (store, item): (StoreId, ItemId) = (id(&row.0)?, id(&row.1)?);
+    let body = complete(&whole, whole.json()?);
+    let path = format!("/inventory/{store}/items/{item}/{action}");
+    Ok(whole.pass_on(app, Method::POST, path, &body, None).await?)
 }

@@ -2,11 +2,10 @@
 
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Method, Uri};
-use axum::response::Response;
 use holdfast_api::routes::OrderRoute;
-use holdfast_api::{Cancel, PayOrder, PlaceOrder, Problem, RefundOrder, ReplaceOrderLines};
+use holdfast_api::{Cancel, PayOrder, PlaceOrder, RefundOrder, ReplaceOrderLines};
 use holdfast_http::query::id;
-use holdfast_http::response::problem;
+use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{Currency, OrderId, PaymentId};
 use serde::de::DeserializeOwned;
@@ -56,33 +55,32 @@ impl Payment {
 }
 
 /// No order that is placed here lasts for ever: its buyer may never come back.
-async fn place(State(app): State<App>, request: Request) -> Response {
-    let passed_on = async {
-        let whole = Whole::read(&app, request).await?;
-        let mut body: PlaceOrder = whole.json()?;
-        body.ttl_seconds.get_or_insert(app.config.order_ttl_seconds);
-        if !whole.has_key() {
-            body.order_id.get_or_insert_with(|| OrderId::from_uuid(Uuid::now_v7()));
-            body.hold_id.get_or_insert_with(new_hold_id);
-        }
-        whole.pass_on(&app, Method::POST, "/orders".to_owned(), &body, body.order_id).await
-    };
-    passed_on.await.unwrap_or_else(|refused| problem(&refused))
+async fn place(State(app): State<App>, request: Request) -> HandlerResult {
+    let whole = Whole::read(&app, request).await?;
+    let mut body: PlaceOrder = whole.json()?;
+    body.ttl_seconds.get_or_insert(app.config.order_ttl_seconds);
+    if !whole.has_key() {
+        body.order_id.get_or_insert_with(|| OrderId::from_uuid(Uuid::now_v7()));
+        body.hold_id.get_or_insert_with(new_hold_id);
+    }
+    Ok(whole.pass_on(&app, Method::POST, "/orders".to_owned(), &body, body.order_id).await?)
 }
 
-async fn list(State(app): State<App>, headers: HeaderMap, uri: Uri) -> Response {
-    look(&app, &headers, "/orders".to_owned(), uri.query()).await.unwrap_or_else(|refused| problem(&refused))
+async fn list(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {
+    Ok(look(&app, &headers, "/orders".to_owned(), uri.query()).await?)
 }
 
-async fn order(State(app): State<App>, Path(order): Path<String>, headers: HeaderMap, uri: Uri) -> Response {
-    let passed_on = async {
-        let order: OrderId = id(&order)?;
-        look(&app, &headers, format!("/orders/{order}"), uri.query()).await
-    };
-    passed_on.await.unwrap_or_else(|refused| problem(&refused))
+async fn order(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    headers: HeaderMap,
+    uri: Uri,
+) -> HandlerResult {
+    let order: OrderId = id(&order)?;
+    Ok(look(&app, &headers, format!("/orders/{order}"), uri.query()).await?)
 }
 
-async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let complete = |whole: &Whole, mut body: ReplaceOrderLines| {
         if !whole.has_key() {
             body.hold_id.get_or_insert_with(new_hold_id);
@@ -94,17 +92,17 @@ async fn replace_lines(State(app): State<App>, Path(order): Path<String>, reques
 
 /// A provider is answered with success only once the cluster has kept what it says, so that none is lost that it was
 /// told is kept.
-async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let policy = app.config.late_payments;
     let complete = |_: &Whole, body: Payment| body.under(policy);
     on_order(&app, (Method::POST, &order, "payment"), request, complete).await
 }
 
-async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     on_order(&app, (Method::POST, &order, "cancel"), request, |_, body: Cancel| body).await
 }
 
-async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> Response {
+async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     on_order(&app, (Method::POST, &order, "refund"), request, |_, body: RefundOrder| body).await
 }
 
@@ -113,12 +111,9 @@ async fn on_order<A: DeserializeOwned, B: Serialize>(
     (method, order, action): (Method, &str, &str),
     request: Request,
     complete: impl FnOnce(&Whole, A) -> B,
-) -> Response {
-    let passed_on = async {
-        let whole = Whole::read(app, request).await?;
-        let order: OrderId = id(order)?;
-        let body = complete(&whole, whole.json()?);
-        whole.pass_on(app, method, format!("/orders/{order}/{action}"), &body, Some(order)).await
-    };
-    passed_on.await.unwrap_or_else(|refused: Problem| problem(&refused))
+) -> HandlerResult {
+    let whole = Whole::read(app, request).await?;
+    let order: OrderId = id(order)?;
+    let body = complete(&whole, whole.json()?);
+    Ok(whole.pass_on(app, method, format!("/orders/{order}/{action}"), &body, Some(order)).await?)
 }

@@ -3,11 +3,10 @@
 use axum::extract::{Path, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
-use axum::response::Response;
 use holdfast_api::routes::DlqRoute;
 use holdfast_api::{DeadLetter, ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{self, malformed, problem};
+use holdfast_http::response::{self, HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{DeadLetterId, StoreId};
@@ -30,12 +29,8 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn list(State(app): State<App>, uri: Uri) -> Response {
-    listed(&app, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn listed(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["storeId", "after", "limit"])?;
+async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = Params::of(&uri, &["storeId", "after", "limit"])?;
     let (store, after) = (params.id::<StoreId>("storeId")?, params.number("after")?);
     let page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;
@@ -66,28 +61,20 @@ fn body(letter: &DeadLetter) -> Result<Vec<u8>, Problem> {
     letter.body().map_err(|error| Problem::new(ErrorCode::LedgerDamaged, error))
 }
 
-async fn remove(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> Response {
-    removed(&app, &letter, &parts).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn removed(app: &App, letter: &str, parts: &Parts) -> Result<Response, Problem> {
-    let letter: DeadLetterId = id(letter)?;
+async fn remove(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> HandlerResult {
+    let letter: DeadLetterId = id(&letter)?;
     Params::of(&parts.uri, &[])?;
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
     Registry::new(app.client_for(&parts.headers)).remove_letter(letter).await.map_err(of_cluster)?;
     Ok(response::json(200, &shown(&found)?))
 }
 
-async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> Response {
-    replayed(&app, &letter, &parts).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn replayed(app: &App, letter: &str, parts: &Parts) -> Result<Response, Problem> {
-    let letter: DeadLetterId = id(letter)?;
+async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> HandlerResult {
+    let letter: DeadLetterId = id(&letter)?;
     Params::of(&parts.uri, &[])?;
     let client = app.client_for(&parts.headers);
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
-    Ok(response::json(200, &try_again(app, client, &found).await?))
+    Ok(response::json(200, &try_again(&app, client, &found).await?))
 }
 
 /// Tries a letter once more; only what has succeeded is removed. A crash in between leaves the letter, and trying again is

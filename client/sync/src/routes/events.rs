@@ -1,12 +1,11 @@
 //! What has happened in the stores.
 
 use axum::extract::{Path, Request, State};
-use axum::response::Response;
 use holdfast_api::routes::EventRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::body::{must_be_json, read_body};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::StoreId;
 
@@ -24,28 +23,24 @@ pub fn routes() -> Routes<App> {
     Routes::of(|EventRoute::Submit| endpoint(take))
 }
 
-async fn take(State(app): State<App>, Path(store): Path<String>, request: Request) -> Response {
-    taken(app, &store, request).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn taken(app: App, store: &str, request: Request) -> Result<Response, Problem> {
-    let store: StoreId = id(store)?;
+async fn take(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
+    let store: StoreId = id(&store)?;
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
     must_be_json(&parts.headers)?;
     let (body, held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     if body.is_empty() {
-        return Err(malformed("the body is missing"));
+        return Err(malformed("the body is missing").into());
     }
     let events = match events::read(&body) {
         Ok(events) => events,
         Err(Unreadable::TooMany(count)) => {
             let detail = format!("{count} events, at most {} are taken at once", events::MAX_EVENTS);
-            return Err(Problem::new(ErrorCode::TooLarge, detail));
+            return Err(Problem::new(ErrorCode::TooLarge, detail).into());
         }
         Err(Unreadable::NotEvents(reason)) => {
             let letter = events::bury_whole(&app, &store, body.to_vec(), &reason).await?;
-            return Err(malformed(reason).with("deadLetterId", letter.to_string()));
+            return Err(malformed(reason).with("deadLetterId", letter.to_string()).into());
         }
     };
     let client = app.client_for(&parts.headers);

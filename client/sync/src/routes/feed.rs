@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, Uri};
+use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
-use axum::response::{IntoResponse, Response};
 use futures_util::stream;
 use holdfast_api::{Cursor, ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{malformed, problem};
+use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
 use tokio::sync::{OwnedSemaphorePermit, watch};
@@ -38,17 +38,13 @@ pub async fn feed(
     Path(store): Path<String>,
     headers: HeaderMap,
     uri: Uri,
-) -> Response {
-    match Reader::new(app, &store, &headers, &uri) {
-        Ok(reader) => {
-            let events = stream::unfold(reader, |mut reader| async move {
-                let event = reader.next().await?;
-                Some((Ok::<_, Infallible>(event), reader))
-            });
-            Sse::new(events).into_response()
-        }
-        Err(refused) => problem(&refused),
-    }
+) -> HandlerResult {
+    let reader = Reader::new(app, &store, &headers, &uri)?;
+    let events = stream::unfold(reader, |mut reader| async move {
+        let event = reader.next().await?;
+        Some((Ok::<_, Infallible>(event), reader))
+    });
+    Ok(Sse::new(events).into_response())
 }
 
 /// One who reads a store's feed.

@@ -7,7 +7,8 @@ use axum::http::Uri;
 use axum::response::Response;
 use holdfast_api::routes::HealthRoute;
 use holdfast_http::query::Params;
-use holdfast_http::{Routes, endpoint, response};
+use holdfast_http::response::{self, HandlerResult};
+use holdfast_http::{Routes, endpoint};
 use holdfast_metrics::CONTENT_TYPE;
 use serde_json::json;
 
@@ -29,15 +30,12 @@ async fn live() -> Response {
 }
 
 /// Ready: there is a view, its lag is below the limit, and the service is not about to stop.
-async fn ready(State(app): State<App>, uri: Uri) -> Response {
-    let is_verbose = match Params::of(&uri, &["verbose"]).and_then(|params| params.flag("verbose")) {
-        Ok(is_verbose) => is_verbose,
-        Err(refused) => return response::problem(&refused),
-    };
+async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
     let is_ready = app.is_ready();
     let status = if is_ready { 200 } else { 503 };
     if !is_verbose {
-        return response::json(status, &json!({"ready": is_ready}));
+        return Ok(response::json(status, &json!({"ready": is_ready})));
     }
     let view = app.views.current();
     let body = json!({
@@ -51,7 +49,7 @@ async fn ready(State(app): State<App>, uri: Uri) -> Response {
         "lagMs": view.is_some().then(|| app.progress.lag_ms()),
         "maxLagMs": app.config.ready_lag_ms,
     });
-    response::json(status, &body)
+    Ok(response::json(status, &body))
 }
 
 async fn numbers(State(app): State<App>) -> Response {

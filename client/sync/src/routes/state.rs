@@ -2,11 +2,10 @@
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
-use axum::response::Response;
 use holdfast_api::routes::ViewRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{json, problem};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{ItemId, StoreId};
 
@@ -25,17 +24,9 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn row(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> Response {
-    look_at_row(&app, &path, &uri).unwrap_or_else(|refused| problem(&refused))
-}
-
-fn look_at_row(
-    app: &App,
-    Path((store, item)): &Path<(String, String)>,
-    uri: &Uri,
-) -> Result<Response, Problem> {
-    let (store, item): (StoreId, ItemId) = (id(store)?, id(item)?);
-    Params::of(uri, &[])?;
+async fn row(State(app): State<App>, Path(path): Path<(String, String)>, uri: Uri) -> HandlerResult {
+    let (store, item): (StoreId, ItemId) = (id(&path.0)?, id(&path.1)?);
+    Params::of(&uri, &[])?;
     let view = app.view()?;
     let lag_ms = app.progress.lag_ms();
     let (row, mark) = view.row(&store, &item).map_err(|error| app.unreadable(&view, &error))?;
@@ -49,17 +40,14 @@ fn look_at_row(
             .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
             .with("seq", mark.seq)
             .with("cursor", cursor)
-            .with("lagMs", lag_ms)),
+            .with("lagMs", lag_ms)
+            .into()),
     }
 }
 
-async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> Response {
-    look_at_page(&app, &store, &uri).unwrap_or_else(|refused| problem(&refused))
-}
-
-fn look_at_page(app: &App, store: &str, uri: &Uri) -> Result<Response, Problem> {
-    let store: StoreId = id(store)?;
-    let params = Params::of(uri, &["after", "limit"])?;
+async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
+    let store: StoreId = id(&store)?;
+    let params = Params::of(&uri, &["after", "limit"])?;
     let (after, limit) = (params.id::<ItemId>("after")?, params.limit()?);
     let view = app.view()?;
     let lag_ms = app.progress.lag_ms();

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 
 use axum::extract::State;
 use axum::http::Uri;
-use axum::response::Response;
-use holdfast_api::Problem;
 use holdfast_http::query::Params;
-use holdfast_http::response::{json, problem};
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_sdk::model::StoreId;
 
 use crate::app::App;
@@ -15,16 +13,12 @@ use crate::body::{StoreBody, StoresBody, cursor};
 use crate::push::Standing;
 use crate::view::{Generation, Head};
 
-pub async fn stores(State(app): State<App>, uri: Uri) -> Response {
-    page(&app, &uri).unwrap_or_else(|refused| problem(&refused))
-}
-
-fn page(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = Params::of(uri, &["after", "limit"])?;
+pub async fn stores(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = Params::of(&uri, &["after", "limit"])?;
     let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
     let view = app.view()?;
     let mark = view.mark();
-    let all = standings(app, &view);
+    let all = standings(&app, &view);
     let mut fitting = all.into_iter().filter(|store| after.as_ref().is_none_or(|after| store.0 > *after));
     let found: Vec<_> = fitting.by_ref().take(limit).collect();
     let next = fitting.next().and_then(|_| found.last().map(|(store, _)| store.to_string()));

@@ -3,12 +3,11 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
-use axum::response::Response;
 use holdfast_api::routes::WebhookRoute;
 use holdfast_api::{ErrorCode, NewSubscription, Problem, read_post_url};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{self, malformed, problem};
+use holdfast_http::response::{self, HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{Description, SecretError, StoreId, SubscriptionId, WebhookUrl};
 use holdfast_service::of_cluster;
@@ -49,12 +48,8 @@ pub struct Wanted {
     description: Option<Description>,
 }
 
-async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: Request) -> Response {
-    make(&app, &store, request).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn make(app: &App, store: &str, request: Request) -> Result<Response, Problem> {
-    let store_id: StoreId = id(store)?;
+async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
+    let store_id: StoreId = id(&store)?;
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
     let (body, _held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
@@ -62,7 +57,7 @@ async fn make(app: &App, store: &str, request: Request) -> Result<Response, Prob
     let secret: Secret =
         secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
     let is_new = match subscription_id {
-        Some(id) => find(app, &store_id, id).await?.is_none(),
+        Some(id) => find(&app, &store_id, id).await?.is_none(),
         None => true,
     };
     let subscription = Subscription {
@@ -81,7 +76,7 @@ async fn make(app: &App, store: &str, request: Request) -> Result<Response, Prob
     };
     Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
     app.changed.notify_one();
-    let body = SubscriptionBody { secret: Some(secret.text()), ..shown(app, subscription) };
+    let body = SubscriptionBody { secret: Some(secret.text()), ..shown(&app, subscription) };
     Ok(response::json(if is_new { 201 } else { 200 }, &body))
 }
 
@@ -90,15 +85,11 @@ async fn find(app: &App, store: &StoreId, id: SubscriptionId) -> Result<Option<S
     Ok(found.into_iter().find(|one| one.id == id))
 }
 
-async fn list(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> Response {
-    listed(&app, &store, &uri).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn listed(app: &App, store: &str, uri: &Uri) -> Result<Response, Problem> {
-    let store: StoreId = id(store)?;
-    Params::of(uri, &[])?;
+async fn list(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
+    let store: StoreId = id(&store)?;
+    Params::of(&uri, &[])?;
     let found = app.registry.subscriptions(Some(&store)).await.map_err(of_cluster)?;
-    let subscriptions = found.into_iter().map(|subscription| shown(app, subscription)).collect();
+    let subscriptions = found.into_iter().map(|subscription| shown(&app, subscription)).collect();
     Ok(response::json(200, &Subscriptions { subscriptions }))
 }
 
@@ -115,21 +106,17 @@ fn shown(app: &App, subscription: Subscription) -> SubscriptionBody {
     }
 }
 
-async fn unsubscribe(State(app): State<App>, path: Path<(String, String)>, parts: Parts) -> Response {
-    end(&app, &path, &parts).await.unwrap_or_else(|refused| problem(&refused))
-}
-
-async fn end(
-    app: &App,
-    Path((store, subscription)): &Path<(String, String)>,
-    parts: &Parts,
-) -> Result<Response, Problem> {
-    let (store, subscription): (StoreId, SubscriptionId) = (id(store)?, id(subscription)?);
+async fn unsubscribe(
+    State(app): State<App>,
+    Path(path): Path<(String, String)>,
+    parts: Parts,
+) -> HandlerResult {
+    let (store, subscription): (StoreId, SubscriptionId) = (id(&path.0)?, id(&path.1)?);
     Params::of(&parts.uri, &[])?;
-    let found = find(app, &store, subscription).await?.ok_or_else(|| {
+    let found = find(&app, &store, subscription).await?.ok_or_else(|| {
         Problem::new(ErrorCode::UnknownSubscription, format!("{store} has no subscription {subscription}"))
     })?;
     Registry::new(app.client_for(&parts.headers)).unsubscribe(found.id).await.map_err(of_cluster)?;
     app.changed.notify_one();
-    Ok(response::json(200, &shown(app, found)))
+    Ok(response::json(200, &shown(&app, found)))
 }

@@ -7,7 +7,7 @@ use holdfast_api::{
     AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
     OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
 };
-use holdfast_http::response::{json, malformed, with_body};
+use holdfast_http::response::{HandlerResult, json, malformed, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{Effect, Request as ModelRequest, codec};
 use holdfast_replica::Submitted;
@@ -15,7 +15,7 @@ use holdfast_replica::Submitted;
 use super::calls::calls;
 use crate::auth::Asker;
 use crate::http::App;
-use crate::http::reply::{HandlerResult, of_refusal};
+use crate::http::reply::of_refusal;
 use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_for};
 
 /// The largest body of a batch in JSON, in bytes.

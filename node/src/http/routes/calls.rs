@@ -8,12 +8,11 @@ use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
 use holdfast_http::Delayed;
-use holdfast_http::response::{malformed, problem, with_body};
+use holdfast_http::response::{HandlerResult, malformed, problem, with_body};
 use holdfast_model::codec;
 
 use super::dispatch::dispatch;
 use crate::http::App;
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, is_octets};
 
 /// The largest body, in bytes: 4 KiB for each of the most requests. What they are answered with is in memory at once.

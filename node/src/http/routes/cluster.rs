@@ -8,7 +8,7 @@ use holdfast_api::{
     AddMember, Audit, Digest, ErrorCode, MemberState, Problem, RaiseModelVersion, Status, TransferLeadership,
     Violation,
 };
-use holdfast_http::response::{json, malformed, problem};
+use holdfast_http::response::{HandlerResult, json, malformed, problem};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{self as model, Replay, Seq};
 use holdfast_replica::{self as replica, LedgerError, Member, Role};
@@ -18,7 +18,6 @@ use crate::auth::Audited;
 use crate::blocking::blocking;
 use crate::errors::{of_admin_error, of_ledger_error};
 use crate::http::App;
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
 
 /// How many records are replayed before others get a turn.

@@ -9,14 +9,13 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use axum::response::Response;
 use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
-use holdfast_http::response::malformed;
+use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
 
 use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 
 /// Tells proxies to pass on what comes as it comes.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");

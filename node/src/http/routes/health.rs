@@ -4,7 +4,7 @@ use axum::extract::State;
 use axum::http::Uri;
 use axum::response::Response;
 use holdfast_api::routes::HealthRoute;
-use holdfast_http::response::json;
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use serde_json::json;
 use std::time::Duration;
@@ -12,7 +12,6 @@ use std::time::Duration;
 use super::metrics::metrics;
 use crate::http::App;
 use crate::http::read_path::parse_query;
-use crate::http::reply::HandlerResult;
 
 /// How long an up-to-date read may take for a node to count as ready.
 const READY_TIMEOUT: Duration = Duration::from_millis(1000);

@@ -5,7 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::HoldRoute;
 use holdfast_api::{ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold};
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
@@ -16,7 +16,6 @@ use crate::auth::{Asker, may_see};
 use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.

@@ -8,7 +8,7 @@ use holdfast_api::{
     RowPage, Sale,
 };
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Command, HoldId, HoldLineView, Inventory, ItemId, Line, Page, Quantity, RowView, Seq, StoreId,
@@ -18,7 +18,6 @@ use serde::de::DeserializeOwned;
 use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.

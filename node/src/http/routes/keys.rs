@@ -7,7 +7,7 @@ use axum::http::Uri;
 use holdfast_api::routes::KeyRoute;
 use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, WhoAmI, header};
 use holdfast_http::query::id;
-use holdfast_http::response::{json, malformed};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Actor, ApiKeyAction, Command, Role};
 use uuid::Uuid;
@@ -15,7 +15,7 @@ use uuid::Uuid;
 use crate::auth::{Asker, hash};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::{HandlerResult, of_reply};
+use crate::http::reply::of_reply;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
 
 /// What the secrets begin with that a node makes, so that they are known for what they are where they lie around.

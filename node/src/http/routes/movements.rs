@@ -4,7 +4,7 @@ use axum::extract::{Path, State};
 use axum::http::Uri;
 use holdfast_api::routes::MovementRoute;
 use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
-use holdfast_http::response::json;
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{ItemId, RowView, Seq, StoreId};
 
@@ -15,7 +15,6 @@ use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 
 /// How many records are looked through for one page of a filter: a page may end early, with where to go on.
 const MAX_LOOKED_THROUGH: usize = 100_000;

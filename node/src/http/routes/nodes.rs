@@ -8,7 +8,7 @@ use axum::response::Response;
 use futures_util::future::join_all;
 use holdfast_api::routes::OverviewRoute;
 use holdfast_api::{ErrorCode, NodeState, Nodes, Problem, Refusals, RefusedCode, RefusedRow, Status};
-use holdfast_http::response::{json, with_body};
+use holdfast_http::response::{HandlerResult, json, with_body};
 use holdfast_http::{Routes, endpoint};
 use holdfast_replica::MemberStatus;
 
@@ -16,7 +16,6 @@ use super::cluster::status_body;
 use crate::http::App;
 use crate::http::forward::{LOOK_TIMEOUT, Looked};
 use crate::http::read_path::parse_query;
-use crate::http::reply::HandlerResult;
 
 /// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
 const MAX_SHOWN_BYTES: usize = 8 << 20;

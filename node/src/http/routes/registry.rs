@@ -9,13 +9,12 @@ use holdfast_api::{
     SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{json, malformed};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.

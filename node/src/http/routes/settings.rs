@@ -4,13 +4,12 @@ use axum::extract::{Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
 use holdfast_api::{Problem, Settings, TrimLedger, settings as settings_body};
-use holdfast_http::response::{json, malformed};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.

@@ -5,7 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
 use holdfast_http::query::id;
-use holdfast_http::response::json;
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, TransferId};
 use serde::de::DeserializeOwned;
@@ -13,7 +13,6 @@ use serde::de::DeserializeOwned;
 use crate::auth::{Asker, may_see};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::reply::HandlerResult;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes of this file.
