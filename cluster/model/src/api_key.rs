@@ -1,5 +1,7 @@
-//! API keys: who a caller is, and what it may do, as the state knows it. The secret itself is never here: it is made
-//! outside, and what is kept is its hash.
+//! API keys as the replicated state stores them: a caller's name, roles and stores. The node authenticates and authorizes requests
+//! against them.
+//!
+//! The state never contains a secret. The secret is generated outside the model, and only its hash is stored.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,10 +10,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Actor, ClusterTime, StoreId, UtcMillis};
 
-/// How many API keys there may be: the list is in one piece of every snapshot, and a caller is not one till.
+/// The maximum number of API keys. The whole list is copied for every snapshot, and a key is meant for an application, not for each
+/// till.
 pub const MAX_API_KEYS: u64 = 10_000;
 
-/// How many stores a key may be limited to by name: a key for more is one for all.
+/// The maximum number of stores that a key can list. A caller that needs more needs a key without a store restriction.
 pub const MAX_KEY_STORES: usize = 1000;
 
 /// What a caller may do. Each includes to look.
@@ -34,7 +37,7 @@ impl Role {
     /// Every role.
     pub const ALL: [Self; 4] = [Self::Read, Self::Sell, Self::Stock, Self::Admin];
 
-    /// The role as it is written.
+    /// The role's lowercase name.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -52,7 +55,7 @@ impl fmt::Display for Role {
     }
 }
 
-/// Why a text is no role.
+/// The error for a string that is not the name of a role.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("a role must be read, sell, stock or admin, got {0:?}")]
 pub struct RoleError(String);
@@ -66,26 +69,26 @@ impl FromStr for Role {
     }
 }
 
-/// Some roles, at least one.
+/// A non-empty set of roles.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(try_from = "u8", into = "u8")]
 pub struct Roles(u8);
 
 impl Roles {
-    /// The roles of a list; none when it is empty.
+    /// The set of the listed roles, or `None` if the list is empty.
     #[must_use]
     pub fn of(roles: &[Role]) -> Option<Self> {
         let bits = roles.iter().fold(0, |bits, role| bits | *role as u8);
         (bits != 0).then_some(Self(bits))
     }
 
-    /// Whether whoever has these may do what `role` is for.
+    /// Whether these roles grant `role`. Every role grants `Read`, and `Admin` grants every role.
     #[must_use]
     pub const fn allow(self, role: Role) -> bool {
         matches!(role, Role::Read) || self.0 & (role as u8 | Role::Admin as u8) != 0
     }
 
-    /// The roles, the least first.
+    /// The roles in the set, in the order in which `Role` declares them.
     #[must_use]
     pub fn list(self) -> Vec<Role> {
         Role::ALL.into_iter().filter(|role| self.0 & *role as u8 != 0).collect()
@@ -106,12 +109,12 @@ impl From<Roles> for u8 {
     }
 }
 
-/// The SHA-256 of a secret. The secret is random and long, so a plain hash of it tells nothing.
+/// The SHA-256 hash of a secret. Secrets are long and random, so an unsalted hash reveals nothing about them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct SecretHash([u8; 32]);
 
 impl SecretHash {
-    /// The hash of these bytes.
+    /// Wraps an already computed hash.
     #[must_use]
     pub const fn new(bytes: [u8; 32]) -> Self {
         Self(bytes)
@@ -130,7 +133,7 @@ impl fmt::Debug for SecretHash {
     }
 }
 
-/// Why a text is no hash of a secret.
+/// The error for a string that is not a valid secret hash.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("secretHash must be a SHA-256 as 64 hexadecimal digits")]
 pub struct SecretHashError;
@@ -151,34 +154,34 @@ impl FromStr for SecretHash {
     }
 }
 
-/// What can be done to an API key.
+/// An operation on an API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ApiKeyAction {
-    /// Makes it. The same again has no effect.
+    /// Creates the key. Creating an identical key again has no effect.
     Create {
-        /// The hash of its secret.
+        /// The hash of the key's secret.
         secret: SecretHash,
-        /// What it may do.
+        /// The roles that the key grants.
         roles: Roles,
-        /// The stores that it may do it in, each once and in order; all when absent.
+        /// The stores that the key may access, sorted and without duplicates. `None` means all stores.
         stores: Option<Vec<StoreId>>,
     },
-    /// Takes it away: its secret is good for nothing from here on.
+    /// Deletes the key. Its secret no longer authenticates.
     Revoke,
 }
 
-/// An API key as it stands, without its secret or the hash of it.
+/// The current state of an API key, without its secret or the secret's hash.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiKeyView {
-    /// Its name, which is the actor of what is done with it.
+    /// The key's name, which is recorded as the actor of its requests.
     pub name: Actor,
-    /// What it may do.
+    /// The roles that the key grants.
     pub roles: Roles,
-    /// The stores that it may do it in; all when absent.
+    /// The stores that the key may access. `None` means all stores.
     pub stores: Option<Vec<StoreId>>,
-    /// When it was made, in cluster time.
+    /// The creation time, in cluster time.
     pub at: ClusterTime,
-    /// The same for people.
+    /// The creation time in UTC, for display.
     pub at_utc: UtcMillis,
 }
 

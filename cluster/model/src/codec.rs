@@ -1,7 +1,7 @@
-//! The one place where values become bytes and bytes become values: a format byte, then bincode.
+//! The binary encoding of everything that is stored on disk or sent between processes: a format byte, then bincode.
 //!
-//! Every record on disk and on the wire starts with [`FORMAT`], so that a later release can tell which it
-//! reads. Integers take as few bytes as they need; what follows a value is an error, not ignored.
+//! Every record starts with [`FORMAT`], so that a later release can tell which format it is reading. Integers have a variable
+//! length. Trailing bytes after a value are an error.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -19,14 +19,14 @@ use serde::{Deserialize, Serialize};
 /// that are movements or order events.
 pub const FORMAT: u8 = 2;
 
-/// How many bytes the decoder counts at most for one that it reads: a number of 16 bytes can take a single one.
+/// The most bytes that the decoder charges against its limit per byte of input: one byte can decode to a 16-byte integer.
 const COUNTED_PER_BYTE: usize = 16;
 
-/// Most elements of long lists take at least so many bytes.
+/// A typical lower bound on the encoded size of an element of a long list, in bytes.
 const USUAL: usize = 16;
 
-/// Records up to these lengths, in bytes, are read with a limit of their own. The decoder makes room for a text or list as long as
-/// it is said to be, before it looks for it: what is only said must not take much more than what is there.
+/// Size classes of records, in bytes, each with its own decoding limit. The decoder allocates the declared length of a string or
+/// list before reading it, so the limit stops a short record that declares a huge length from exhausting memory.
 const SMALL: usize = 4 << 10;
 const MEDIUM: usize = 256 << 10;
 const LARGE: usize = 16 << 20;
@@ -38,7 +38,7 @@ const CONFIG: bincode::config::Configuration = bincode::config::standard();
 /// limit, and a shorter record starts with part of it already used.
 const LIMIT: usize = LARGEST * COUNTED_PER_BYTE;
 
-/// Decodes all of a record, within the limit for its length.
+/// Decodes a complete record, within the limit of its size class.
 fn decode_whole<'de, T: BorrowDecode<'de, ()>>(bytes: &'de [u8]) -> Result<T, CodecError> {
     let body = body_of(bytes)?;
     let size_class = [SMALL, MEDIUM, LARGE].into_iter().find(|class| body.len() <= *class).unwrap_or(LARGEST);
@@ -55,7 +55,7 @@ fn decode_whole<'de, T: BorrowDecode<'de, ()>>(bytes: &'de [u8]) -> Result<T, Co
     Err(CodecError::Trailing(trailing))
 }
 
-/// What is rare is read and written by serde also as a part of what [`encode_fast`] writes.
+/// Implements bincode's native traits through serde, for rare types that can appear inside a value that [`encode_fast`] writes.
 macro_rules! by_serde {
     ($($name:ty),*) => { $(
         impl Encode for $name {
@@ -86,37 +86,37 @@ by_serde!(
     crate::TransferView
 );
 
-/// Why bytes are not a value.
+/// An error in decoding a record.
 #[derive(Debug, thiserror::Error)]
 pub enum CodecError {
-    /// There was nothing to read.
+    /// The input is empty.
     #[error("no bytes where a record was expected")]
     Empty,
-    /// The record was written by a release that this one does not know.
+    /// The record has a format that this release does not support.
     #[error("record format {found} is not known to this release, which reads format {FORMAT}")]
     Format {
-        /// The format byte that was seen.
+        /// The record's format byte.
         found: u8,
     },
-    /// The bytes do not hold a value of this type.
+    /// The bytes are not a valid encoding of the expected type.
     #[error("record cannot be decoded: {0}")]
     Decode(#[from] DecodeError),
-    /// More bytes follow than the value takes.
+    /// This many bytes remain after the value.
     #[error("{0} bytes follow the record")]
     Trailing(usize),
 }
 
-/// The bytes of `value`, format byte first.
+/// Encodes `value`, preceded by the format byte.
 ///
 /// # Panics
-/// When the value cannot be encoded, which no type of this crate does.
+/// If the value cannot be encoded. Every type in this crate can be.
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     encode_into(value, &mut bytes);
     bytes
 }
 
-/// Appends the bytes of `value` to `bytes`, format byte first.
+/// Appends the format byte and the encoding of `value` to `bytes`.
 ///
 /// # Panics
 /// As [`encode`].
@@ -125,7 +125,8 @@ pub fn encode_into<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
     bincode::serde::encode_into_writer(value, Appended(bytes), CONFIG).expect("a plain value always encodes");
 }
 
-/// What [`encode`] makes of `value`, without serde, which takes fewer instructions: for what there is of every command.
+/// Produces the same bytes as [`encode`] in fewer instructions, by bypassing serde. Use it for values that are encoded for every
+/// command.
 ///
 /// # Panics
 /// As [`encode`].
@@ -136,7 +137,7 @@ pub fn encode_fast<T: Encode + ?Sized>(value: &T) -> Vec<u8> {
     bytes
 }
 
-/// Bytes that are written to by appending: most writes are of one byte, which is too little for [`std::io::Write`].
+/// A writer that appends to a vector. Most writes are a single byte, for which [`std::io::Write`] has too much overhead.
 struct Appended<'a>(&'a mut Vec<u8>);
 
 impl Writer for Appended<'_> {
@@ -150,24 +151,24 @@ impl Writer for Appended<'_> {
     }
 }
 
-/// The bytes of `value` without a format byte, in `buffer`: for hashing, not for keeping.
+/// Encodes `value` into `buffer` without a format byte. The result is for hashing, not for storage.
 ///
 /// # Panics
-/// When they do not fit into `buffer`.
+/// If the encoding does not fit in `buffer`.
 pub(crate) fn encode_in<'a, T: Serialize>(value: &T, buffer: &'a mut [u8]) -> &'a [u8] {
     let used = bincode::serde::encode_into_slice(value, &mut *buffer, CONFIG).expect("the value fits");
     &buffer[..used]
 }
 
-/// The value of a record that [`encode`] wrote.
+/// Decodes a record that [`encode`] wrote.
 ///
 /// # Errors
-/// When the bytes are empty, of another format, damaged, or longer than the value.
+/// If the input is empty, has another format, is corrupt, or has trailing bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     decode_whole(bytes).map(|bincode::serde::BorrowCompat(value)| value)
 }
 
-/// What [`decode`] makes of `bytes`, without serde: see [`encode_fast`].
+/// Like [`decode`], but bypasses serde. See [`encode_fast`].
 ///
 /// # Errors
 /// As [`decode`].
@@ -175,7 +176,7 @@ pub fn decode_fast<T: for<'de> BorrowDecode<'de, ()>>(bytes: &[u8]) -> Result<T,
     decode_whole(bytes)
 }
 
-/// What follows the format byte.
+/// Checks the format byte and returns the bytes after it.
 fn body_of(bytes: &[u8]) -> Result<&[u8], CodecError> {
     match bytes.split_first() {
         None => Err(CodecError::Empty),
@@ -184,11 +185,11 @@ fn body_of(bytes: &[u8]) -> Result<&[u8], CodecError> {
     }
 }
 
-/// A list of at most `MAX` elements, for `deserialize_with`: a few bytes can stand for a large element, so a list from
-/// outside is not read to its end before it is found to be too long.
+/// Deserializes a list of at most `MAX` elements, for use with `deserialize_with`. A few bytes can decode to a large element, so an
+/// untrusted list is rejected as soon as it exceeds the limit.
 ///
 /// # Errors
-/// When there are more, or one cannot be read.
+/// If the list has more than `MAX` elements, or an element is invalid.
 pub fn at_most<'de, const MAX: usize, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Vec<T>, D::Error> {
@@ -199,7 +200,7 @@ pub fn at_most<'de, const MAX: usize, T: Deserialize<'de>, D: Deserializer<'de>>
             write!(f, "a list of at most {MAX}")
         }
         fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Vec<T>, A::Error> {
-            // A length that is only said takes no memory.
+            // The declared length is untrusted, so do not preallocate.
             let mut read = Vec::new();
             while let Some(element) = list.next_element()? {
                 if read.len() == MAX {
@@ -213,7 +214,7 @@ pub fn at_most<'de, const MAX: usize, T: Deserialize<'de>, D: Deserializer<'de>>
     deserializer.deserialize_seq(AtMost::<MAX, T>(PhantomData))
 }
 
-/// A list of at most `MAX` elements, for [`decode_fast`]: as [`at_most`].
+/// A list of at most `MAX` elements. This is the counterpart of [`at_most`] for [`decode_fast`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AtMost<const MAX: usize, T>(pub Vec<T>);
 
@@ -223,7 +224,7 @@ impl<'de, const MAX: usize, T: BorrowDecode<'de, C>, C> BorrowDecode<'de, C> for
         if said > MAX {
             return Err(DecodeError::OtherString(format!("{TOO_MANY} {MAX}")));
         }
-        // A length that is only said takes no memory.
+        // The declared length is untrusted, so preallocate only if the input is long enough to contain that many elements.
         let can_be =
             said.checked_mul(USUAL).is_some_and(|bytes| decoder.borrow_reader().peek_read(bytes).is_some());
         let mut read = Vec::with_capacity(if can_be { said } else { 0 });
@@ -234,7 +235,7 @@ impl<'de, const MAX: usize, T: BorrowDecode<'de, C>, C> BorrowDecode<'de, C> for
     }
 }
 
-/// What the error of [`at_most`] begins with when there are more.
+/// The prefix of the error that [`at_most`] returns for a list that is too long.
 pub const TOO_MANY: &str = "there are more than";
 
 #[cfg(test)]

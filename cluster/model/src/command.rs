@@ -1,4 +1,5 @@
-//! What can be asked of the inventory. See the rules of each under [`crate::Inventory::apply`].
+//! The commands that change the inventory. The API layer builds them from requests, and they are stored in the Raft log.
+//! [`crate::Inventory::apply`] documents the rules that they share.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,245 +10,245 @@ use crate::{
     SubscriptionId, TransferId, UtcMillis,
 };
 
-/// One line of a hold: so many of an item in a store.
+/// One line of a hold: a quantity of an item in a store.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Line {
-    /// The store that the goods are in.
+    /// The store that has the goods.
     pub store: StoreId,
     /// The item.
     pub item: ItemId,
-    /// How many.
+    /// The quantity.
     pub qty: Quantity,
 }
 
-/// Where received goods came from.
+/// The source of received goods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum ReceiptKind {
-    /// From a supplier.
+    /// A delivery from a supplier.
     Delivery,
-    /// Back from a customer.
+    /// A return from a customer.
     Return,
 }
 
-/// One change that is asked for. Every member applies the same commands in the same order.
+/// A requested change to the state. Every member applies the same commands in the same order.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum Command {
-    /// Advances the clock and nothing else: proposed when a hold is due and nothing else is going on.
+    /// Only advances the clock. The leader proposes it when a hold is due to expire and the cluster is otherwise idle.
     Tick,
-    /// A new stock row.
+    /// Creates a stock row.
     CreateSku {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// What is on hand at the start, 0 or more.
+        /// The initial quantity on hand, which may be 0.
         opening: u64,
     },
-    /// Claims stock for somebody: all lines, or none unless `allow_partial`.
+    /// Reserves stock in a new hold. All lines are reserved or none, unless `allow_partial` is set.
     Reserve {
-        /// The new hold.
+        /// The id of the new hold.
         hold: HoldId,
-        /// What to hold; lines of the same row are merged before anything is checked.
+        /// The lines to reserve. Lines for the same row are merged before validation.
         lines: Vec<Line>,
-        /// How long the hold lasts, in milliseconds of cluster time; no end when absent.
+        /// The hold's time to live, in milliseconds of cluster time. `None` means that it never expires.
         ttl_ms: Option<u64>,
-        /// Take what there is of each line instead of refusing.
+        /// Whether to reserve as much of each line as is available instead of refusing the command.
         allow_partial: bool,
-        /// Whom it is for.
+        /// The caller's label for the hold's owner, such as a cart id.
         owner: Option<Owner>,
     },
-    /// Sells what a hold has reserved.
+    /// Sells stock that a hold has reserved.
     Confirm {
         /// The hold.
         hold: HoldId,
-        /// What to sell of it; everything that is still reserved when absent.
+        /// The lines to sell. `None` sells everything that is still reserved.
         lines: Option<Vec<Line>>,
-        /// When the hold has expired, take the stock again and sell it in one step.
+        /// Whether an expired hold should reserve its stock again and sell it in the same step.
         reacquire: bool,
     },
-    /// Gives back what a hold has reserved.
+    /// Makes stock that a hold has reserved available again.
     Release {
         /// The hold.
         hold: HoldId,
-        /// What to give back; everything that is still reserved when absent.
+        /// The lines to release. `None` releases everything that is still reserved.
         lines: Option<Vec<Line>>,
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
     },
-    /// Moves a hold's end to `ttl_ms` from now; never to an earlier time.
+    /// Moves a hold's deadline to `ttl_ms` from now. It never moves the deadline earlier.
     Extend {
         /// The hold.
         hold: HoldId,
-        /// Milliseconds of cluster time from now.
+        /// The new time to live, in milliseconds of cluster time from now.
         ttl_ms: u64,
     },
-    /// Corrects what is available, up or down.
+    /// Corrects a row's available quantity, up or down.
     Adjust {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// By how much; not 0.
+        /// The signed change, which must not be 0.
         delta: i64,
-        /// Why.
+        /// A free-text reason.
         reason: Reason,
-        /// What it belongs to.
+        /// A related external document.
         reference: Option<Reference>,
-        /// Refuse unless the row is at this version.
+        /// If set, the command is refused unless the row has this version.
         expected_version: Option<u64>,
     },
-    /// Sets on hand to what a stocktake saw.
+    /// Sets a row's on-hand quantity from a stock count.
     Count {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// What was physically there.
+        /// The number of units that were physically present.
         counted: u64,
-        /// When it was counted, and what the ledger said then; now when absent.
+        /// The ledger position at which the count was taken. `None` means now.
         as_of: Option<CountBasis>,
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// A related external document.
         reference: Option<Reference>,
-        /// The store's own id of this event.
+        /// The store's event id and time, which make the command idempotent.
         event: Option<Event>,
     },
-    /// A sale that has already happened in a store.
+    /// Records a sale that has already happened in a store.
     RecordSale {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// How many were sold.
+        /// The number of units sold.
         qty: Quantity,
-        /// Why, or where.
+        /// A free-text reason or location.
         reason: Option<Reason>,
-        /// What it belongs to, such as a receipt.
+        /// A related document, such as a receipt.
         reference: Option<Reference>,
-        /// The store's own id of this event.
+        /// The store's event id and time, which make the command idempotent.
         event: Option<Event>,
     },
-    /// Goods that have already arrived in a store.
+    /// Records goods that have already arrived in a store.
     Receive {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// How many arrived.
+        /// The number of units received.
         qty: Quantity,
-        /// From where.
+        /// The source of the goods.
         kind: ReceiptKind,
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
-        /// What it belongs to, such as a delivery note.
+        /// A related document, such as a delivery note.
         reference: Option<Reference>,
-        /// The store's own id of this event.
+        /// The store's event id and time, which make the command idempotent.
         event: Option<Event>,
     },
     /// Sends goods from one store to another.
     Transfer {
-        /// The new transfer.
+        /// The id of the new transfer.
         transfer: TransferId,
         /// The item.
         item: ItemId,
-        /// The store that gives.
+        /// The source store.
         from: StoreId,
-        /// The store that gets.
+        /// The destination store.
         to: StoreId,
-        /// How many.
+        /// The number of units to send.
         qty: Quantity,
-        /// Book the arrival in the same step.
+        /// Whether to book the arrival in the same step.
         at_once: bool,
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// A related external document.
         reference: Option<Reference>,
     },
-    /// Books the arrival of what was sent, or of a part of it.
+    /// Books the arrival of all or part of a transfer.
     ReceiveTransfer {
         /// The transfer.
         transfer: TransferId,
-        /// How many arrived; all that is still under way when absent.
+        /// The number of units that arrived. `None` means everything that is still in transit.
         qty: Option<Quantity>,
     },
-    /// Ends a transfer whose rest will never arrive: the rest becomes a shortfall.
+    /// Ends a transfer whose remaining units will never arrive, and books them as a shortfall.
     CloseTransfer {
         /// The transfer.
         transfer: TransferId,
-        /// Why it fell short.
+        /// The reason for the shortfall.
         reason: Reason,
     },
-    /// Takes back a transfer of which nothing has arrived: the goods return to the store that gave.
+    /// Cancels a transfer of which nothing has arrived. The goods return to the source store.
     CancelTransfer {
         /// The transfer.
         transfer: TransferId,
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
     },
-    /// Makes an order, or changes one. An order and its hold change in one step.
+    /// Creates or changes an order. An order and its hold change atomically.
     Order {
         /// The order.
         order: OrderId,
-        /// What to do.
+        /// The operation to perform.
         action: OrderAction,
     },
-    /// Changes what may be sold of a row.
+    /// Changes a row's safety stock or backorder limit.
     SetPolicy {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// Units that are never sold to holds; unchanged when absent.
+        /// The number of units that holds may not reserve. `None` leaves it unchanged.
         safety_stock: Option<u64>,
-        /// Units that may be sold before they are there; unchanged when absent.
+        /// The number of units that may be sold before they are in stock. `None` leaves it unchanged.
         backorder_limit: Option<u64>,
-        /// Refuse unless the row is at this version.
+        /// If set, the command is refused unless the row has this version.
         expected_version: Option<u64>,
     },
-    /// Stops new holds on a row, or takes away a retired row that is empty.
+    /// Retires a row, so that it accepts no new holds, and optionally removes it.
     RetireSku {
         /// The store.
         store: StoreId,
         /// The item.
         item: ItemId,
-        /// Take the row away; it must be retired already, or be empty now.
+        /// Whether to remove the row as well. The row must be empty.
         remove: bool,
     },
-    /// Makes a webhook subscription, changes its secret, or takes it away.
+    /// Creates a webhook subscription, rotates its secret, or deletes it.
     Subscription {
         /// The subscription.
         subscription: SubscriptionId,
-        /// What to do.
+        /// The operation to perform.
         action: SubscriptionAction,
     },
-    /// Keeps a dead letter, marks it to be tried again, or takes it away.
+    /// Stores, requeues or deletes a dead letter.
     DeadLetter {
-        /// The letter.
+        /// The dead letter.
         letter: DeadLetterId,
-        /// What to do.
+        /// The operation to perform.
         action: LetterAction,
     },
-    /// Changes limits and windows that decide outcomes.
+    /// Changes replicated settings: the limits and retention windows that affect outcomes.
     Configure {
-        /// The settings to change, applied together or not at all.
+        /// The changes, which are applied atomically.
         changes: Vec<ConfigChange>,
     },
-    /// Drops ledger records before `before`, on every member alike.
+    /// Deletes the ledger records before `before` on every member.
     TrimLedger {
         /// The oldest sequence to keep.
         before: Seq,
     },
-    /// Raises the version of the rules, once every member supports it.
+    /// Raises the model version. The leader proposes it once every member supports the new version.
     RaiseModelVersion {
         /// The new version.
         to: u32,
     },
-    /// Makes an API key, or takes one away.
+    /// Creates or revokes an API key.
     ApiKey {
-        /// The key's name, which is the actor of what is done with it.
+        /// The key's name, which is recorded as the actor of its requests.
         name: Actor,
-        /// What to do.
+        /// The operation to perform.
         action: ApiKeyAction,
     },
     /// A sale, receipt or count in the form that model version 3 adds. Build one with [`Fact::into_command`].
@@ -261,46 +262,46 @@ pub enum Command {
     },
 }
 
-/// What can be done to an order.
+/// An operation on an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OrderAction {
-    /// Makes it, and claims all its goods.
+    /// Creates the order and reserves all its lines.
     Place {
-        /// The new hold of its goods.
+        /// The id of the new hold that reserves the order's goods.
         hold: HoldId,
-        /// What is ordered; lines of the same row are merged before anything is checked.
+        /// The ordered lines. Lines for the same row are merged before validation.
         lines: Vec<Line>,
-        /// How long the buyer has to pay, in milliseconds of cluster time; no end when absent.
+        /// How long the buyer has to pay, in milliseconds of cluster time. `None` means that the order never expires.
         ttl_ms: Option<u64>,
-        /// Whom it is for.
+        /// The caller's label for the order's owner.
         owner: Option<Owner>,
-        /// What it belongs to, such as a customer.
+        /// An external reference, such as a customer number.
         reference: Option<Reference>,
     },
-    /// Gives it other lines, all or none of them. What it has reserved does not count against it.
+    /// Replaces all of the order's lines atomically. Stock that the order already reserves counts as available to it.
     ReplaceLines {
-        /// The new hold, which ends when the old one would have.
+        /// The id of the replacement hold, which inherits the old hold's deadline.
         hold: HoldId,
-        /// What is ordered instead.
+        /// The new lines.
         lines: Vec<Line>,
     },
-    /// Says how a payment of it went.
+    /// Reports the result of a payment attempt.
     Pay {
         /// The payment.
         payment: PaymentId,
-        /// How it went.
+        /// Whether the payment succeeded.
         outcome: PaymentOutcome,
-        /// How much it was.
+        /// The amount of the payment.
         amount: Option<Amount>,
-        /// When the order has expired, take the stock again and sell it in one step.
+        /// Whether an expired order should reserve its stock again and sell it in the same step.
         reacquire: bool,
     },
-    /// Takes it back before it is paid: the goods are free again.
+    /// Cancels an unpaid order and releases its goods.
     Cancel {
-        /// Why.
+        /// A free-text reason.
         reason: Option<Reason>,
     },
-    /// Says that a payment for which nothing could be sold was given back.
+    /// Records that a payment for which nothing could be sold has been refunded.
     Refund {
         /// The payment.
         payment: PaymentId,
@@ -311,17 +312,17 @@ pub enum OrderAction {
 /// it attaches a [`crate::CountLookup`] instead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct CountBasis {
-    /// The last movement that the counter could have seen.
+    /// The last movement that the count can have seen.
     pub seq: Seq,
-    /// On hand of the row right after that movement; none when the row did not exist then.
+    /// The row's on-hand quantity immediately after that movement, or `None` if the row did not exist then.
     pub on_hand: Option<i64>,
 }
 
-/// A store's own name for something that happened there, so that repeating it has one effect.
+/// A store's id and time for something that happened there. The id makes retries idempotent.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Event {
-    /// Unique within the store.
+    /// The event id, which is unique within the store.
     pub id: EventId,
-    /// When it happened, by the store's clock.
+    /// When the event occurred, by the store's clock.
     pub occurred_at: UtcMillis,
 }

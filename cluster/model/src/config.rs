@@ -1,4 +1,5 @@
-//! Limits and windows that decide outcomes. They are replicated state: no node has its own.
+//! The limits and retention windows that affect the outcome of commands. They are replicated state, so that every member uses the
+//! same values. Operators change them with the `Configure` command.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,44 +11,44 @@ const MIB: u64 = 1 << 20;
 /// A limit or window that [`crate::Command::Configure`] can change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Setting {
-    /// How long an idempotency key is remembered, in milliseconds of cluster time.
+    /// How long an idempotency key is retained, in milliseconds of cluster time.
     KeyWindowMs,
-    /// How many bytes the key table may take, at 64 bytes a key.
+    /// The maximum size of the idempotency key table in bytes, at 64 bytes per key.
     KeyTableCapBytes,
-    /// How long a store's event id is remembered, in milliseconds of cluster time.
+    /// How long a store's event id is retained, in milliseconds of cluster time.
     EventWindowMs,
-    /// How many bytes the table of events may take, at 64 bytes an event.
+    /// The maximum size of the event table in bytes, at 64 bytes per event.
     EventTableCapBytes,
-    /// How long an ended hold, transfer or order is remembered, in milliseconds of cluster time.
+    /// How long an ended hold, transfer or order is retained, in milliseconds of cluster time.
     EndedWindowMs,
-    /// How many holds at most each entry expires before its own commands.
+    /// The maximum number of holds that an entry expires before it runs its commands.
     ExpiriesPerEntry,
-    /// How many lines a hold may have.
+    /// The maximum number of lines in a hold.
     MaxHoldLines,
-    /// How long a hold may last, in milliseconds.
+    /// The maximum time to live of a hold, in milliseconds.
     MaxTtlMs,
-    /// How many payments an order may keep; one that succeeded is kept beyond that too.
+    /// The maximum number of payments that an order records. A successful payment is recorded even beyond the limit.
     MaxOrderPayments,
-    /// How many webhook subscriptions there may be.
+    /// The maximum number of webhook subscriptions.
     MaxSubscriptions,
-    /// How many dead letters there may be.
+    /// The maximum number of dead letters.
     MaxDeadLetters,
-    /// How many bytes all dead letters may take, at their length and 512 bytes each.
+    /// The maximum total size of all dead letters in bytes. Each counts as its body's length plus 512 bytes.
     DeadLetterCapBytes,
-    /// How many bytes a dead letter may have.
+    /// The maximum size of a dead letter's body, in bytes.
     MaxDeadLetterBytes,
 }
 
-/// One change of one setting.
+/// A new value for one setting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConfigChange {
-    /// What to change.
+    /// The setting to change.
     pub setting: Setting,
     /// Its new value.
     pub value: u64,
 }
 
-/// All settings, as they stand.
+/// The current values of all settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
     /// See [`Setting::KeyWindowMs`].
@@ -116,7 +117,7 @@ impl Setting {
         Self::MaxDeadLetterBytes,
     ];
 
-    /// The name that people use for it.
+    /// The setting's name in the API and the CLI.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -136,7 +137,7 @@ impl Setting {
         }
     }
 
-    /// The least and the greatest value that it takes.
+    /// The minimum and maximum allowed values, inclusive.
     #[must_use]
     pub const fn range(self) -> (u64, u64) {
         match self {

@@ -1,4 +1,4 @@
-//! What one step of the state machine takes and gives.
+//! The input and output of one step of the state machine. The replica stores each `Entry` in the Raft log and passes it to `apply`.
 
 use bincode::de::BorrowDecoder;
 use bincode::enc::Encoder;
@@ -11,16 +11,16 @@ use crate::{
     Seq, SubscriptionAction,
 };
 
-/// One committed log entry: a stamp of cluster time and the commands that travel together.
+/// One committed log entry: a cluster timestamp and a batch of commands.
 ///
-/// Each command is decided by itself, in order; an entry is not a transaction.
+/// An entry is not a transaction. Its commands are applied in order, and each succeeds or is refused independently.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// Cluster time when the leader proposed it.
+    /// The cluster time at which the leader proposed the entry.
     pub stamp: ClusterTime,
-    /// A new offset from cluster time to UTC in milliseconds, when the leader saw the old one off.
+    /// A new offset from cluster time to UTC in milliseconds. The leader sets it when the previous offset has drifted.
     pub utc_offset_ms: Option<i64>,
-    /// The commands, in the order in which they are decided.
+    /// The requests, in the order in which they are applied.
     pub requests: Vec<Request>,
 }
 
@@ -39,28 +39,28 @@ impl<'de, C> BorrowDecode<'de, C> for Entry {
     }
 }
 
-/// One command, who asked for it, and the key that makes repeating it safe.
+/// A command with its caller and its idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Request {
     /// The command.
     pub command: Command,
-    /// Set when the caller gave an `Idempotency-Key`.
+    /// Set if the caller sent an `Idempotency-Key` header.
     pub key: Option<Key>,
-    /// Who asked.
+    /// The caller that made the request.
     pub actor: Option<Actor>,
 }
 
-/// What a request takes at most beside its lines and its body, in bytes: two texts of 256 and some ids of 64.
+/// An upper bound on the bytes of a request without its lines and body: two 256-byte texts and a few 64-byte ids.
 const REQUEST_BYTES: usize = 1024;
 
-/// What a line takes at most, in bytes: two ids of 64, and what keeps them.
+/// An upper bound on the bytes of a line: two 64-byte ids and their overhead.
 pub(crate) const LINE_BYTES: usize = 256;
 
-/// What a subscription takes at most beside that, in bytes: its address, and what it is for.
+/// An upper bound on the additional bytes of a subscription: its URL and its description.
 const SUBSCRIPTION_BYTES: usize = 4096;
 
 impl Request {
-    /// About how many bytes of memory it takes, for those who keep many; encoded it takes no more.
+    /// Estimates the request's memory use in bytes, for callers that queue many. The encoded request is never larger.
     #[must_use]
     pub fn memory_bytes(&self) -> usize {
         let lines = |lines: &[Line]| lines.len() * LINE_BYTES;
@@ -85,14 +85,14 @@ impl Request {
     }
 }
 
-/// What an entry did.
+/// The result of applying an entry.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Applied {
     /// One reply for each command, in order.
     pub replies: Vec<Reply>,
-    /// Every movement and order event, in order; their sequence numbers are dense.
+    /// Every movement and order event, in order. Their sequence numbers have no gaps.
     pub records: Vec<Record>,
-    /// Set when the ledger is to be dropped before this sequence.
+    /// If set, the caller must delete the ledger records before this sequence.
     pub trim_before: Option<Seq>,
 }
 

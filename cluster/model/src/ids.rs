@@ -1,6 +1,7 @@
-//! Names of things, each checked once by its constructor; inside, a value is right by its type.
+//! Validated identifier and text types, used by every crate. A constructor validates its input, so a value of one of these types is
+//! always valid.
 //!
-//! Reading one from bytes or JSON checks it too. In bytes a UUID takes 16, without its prefix.
+//! Decoding from binary or JSON validates too. A UUID id is encoded in binary as 16 bytes, without its prefix.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -16,49 +17,49 @@ use uuid::Uuid;
 
 use crate::codec::{BorrowDecode, Encode};
 
-/// Why a text is not an id of the kind that was asked for.
+/// The error for a string that is not a valid id of the requested type.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum IdError {
     /// The text is empty or too long.
     #[error("{what} must have 1 to {max_bytes} bytes, got {got_bytes}")]
     Length {
-        /// What was being read, such as `storeId`.
+        /// The name of the field, such as `storeId`.
         what: &'static str,
-        /// The longest length that is accepted, in bytes.
+        /// The maximum length, in bytes.
         max_bytes: usize,
-        /// The length that was seen, in bytes.
+        /// The actual length, in bytes.
         got_bytes: usize,
     },
-    /// The text has a character that ids do not have.
+    /// The text contains a character that is not allowed.
     #[error("{what} must consist of {allowed}, got {found:?}")]
     Character {
-        /// What was being read.
+        /// The name of the field.
         what: &'static str,
-        /// What is accepted, in words.
+        /// A description of the allowed characters.
         allowed: &'static str,
-        /// The first character that is not accepted.
+        /// The first character that is not allowed.
         found: char,
     },
-    /// The text is not the prefix and a UUID, or the UUID is nil.
+    /// The text is not the prefix followed by a UUID, or the UUID is nil.
     #[error(
         "{what} must be {prefix:?} followed by a non-nil UUID, such as {prefix}0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5, got {got:?}"
     )]
     NotUuid {
-        /// What was being read.
+        /// The name of the field.
         what: &'static str,
         /// The prefix of this kind of id.
         prefix: &'static str,
-        /// The text that was seen, cut to 64 bytes.
+        /// The input, truncated to 64 characters.
         got: String,
     },
 }
 
-/// The longest id text, in bytes: a row's key and a stored refusal stay small.
+/// The maximum length of a text id in bytes. It keeps row keys and stored refusals small.
 pub(crate) const MAX_ID_BYTES: usize = 64;
-/// The longest free text, in bytes: every movement carries its reason for ever.
+/// The maximum length of free text in bytes. It is small because the ledger stores the reason of every movement.
 pub(crate) const MAX_TEXT_BYTES: usize = 256;
 
-/// What names a store or an item stands in a path, where these name another path (RFC 3986, section 5.2.4).
+/// Store and item ids appear in URL paths, where these two are dot segments that resolve to another path (RFC 3986, section 5.2.4).
 pub(crate) const DOT_SEGMENTS: [&str; 2] = [".", ".."];
 
 const ID_CHARACTERS: &str = "ASCII letters, digits and any of - _ . : ~ @ + = ,";
@@ -71,7 +72,8 @@ fn is_text_character(c: char) -> bool {
     !c.is_control()
 }
 
-/// What every text may have: most have nothing else, and need no closer look. The decoder comes by here twice for each line.
+/// The fast path of validation, which the decoder runs twice per line. Every type allows these bytes, and most ids contain no
+/// others.
 fn is_plain(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'-'
 }
@@ -98,7 +100,7 @@ fn check(
     }
 }
 
-/// Reads an id from its text, wherever the text lies.
+/// Parses an id from a borrowed or owned string.
 struct TextVisitor<T> {
     what: &'static str,
     id: PhantomData<T>,
@@ -123,17 +125,17 @@ macro_rules! text_id {
         pub struct $name(Arc<str>);
 
         impl $name {
-            /// Checks `text` and takes it over.
+            /// Validates and copies `text`.
             ///
             /// # Errors
-            /// When the text is empty, too long, or has a character that is not accepted.
+            /// If the text is empty, is too long, or contains a character that is not allowed.
             pub fn new(text: impl AsRef<str>) -> Result<Self, IdError> {
                 let text = text.as_ref();
                 check($what, text, $max, $allowed, $accepts)?;
                 Ok(Self(text.into()))
             }
 
-            /// The text itself.
+            /// The value as a string slice.
             #[must_use]
             pub fn as_str(&self) -> &str {
                 &self.0
@@ -206,39 +208,39 @@ macro_rules! text_id {
 }
 
 text_id!(
-    /// A store of the chain: 1 to 64 bytes.
+    /// The id of a store: 1 to 64 bytes.
     StoreId, "storeId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// An item that stores sell: 1 to 64 bytes.
+    /// The id of an item that stores sell: 1 to 64 bytes.
     ItemId, "itemId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// An id that a store gave to one of its events; unique within the store: 1 to 64 bytes.
+    /// The id that a store assigned to one of its events, unique within that store: 1 to 64 bytes.
     EventId, "eventId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// Who asked for a change: 1 to 64 bytes.
+    /// The caller that requested a change: 1 to 64 bytes.
     Actor, "actor", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// Whom a hold is for, in the caller's own words, such as a cart: 1 to 64 bytes.
+    /// The caller's label for the owner of a hold, such as a cart id: 1 to 64 bytes.
     Owner, "owner", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// The id that a payment's provider gave to it: 1 to 64 bytes.
+    /// The payment provider's id for a payment: 1 to 64 bytes.
     PaymentId, "paymentId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
 );
 text_id!(
-    /// Why stock was changed, for people: 1 to 256 bytes without control characters.
+    /// A human-readable reason for a change: 1 to 256 bytes without control characters.
     Reason, "reason", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 text_id!(
-    /// What something is, for people: 1 to 256 bytes without control characters.
+    /// A human-readable description: 1 to 256 bytes without control characters.
     Description, "description", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 text_id!(
-    /// A document outside Holdfast that a change belongs to, such as a delivery note: 1 to 256 bytes.
+    /// A reference to a document outside Holdfast, such as a delivery note: 1 to 256 bytes.
     Reference, "reference", MAX_TEXT_BYTES, "non-control characters", is_text_character
 );
 
@@ -249,10 +251,10 @@ macro_rules! uuid_id {
         pub struct $name(Uuid);
 
         impl $name {
-            /// What every id of this kind starts with.
+            /// The prefix of every id of this type.
             pub const PREFIX: &'static str = $prefix;
 
-            /// The id of a UUID.
+            /// Wraps a UUID.
             #[must_use]
             pub const fn from_uuid(uuid: Uuid) -> Self {
                 Self(uuid)
@@ -284,7 +286,7 @@ macro_rules! uuid_id {
                 text.strip_prefix($prefix)
                     .filter(|rest| rest.len() == uuid::fmt::Hyphenated::LENGTH)
                     .and_then(|rest| Uuid::parse_str(rest).ok())
-                    // In a command the nil UUID stands for an id that is still to be made.
+                    // In a command, the nil UUID is the placeholder for an id that the leader has yet to generate.
                     .filter(|uuid| !uuid.is_nil())
                     .map(Self)
                     .ok_or_else(|| IdError::NotUuid {
@@ -343,23 +345,23 @@ macro_rules! uuid_id {
 }
 
 uuid_id!(
-    /// A hold: `H-` and a UUID, made by the caller, or else by the leader before it proposes.
+    /// The id of a hold: `H-` followed by a UUID. The caller chooses it, or the leader generates it before proposing the command.
     HoldId, "holdId", "H-"
 );
 uuid_id!(
-    /// A transfer between two stores: `T-` and a UUID, made by the caller, or else by the leader.
+    /// The id of a transfer between two stores: `T-` followed by a UUID. The caller chooses it, or the leader generates it.
     TransferId, "transferId", "T-"
 );
 uuid_id!(
-    /// An order: `O-` and a UUID, made by the caller, or else by the leader.
+    /// The id of an order: `O-` followed by a UUID. The caller chooses it, or the leader generates it.
     OrderId, "orderId", "O-"
 );
 uuid_id!(
-    /// A webhook subscription: `W-` and a UUID, made by the caller, or else by the leader.
+    /// The id of a webhook subscription: `W-` followed by a UUID. The caller chooses it, or the leader generates it.
     SubscriptionId, "subscriptionId", "W-"
 );
 uuid_id!(
-    /// A dead letter: `D-` and a UUID, made by the caller, or else by the leader.
+    /// The id of a dead letter: `D-` followed by a UUID. The caller chooses it, or the leader generates it.
     DeadLetterId, "deadLetterId", "D-"
 );
 

@@ -1,4 +1,4 @@
-//! Idempotency keys: what the replicated table remembers of a caller's key and of what came with it.
+//! Idempotency keys, hashed to a fixed size. The node attaches one to a request, and `apply` looks it up in the dedup table.
 
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
@@ -6,17 +6,17 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 use crate::codec::{BorrowDecode, Encode};
 use crate::{Command, codec};
 
-/// An `Idempotency-Key` as the state knows it: a hash of its scope and text, and a fingerprint of the body.
+/// The replicated form of an `Idempotency-Key`: a hash of its scope and text, and a fingerprint of the request body.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Key {
-    /// Hash of route, caller and key text.
+    /// The hash of the route, the caller and the key's text.
     pub id: u128,
-    /// Hash of the command before any id was generated for it, so that a repeat has the same.
+    /// The hash of the command before any ids were generated for it, so that a retry has the same fingerprint.
     pub fingerprint: u64,
 }
 
 impl Key {
-    /// The key `text` as `caller` used it on `route`, with the fingerprint of what came with it.
+    /// Builds the key for `text`, scoped to `route` and `caller`. `fingerprint` identifies the request that carried it.
     #[must_use]
     pub fn new(route: &str, caller: Option<&str>, text: &str, fingerprint: u64) -> Self {
         let mut hash = Xxh3::new();
@@ -28,7 +28,7 @@ impl Key {
     }
 }
 
-/// The fingerprint of a command. Ids that would be generated must be given as nil, so that they do not count.
+/// The fingerprint of a command. Ids that the leader will generate must still be nil, so that they do not affect it.
 #[must_use]
 pub fn fingerprint(command: &Command) -> u64 {
     xxh3_64(&codec::encode(command))

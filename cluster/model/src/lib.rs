@@ -1,12 +1,13 @@
-//! The stock-and-hold state machine that every member of a Holdfast cluster agrees on.
+//! The replicated state machine of a Holdfast cluster: stock, holds, transfers and orders.
 //!
-//! State changes in one way: [`Inventory::apply`] takes an [`Entry`] and returns what happened. It has no
-//! clock, no randomness, no I/O, no floats and no configuration of its own node: whatever decides an outcome
-//! is in the state or in the entry, so that every member computes the same.
+//! The state changes only through [`Inventory::apply`], which takes a committed [`Entry`] and returns its results. It is
+//! deterministic: it uses no clock, randomness, I/O, floating point or node-local configuration. Everything that affects an outcome
+//! is in the state or in the entry, so every member computes the same result.
 //!
-//! A *refusal* is a value that every replica computes alike; an impossibility is a panic.
+//! A *refusal* is the rejection of a command. It is an ordinary value that every member computes identically. A broken internal
+//! invariant is a panic.
 
-// Floating point may differ between processors; whole numbers do not.
+// Floating-point results can differ between processors, which would make members diverge.
 #![deny(clippy::float_arithmetic)]
 
 mod api_key;

@@ -1,4 +1,5 @@
-//! Changes of stock, as the ledger tells them.
+//! Movements: the ledger records that describe changes to stock rows. `apply` emits them, and the ledger and the change feed
+//! deliver them to readers.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +9,8 @@ use crate::{
     TransferId, UtcMillis,
 };
 
-/// The number of a record of the ledger: dense from 1, the same on every member. 0 stands for "before the first".
+/// The sequence number of a ledger record. Numbers start at 1, have no gaps and are the same on every member. 0 means "before the
+/// first record".
 #[derive(
     Debug,
     Clone,
@@ -27,7 +29,7 @@ use crate::{
 pub struct Seq(pub u64);
 
 impl Seq {
-    /// The number after this one.
+    /// The next sequence number.
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
@@ -40,12 +42,12 @@ impl std::fmt::Display for Seq {
     }
 }
 
-/// What a movement did to its row.
+/// The effect of a movement on its row.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, BorrowDecode, Serialize, Deserialize,
 )]
 pub enum MovementKind {
-    /// A row came to be, with `qty` on hand.
+    /// The row was created with `qty` on hand.
     Created,
     /// `qty` went from available to reserved.
     Reserved,
@@ -53,9 +55,9 @@ pub enum MovementKind {
     Confirmed,
     /// `qty` went back from reserved to available.
     Released,
-    /// `qty` went back from reserved to available since the hold was over.
+    /// `qty` went back from reserved to available because the hold expired.
     Expired,
-    /// The hold of `qty` ends later; no balance changed.
+    /// The deadline of a hold on `qty` units was extended; no balance changed.
     Extended,
     /// `qty` was sold in a store.
     Sold,
@@ -70,9 +72,9 @@ pub enum MovementKind {
     TransferOut,
     /// `qty` arrived from another store, or came back from a cancelled transfer.
     TransferIn,
-    /// `qty` that was under way to this store will never arrive; no balance changed.
+    /// `qty` that was in transit to this store will never arrive; no balance changed.
     Shortfall,
-    /// What may be sold changed; no balance changed.
+    /// The safety stock or backorder limit changed; no balance changed.
     Policy,
     /// The row takes no new holds. On a row that is already retired, it means that the row was removed.
     Retired,
@@ -107,34 +109,34 @@ impl MovementKind {
     }
 }
 
-/// What may be sold of a row beyond, or short of, what is available.
+/// A row's sales policy, which makes its sellable quantity smaller or larger than its available quantity.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Policy {
-    /// Units that holds and transfers leave untouched.
+    /// The number of units that holds and transfers may not take.
     pub safety_stock: u64,
-    /// Units that holds may claim before they are there.
+    /// The number of units that holds may reserve before they are in stock.
     pub backorder_limit: u64,
 }
 
 impl Policy {
-    /// Whether no total passes the largest.
+    /// Whether both values are at most `MAX_TOTAL`.
     pub(crate) fn is_possible(self) -> bool {
         self.safety_stock <= MAX_TOTAL && self.backorder_limit <= MAX_TOTAL
     }
 }
 
-/// What made a movement happen.
+/// The cause of a movement.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum Cause {
-    /// A command on the row alone.
+    /// A command that concerns only the row.
     Row,
-    /// A hold; `expires_at` as it stands after the movement.
+    /// An operation on a hold.
     Hold {
         /// The hold.
         hold: HoldId,
-        /// When it ends, none when it does not.
+        /// The hold's deadline after the movement, or `None` if it never expires.
         expires_at: Option<ClusterTime>,
-        /// The order whose goods it holds.
+        /// The order that the hold belongs to, if any.
         order: Option<OrderId>,
     },
     /// A transfer.
@@ -142,12 +144,12 @@ pub enum Cause {
         /// The transfer.
         transfer: TransferId,
     },
-    /// An event that a store named.
+    /// A store event with an id.
     Event {
-        /// The store's id of it.
+        /// The store's id for the event.
         event: EventId,
     },
-    /// A change of policy, with the new one.
+    /// A policy change. It contains the new policy.
     Policy(Policy),
     /// A receipt, or a sale or count with a stated time, booked under model version 3 or later.
     Fact(FactCause),
@@ -181,43 +183,43 @@ impl FactCause {
     }
 }
 
-/// One immutable change of one stock row, with the balances after it.
+/// An immutable record of one change to one stock row, with the resulting balances.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Movement {
-    /// Its number.
+    /// The sequence number.
     pub seq: Seq,
-    /// When, in cluster time.
+    /// The commit time, in cluster time.
     pub at: ClusterTime,
-    /// When, for people.
+    /// The commit time in UTC.
     pub at_utc: UtcMillis,
-    /// What it did.
+    /// The effect on the row.
     pub kind: MovementKind,
     /// The store.
     pub store: StoreId,
     /// The item.
     pub item: ItemId,
-    /// How many; negative only where [`MovementKind`] says so.
+    /// The quantity. It is negative only where [`MovementKind`] allows it.
     pub qty: i64,
-    /// Available after it.
+    /// The row's available quantity after the movement.
     pub available: i64,
-    /// Reserved after it.
+    /// The row's reserved quantity after the movement.
     pub reserved: u64,
-    /// The row's change counter after it.
+    /// The row's version after the movement.
     pub version: u64,
-    /// The row's movement before this one, 0 when it is the first.
+    /// The sequence number of the row's previous movement, or 0 if this is the first.
     pub prev_seq: Seq,
-    /// What made it happen.
+    /// The cause of the movement.
     pub cause: Cause,
-    /// Who asked.
+    /// The caller that made the request.
     pub actor: Option<Actor>,
-    /// Why.
+    /// A free-text reason.
     pub reason: Option<Reason>,
-    /// What it belongs to.
+    /// A related external document.
     pub reference: Option<Reference>,
 }
 
 impl Movement {
-    /// On hand after it.
+    /// The row's on-hand quantity after the movement.
     #[must_use]
     pub const fn on_hand(&self) -> i64 {
         self.available.saturating_add_unsigned(self.reserved)

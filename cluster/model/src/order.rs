@@ -1,4 +1,4 @@
-//! Orders and their payments, in the words that commands, events and views share.
+//! The order and payment types that commands, ledger events and views share.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,16 +8,16 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{MAX_TOTAL, PaymentId};
 
-/// Where an order stands.
+/// The status of an order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum OrderStatus {
-    /// Its hold reserves the goods; the buyer may pay.
+    /// The order awaits payment, and its hold reserves the goods.
     Placed,
     /// A payment was accepted, and the goods are sold.
     Paid,
-    /// It was taken back before it was paid.
+    /// The order was cancelled before it was paid.
     Cancelled,
-    /// Its hold was over before it was paid.
+    /// The order's hold expired before the order was paid.
     Expired,
 }
 
@@ -26,40 +26,40 @@ impl OrderStatus {
     pub const ALL: [Self; 4] = [Self::Placed, Self::Paid, Self::Cancelled, Self::Expired];
 }
 
-/// How a payment went, as its provider says.
+/// The result of a payment attempt, as reported by the payment provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum PaymentOutcome {
-    /// The money came in.
+    /// The payment succeeded.
     Succeeded,
-    /// It did not; the buyer may try again.
+    /// The payment failed. The buyer may try again.
     Failed,
 }
 
-/// What became of a payment.
+/// The state of a recorded payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum PaymentState {
-    /// The money did not come in.
+    /// The payment failed.
     Failed,
-    /// The goods were sold for it.
+    /// The payment succeeded, and the goods were sold.
     Accepted,
-    /// The money came in, and there was nothing to sell for it: it is owed to the buyer.
+    /// The payment succeeded but nothing could be sold for it, so the buyer must be refunded.
     RefundDue,
-    /// What was owed was given back.
+    /// The buyer has been refunded.
     Refunded,
 }
 
 /// A payment of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Payment {
-    /// The provider's id of it.
+    /// The payment provider's id for the payment.
     pub id: PaymentId,
-    /// What became of it.
+    /// The payment's state.
     pub state: PaymentState,
-    /// How much it was, where that was said. It decides nothing.
+    /// The amount, if it was reported. It does not affect whether the payment is accepted.
     pub amount: Option<Amount>,
 }
 
-/// An amount of money, as the payment's provider tells it.
+/// An amount of money, as reported by the payment provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "(u64, Currency)", into = "(u64, Currency)")]
 pub struct Amount {
@@ -67,16 +67,16 @@ pub struct Amount {
     currency: Currency,
 }
 
-/// An amount above [`MAX_TOTAL`] minor units.
+/// The error for an amount above [`MAX_TOTAL`] minor units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("an amount must be 0 to 9007199254740991 minor units, got {0}")]
 pub struct AmountError(pub u64);
 
 impl Amount {
-    /// So many of a currency's minor units, such as cents.
+    /// Creates an amount from a number of minor units, such as cents.
     ///
     /// # Errors
-    /// When there are more than [`MAX_TOTAL`].
+    /// If `minor_units` exceeds [`MAX_TOTAL`].
     pub const fn new(minor_units: u64, currency: Currency) -> Result<Self, AmountError> {
         if minor_units > MAX_TOTAL {
             Err(AmountError(minor_units))
@@ -85,7 +85,7 @@ impl Amount {
         }
     }
 
-    /// How many of the currency's minor units.
+    /// The amount in the currency's minor units.
     #[must_use]
     pub const fn minor_units(self) -> u64 {
         self.minor_units
@@ -111,20 +111,20 @@ impl From<Amount> for (u64, Currency) {
     }
 }
 
-/// A currency by its code of three capital letters (ISO 4217).
+/// A currency code of three capital letters (ISO 4217).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Currency([u8; 3]);
 
-/// A text that is no currency's code.
+/// The error for a string that is not a valid currency code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("a currency must be three capital letters, such as EUR")]
 pub struct CurrencyError;
 
 impl Currency {
-    /// The code.
+    /// The three-letter code.
     ///
     /// # Panics
-    /// Never: its constructor takes capital letters alone.
+    /// Never, because the constructor accepts only ASCII capital letters.
     #[must_use]
     pub fn as_str(&self) -> &str {
         str::from_utf8(&self.0).expect("three capital letters")

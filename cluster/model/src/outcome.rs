@@ -1,4 +1,4 @@
-//! What a command is answered with.
+//! The replies that `apply` returns, one per command. The API layer turns them into responses.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,48 +7,48 @@ use crate::{
     Actor, Config, DeadLetterId, HoldView, OrderView, Refusal, RowView, Seq, SubscriptionId, TransferView,
 };
 
-/// What a command that was not refused did, as it stood right after it.
+/// The result of a successful command. Views show the state immediately after the command.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum Outcome {
-    /// Time passed.
+    /// The clock advanced.
     Ticked,
-    /// A row was changed; the row after it.
+    /// A row was created or changed.
     Row(RowView),
-    /// A row was taken away; the row as it was.
+    /// A row was removed. The view shows its final state.
     Removed(RowView),
-    /// A hold was made or changed; the hold after it.
+    /// A hold was created or changed.
     Hold(HoldView),
-    /// A transfer was made or changed; the transfer after it.
+    /// A transfer was created or changed.
     Transfer(TransferView),
-    /// An order was made or changed; the order after it.
+    /// An order was created or changed.
     Order(OrderView),
-    /// A subscription was made, or its secret changed.
+    /// A subscription was created, or its secret was rotated.
     Subscribed(SubscriptionId),
-    /// A subscription was taken away.
+    /// A subscription was deleted.
     Unsubscribed(SubscriptionId),
-    /// A dead letter was kept, or is to be tried again.
+    /// A dead letter was stored or requeued.
     DeadLetter(DeadLetterId),
-    /// A dead letter was taken away.
+    /// A dead letter was deleted.
     DeadLetterRemoved(DeadLetterId),
-    /// Settings after the change.
+    /// The settings after the change.
     Configured(Config),
-    /// The ledger starts here.
+    /// The ledger now starts at this sequence.
     Trimmed(Seq),
-    /// The version of the rules in force.
+    /// The model version now in force.
     ModelVersion(u32),
-    /// An API key was made.
+    /// An API key was created.
     ApiKeyCreated(Actor),
-    /// An API key was taken away.
+    /// An API key was revoked.
     ApiKeyRevoked(Actor),
 }
 
-/// The answer to one command.
+/// The reply to one command.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Reply {
-    /// What it did, or why it did nothing.
+    /// The command's outcome, or the reason it was refused.
     pub result: Result<Outcome, Refusal>,
-    /// The last record of the ledger that the command made; for a repeat, that the first one made. 0 when it made none.
+    /// The last ledger record that the command wrote, or 0 if it wrote none. A retry gets the value of the original command.
     pub seq: Seq,
-    /// The command was a repeat: nothing changed now.
+    /// Whether the command was a retry of an earlier one, and so changed nothing.
     pub replayed: bool,
 }

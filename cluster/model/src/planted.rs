@@ -1,49 +1,49 @@
-//! Bugs that are planted to prove that the simulator finds them. None of this is in a build without the feature
-//! `planted-bugs`, which nothing but the simulator's own test asks for.
+//! Deliberate bugs that prove that the simulator can find them. This module is compiled only with the `planted-bugs` feature, which
+//! only the simulator's own test enables.
 
 use std::cell::Cell;
 
 /// A planted bug.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bug {
-    /// The log acknowledges a batch, and syncs it before the next one.
+    /// The log acknowledges a batch before its fsync, which it delays until the next batch.
     AcknowledgedBeforeSync,
-    /// A key that came before is decided again.
+    /// A request with a known idempotency key is applied again.
     DuplicateKeyApplied,
-    /// A hold that is due is sold.
+    /// An overdue hold is confirmed.
     ConfirmedAfterExpiry,
-    /// A read takes what its member has applied for up to date.
+    /// A linearizable read skips the read index and trusts the member's own applied state.
     ReadWithoutIndex,
     /// The last line of a hold is lost.
     LostLine,
-    /// Stock that is held by nobody any more is refused.
+    /// A reservation is refused for stock that only overdue holds reserve.
     RefusedForAHoldThatIsOver,
-    /// A sequence is left out now and then.
+    /// A sequence number is occasionally skipped.
     SkippedSequence,
-    /// Damage at the end of the log is cut as if it were torn.
+    /// Corruption at the end of the log is truncated as if it were a torn write.
     DamageTakenForTorn,
-    /// The log is cut up to the newest snapshot.
+    /// Log compaction purges up to the newest snapshot instead of the older one.
     PurgedBeyondOlderSnapshot,
-    /// Only the first vote is written.
+    /// Only the first vote is persisted.
     VoteNotDurable,
-    /// A snapshot comes back without the table of keys.
+    /// Restoring a snapshot loses the idempotency key table.
     SnapshotForgetsKeys,
-    /// The feed gives what is in the log and not committed.
+    /// The change feed delivers entries that are not committed.
     FeedBeyondCommitted,
-    /// Time is what the member's wall clock says.
+    /// `apply` uses the member's wall clock instead of the entry's timestamp.
     WallClockInApply,
-    /// A leader reckons the time of an entry from its wall clock.
+    /// The leader derives an entry's timestamp from its wall clock.
     WallClockInStamp,
-    /// A leader that was restarted leads on in its old term.
+    /// A restarted leader resumes leadership in its old term.
     LeaderRestored,
-    /// A member that was restarted votes at once, though a leader may still count on it.
+    /// A restarted member votes immediately, although a leader's lease may still depend on it.
     LeaseForgotten,
     /// A sale that occurred before the latest count is subtracted from that count.
     LateSaleSubtractedAfterCount,
 }
 
 impl Bug {
-    /// All of them.
+    /// Every planted bug.
     pub const ALL: [Self; 17] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
@@ -69,12 +69,12 @@ thread_local! {
     static PLANTED: Cell<Option<Bug>> = const { Cell::new(None) };
 }
 
-/// Plants a bug in all that this thread runs from now on, in place of the one before.
+/// Activates `bug` on the current thread, replacing any earlier one.
 pub fn plant(bug: Option<Bug>) {
     PLANTED.set(bug);
 }
 
-/// Whether a bug is planted.
+/// Whether `bug` is active on the current thread.
 #[must_use]
 pub fn is(bug: Bug) -> bool {
     PLANTED.get() == Some(bug)

@@ -1,4 +1,4 @@
-//! How many of something: whole units, grams or millilitres.
+//! Validated stock quantities, used in commands and API requests. The unit depends on the item: pieces, grams or millilitres.
 
 use std::fmt;
 
@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 
-/// No quantity and no total passes this, so that every JSON reader can hold it: 2^53 − 1 (RFC 8259, section 6).
+/// The maximum of any quantity or total: 2^53 − 1, the largest integer that every JSON parser reads exactly (RFC 8259, section 6).
 pub const MAX_TOTAL: u64 = (1 << 53) - 1;
 
-/// A quantity that is outside 1 to [`MAX_TOTAL`].
+/// The error for a quantity outside the range 1 to [`MAX_TOTAL`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a quantity must be a whole number from 1 to 9007199254740991, got {0}")]
 pub struct QuantityError(pub u64);
@@ -22,10 +22,10 @@ pub struct QuantityError(pub u64);
 pub struct Quantity(u64);
 
 impl Quantity {
-    /// Checks `units`.
+    /// Validates `units`.
     ///
     /// # Errors
-    /// When it is 0 or above [`MAX_TOTAL`].
+    /// If `units` is 0 or above [`MAX_TOTAL`].
     pub const fn new(units: u64) -> Result<Self, QuantityError> {
         if units == 0 || units > MAX_TOTAL { Err(QuantityError(units)) } else { Ok(Self(units)) }
     }

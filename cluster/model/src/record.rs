@@ -1,4 +1,5 @@
-//! What the ledger holds: movements of stock, and what happened to orders, numbered together.
+//! The ledger's records: stock movements and order events, which share one sequence. `apply` emits them, and the replica stores
+//! them.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,24 +9,24 @@ use crate::{
     Seq, StoreId, UtcMillis,
 };
 
-/// What happened to an order.
+/// The type of an order event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum OrderEventKind {
-    /// It came to be, and its hold with it.
+    /// The order and its hold were created.
     Placed,
-    /// It has other lines, and another hold for them.
+    /// The order's lines were replaced, and a new hold reserves them.
     LinesReplaced,
     /// A payment was accepted, and the goods are sold.
     Paid,
-    /// A payment failed; the order stays as it is.
+    /// A payment failed. The order's status did not change.
     PaymentFailed,
-    /// It was taken back.
+    /// The order was cancelled.
     Cancelled,
-    /// Its hold was over before it was paid.
+    /// The order's hold expired before the order was paid.
     Expired,
-    /// A payment came in for which there was nothing to sell.
+    /// A payment succeeded but nothing could be sold for it, so the buyer must be refunded.
     RefundDue,
-    /// Such a payment was given back.
+    /// A refund that was due has been paid.
     Refunded,
 }
 
@@ -43,32 +44,32 @@ impl OrderEventKind {
     ];
 }
 
-/// One immutable change of one order. It comes right after the movements that the same change made.
+/// An immutable record of one change to one order. It directly follows the movements that the same change caused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderEvent {
-    /// Its number.
+    /// The sequence number.
     pub seq: Seq,
-    /// When, in cluster time.
+    /// The commit time, in cluster time.
     pub at: ClusterTime,
-    /// When, for people.
+    /// The commit time in UTC.
     pub at_utc: UtcMillis,
-    /// What happened.
+    /// The type of the event.
     pub kind: OrderEventKind,
     /// The order.
     pub order: OrderId,
-    /// Where it stands after it.
+    /// The order's status after the event.
     pub status: OrderStatus,
-    /// The hold that it has after it.
+    /// The order's hold after the event.
     pub hold: HoldId,
-    /// The payment, where one is concerned.
+    /// The payment, if the event concerns one.
     pub payment: Option<PaymentId>,
-    /// How much the payment was, where that was said.
+    /// The payment's amount, if it was reported.
     pub amount: Option<Amount>,
-    /// Who asked.
+    /// The caller that made the request.
     pub actor: Option<Actor>,
-    /// Why.
+    /// A free-text reason.
     pub reason: Option<Reason>,
-    /// What the order belongs to, told when it is placed.
+    /// The order's external reference. Only the `Placed` event carries it.
     pub reference: Option<Reference>,
 }
 
@@ -82,7 +83,7 @@ pub enum Record {
 }
 
 impl Record {
-    /// Its number.
+    /// The record's sequence number.
     #[must_use]
     pub const fn seq(&self) -> Seq {
         match self {
@@ -91,7 +92,7 @@ impl Record {
         }
     }
 
-    /// When, in cluster time.
+    /// The commit time, in cluster time.
     #[must_use]
     pub const fn at(&self) -> ClusterTime {
         match self {
@@ -100,7 +101,7 @@ impl Record {
         }
     }
 
-    /// When it was committed, in UTC.
+    /// The commit time in UTC.
     #[must_use]
     pub const fn at_utc(&self) -> UtcMillis {
         match self {
@@ -109,7 +110,7 @@ impl Record {
         }
     }
 
-    /// The store whose stock it changed; none for a change of an order, which may be over several.
+    /// The store of a movement. `None` for an order event, because an order can span several stores.
     #[must_use]
     pub const fn store(&self) -> Option<&StoreId> {
         match self {
@@ -118,7 +119,7 @@ impl Record {
         }
     }
 
-    /// The item whose stock it changed; none for a change of an order.
+    /// The item of a movement. `None` for an order event.
     #[must_use]
     pub const fn item(&self) -> Option<&ItemId> {
         match self {
@@ -127,7 +128,7 @@ impl Record {
         }
     }
 
-    /// The movement, when it is one.
+    /// The movement, or `None` for an order event.
     #[must_use]
     pub const fn movement(&self) -> Option<&Movement> {
         match self {
@@ -136,7 +137,7 @@ impl Record {
         }
     }
 
-    /// The movement, when it is one.
+    /// Converts the record into its movement, or `None` for an order event.
     #[must_use]
     pub fn into_movement(self) -> Option<Movement> {
         match self {

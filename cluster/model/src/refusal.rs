@@ -1,4 +1,5 @@
-//! Every deterministic "no". A refusal is a value: all members compute the same one.
+//! The reasons for which `apply` rejects a command. Refusals are deterministic, so every member computes the same one. The API
+//! layer maps them to error responses.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,108 +8,109 @@ use crate::{
     Setting, SubscriptionId, TransferId, TransferStatus,
 };
 
-/// A line that cannot be had, and what there is of it.
+/// A line that requests more than is available to it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShortLine {
     /// The row.
     pub row: RowKey,
-    /// How many were asked for.
+    /// The requested quantity.
     pub requested: u64,
-    /// How many could be had: what is sellable for a hold, what is reserved for a part of one.
+    /// The quantity that was available: the sellable quantity for a reservation, or the reserved quantity for a partial confirm or
+    /// release.
     pub available: i64,
 }
 
-/// Why a command changed nothing.
+/// The reason a command was rejected. A refused command has no effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refusal {
-    /// No such rows; names every one.
+    /// One or more rows do not exist.
     UnknownItem {
         /// The rows that do not exist.
         rows: Vec<RowKey>,
-        /// How many more rows; only a stored refusal leaves any out.
+        /// The number of further rows that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
         omitted: u32,
     },
-    /// The rows take no new holds; names every one.
+    /// One or more rows are retired and accept no new holds.
     ItemRetired {
         /// The rows that are retired.
         rows: Vec<RowKey>,
-        /// How many more rows; only a stored refusal leaves any out.
+        /// The number of further rows that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
         omitted: u32,
     },
-    /// The row exists already.
+    /// The row already exists.
     SkuExists {
         /// The row.
         row: RowKey,
-        /// Its change counter.
+        /// The row's current version.
         current_version: u64,
     },
-    /// Not enough; names every short line.
+    /// There is not enough stock for one or more lines.
     InsufficientStock {
-        /// Every line that is short.
+        /// The lines that lack stock.
         lines: Vec<ShortLine>,
-        /// How many more lines were short; only a stored refusal leaves any out.
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
         omitted: u32,
     },
-    /// No such hold, or it ended too long ago to be remembered.
+    /// The hold does not exist, or it ended and its retention window has passed.
     UnknownHold {
         /// The hold.
         hold: HoldId,
     },
-    /// The hold id was used for something else.
+    /// The hold id is already used by a different request.
     HoldExists {
         /// The hold.
         hold: HoldId,
-        /// The state that it is in.
+        /// The existing hold's status.
         state: HoldStatus,
     },
-    /// The hold is over.
+    /// The hold has expired.
     HoldExpired {
         /// The hold.
         hold: HoldId,
     },
-    /// The hold was given back.
+    /// The hold has been released.
     HoldReleased {
         /// The hold.
         hold: HoldId,
     },
-    /// The hold was sold.
+    /// The hold has been confirmed.
     HoldConfirmed {
         /// The hold.
         hold: HoldId,
     },
-    /// More than the hold still has reserved; names every such line.
+    /// One or more lines request more than the hold still reserves.
     ExceedsHold {
         /// The hold.
         hold: HoldId,
-        /// Every line that asks too much; `available` is what is reserved.
+        /// The lines that request too much. Their `available` is the quantity that is still reserved.
         lines: Vec<ShortLine>,
-        /// How many more lines; only a stored refusal leaves any out.
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
         omitted: u32,
     },
-    /// The hold is an order's, and ends with it alone.
+    /// The hold belongs to an order, so it can be confirmed or released only through that order.
     HoldOfOrder {
         /// The hold.
         hold: HoldId,
         /// The order.
         order: OrderId,
     },
-    /// No such order, or it ended too long ago to be remembered.
+    /// The order does not exist, or it ended and its retention window has passed.
     UnknownOrder {
         /// The order.
         order: OrderId,
     },
-    /// The order id was used for something else.
+    /// The order id is already used by a different request.
     OrderExists {
         /// The order.
         order: OrderId,
-        /// The state that it is in.
+        /// The existing order's status.
         state: OrderStatus,
     },
-    /// The order is past that.
+    /// The order's status does not allow the action.
     OrderConflict {
         /// The order.
         order: OrderId,
-        /// The state that it is in.
+        /// The order's current status.
         state: OrderStatus,
     },
     /// The order has no such payment.
@@ -118,54 +120,54 @@ pub enum Refusal {
         /// The payment.
         payment: PaymentId,
     },
-    /// The payment came before with another amount, or it succeeded and is now said to have failed.
+    /// The payment was already reported with a different amount, or it succeeded and is now reported as failed.
     PaymentExists {
         /// The payment.
         payment: PaymentId,
-        /// What became of it.
+        /// The payment's current state.
         state: PaymentState,
     },
-    /// Nothing is owed for the payment.
+    /// No refund is due for the payment.
     RefundNotDue {
         /// The payment.
         payment: PaymentId,
-        /// What became of it.
+        /// The payment's current state.
         state: PaymentState,
     },
-    /// The order keeps as many payments as it may, and one more that failed has no place.
+    /// The order has reached its payment limit and cannot record another failed payment.
     TooManyPayments {
         /// The limit.
         limit: u64,
     },
-    /// A hold with no lines, or a part with none.
+    /// The command has an empty list of lines.
     NoLines,
-    /// More lines than the limit allows.
+    /// The command has more lines than the limit allows.
     TooManyLines {
-        /// The lines that came, after merging.
+        /// The number of lines after merging.
         got: u64,
         /// The limit.
         limit: u64,
     },
-    /// A time to live outside 1 ms to the limit.
+    /// The time to live is 0 or exceeds the limit.
     TtlOutOfRange {
         /// The limit in milliseconds.
         max_ms: u64,
     },
-    /// A total would pass 2^53 − 1, or a quantity is out of range.
+    /// A total would exceed 2^53 − 1, or a quantity is out of range.
     QuantityOutOfRange {
-        /// The row, where one is concerned.
+        /// The affected row, if any.
         row: Option<RowKey>,
     },
-    /// The correction would take available below zero.
+    /// The adjustment would make the available quantity negative.
     BelowZero {
-        /// What is available.
+        /// The available quantity.
         available: i64,
-        /// The correction that was asked for.
+        /// The requested adjustment.
         delta: i64,
     },
-    /// The row has changed since the caller saw it.
+    /// The row's version differs from the one that the caller expected.
     VersionConflict {
-        /// The row's change counter now.
+        /// The row's current version.
         current_version: u64,
     },
     /// A count is older than the part of its row's history that can be read: the ledger is trimmed, or the look-up would pass
@@ -174,147 +176,148 @@ pub enum Refusal {
         /// The oldest sequence that can be read.
         oldest: Seq,
     },
-    /// A sequence that has not happened yet.
+    /// The command refers to a sequence number that has not been committed yet.
     SeqAhead {
-        /// The last sequence.
+        /// The last committed sequence number.
         last: Seq,
     },
-    /// No such transfer, or it ended too long ago to be remembered.
+    /// The transfer does not exist, or it ended and its retention window has passed.
     UnknownTransfer {
         /// The transfer.
         transfer: TransferId,
     },
-    /// The transfer id was used for something else.
+    /// The transfer id is already used by a different request.
     TransferExists {
         /// The transfer.
         transfer: TransferId,
-        /// The state that it is in.
+        /// The existing transfer's status.
         state: TransferStatus,
     },
-    /// More than is still under way.
+    /// The received quantity exceeds what is still in transit.
     OverReceipt {
         /// The transfer.
         transfer: TransferId,
-        /// What is still under way.
+        /// The quantity that is still in transit.
         remaining: u64,
     },
-    /// The transfer has ended, or part of it has arrived, and the action is not possible any more.
+    /// The action is no longer possible, because the transfer has ended or part of it has arrived.
     TransferConflict {
         /// The transfer.
         transfer: TransferId,
-        /// The state that it is in.
+        /// The transfer's current status.
         state: TransferStatus,
-        /// What has arrived.
+        /// The quantity that has arrived.
         received: u64,
     },
-    /// A transfer from a store to itself.
+    /// The transfer's source and destination are the same store.
     SameStore,
-    /// The row still has stock, holds, or goods under way.
+    /// The row cannot be removed, because it still has stock, holds or goods in transit.
     NotEmpty {
         /// The row.
         row: RowKey,
-        /// Its on hand.
+        /// The row's on-hand quantity.
         on_hand: i64,
-        /// What is reserved of it.
+        /// The row's reserved quantity.
         reserved: u64,
-        /// What is under way to or from it.
+        /// The quantity in transit to or from the row.
         in_transit: u64,
     },
-    /// A part of a hold or transfer without an idempotency key: repeating it would count twice.
+    /// A partial confirm, release or transfer receipt has no idempotency key. Without one, a retry would be applied twice.
     KeyRequired,
-    /// The key came before with another body.
+    /// The idempotency key was already used with a different request body.
     KeyReused,
-    /// The key table has reached its cap.
+    /// The idempotency key table has reached its size limit.
     KeyTableFull {
-        /// The cap in bytes.
+        /// The limit in bytes.
         cap_bytes: u64,
     },
-    /// The store used this event id for something else.
+    /// The store has already used this event id for a different event.
     EventExists,
-    /// The event happened before the window in which repeats are known.
+    /// The event is older than the deduplication window, so a retry of it could not be detected.
     EventTooOld {
         /// The window in milliseconds.
         window_ms: u64,
     },
-    /// The table of events has reached its cap.
+    /// The event table has reached its size limit.
     EventTableFull {
-        /// The cap in bytes.
+        /// The limit in bytes.
         cap_bytes: u64,
     },
-    /// No such subscription.
+    /// The subscription does not exist.
     UnknownSubscription {
         /// The subscription.
         subscription: SubscriptionId,
     },
-    /// The subscription id was used for something else.
+    /// The subscription id is already used by a different subscription.
     SubscriptionExists {
         /// The subscription.
         subscription: SubscriptionId,
     },
-    /// There are as many subscriptions as there may be.
+    /// The number of subscriptions has reached its limit.
     SubscriptionsFull {
         /// The limit.
         limit: u64,
     },
-    /// No such dead letter.
+    /// The dead letter does not exist.
     UnknownDeadLetter {
-        /// The letter.
+        /// The dead letter.
         letter: DeadLetterId,
     },
-    /// The letter's id was used for something else.
+    /// The id is already used by a different dead letter.
     DeadLetterExists {
-        /// The letter.
+        /// The dead letter.
         letter: DeadLetterId,
     },
-    /// The letter is longer than one may be.
+    /// The dead letter's body exceeds the size limit.
     DeadLetterTooLarge {
         /// The limit in bytes.
         limit_bytes: u64,
     },
-    /// There are as many dead letters as there may be, or they take as much room.
+    /// The dead letters have reached their limit in number or in total size.
     DeadLettersFull {
-        /// How many there may be.
+        /// The maximum number of dead letters.
         limit: u64,
-        /// How many bytes they may take.
+        /// The maximum total size in bytes.
         cap_bytes: u64,
     },
-    /// A setting outside its range.
+    /// A setting's new value is outside its allowed range.
     SettingOutOfRange {
         /// The setting.
         setting: Setting,
-        /// The least value.
+        /// The minimum value.
         min: u64,
-        /// The greatest value.
+        /// The maximum value.
         max: u64,
     },
-    /// This release, or the cluster, does not know that version of the rules, or it is not a raise.
+    /// The command needs a newer model version than the one in force, or it tries to set a version that is lower than the current
+    /// one or that this release does not support.
     ModelVersion {
         /// The version in force.
         current: u32,
-        /// The highest version that this release knows.
+        /// The highest version that this release supports.
         supported: u32,
     },
-    /// No such API key.
+    /// The API key does not exist.
     UnknownApiKey {
-        /// Its name.
+        /// The requested name.
         name: Actor,
     },
-    /// The name or the secret is another API key's.
+    /// Another API key already has this name or this secret.
     ApiKeyExists {
-        /// The name that was asked for.
+        /// The requested name.
         name: Actor,
     },
-    /// There are as many API keys as there may be.
+    /// The number of API keys has reached its limit.
     ApiKeysFull {
         /// The limit.
         limit: u64,
     },
-    /// An API key for more stores than can be named.
+    /// The API key lists more stores than the limit allows.
     TooManyStores {
         /// The limit.
         limit: u64,
     },
-    /// The look-up attached to a count is missing or outdated. It changes nothing and is never remembered. The leader looks the
-    /// count up again, so a client never receives it.
+    /// The look-up attached to a count is missing or outdated. This refusal is never stored in the dedup table. The leader repeats
+    /// the look-up, so a client never receives it.
     StaleLookup,
 }

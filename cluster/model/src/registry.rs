@@ -1,4 +1,5 @@
-//! What is kept for the stores beside their stock: webhook subscriptions with their secrets, and dead letters.
+//! Types for the replicated data that the sync service keeps for stores: webhook subscriptions with their secrets, and dead letters
+//! (messages that could not be delivered or processed).
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,30 +10,30 @@ use serde::ser::{Serialize, Serializer};
 
 use crate::{ClusterTime, DeadLetterId, Description, Reason, StoreId, SubscriptionId, UtcMillis};
 
-/// The longest URL of a webhook, in bytes.
+/// The maximum length of a webhook URL, in bytes.
 pub(crate) const MAX_URL_BYTES: usize = 2048;
 
-/// What every secret starts with (Standard Webhooks).
+/// The prefix of every secret, as the Standard Webhooks specification defines it.
 pub(crate) const SECRET_PREFIX: &str = "whsec_";
 
-/// The lengths of the base64 of 24 to 64 bytes, which Standard Webhooks asks for.
+/// The allowed lengths of a secret's base64 part. Standard Webhooks requires 24 to 64 bytes.
 pub(crate) const SECRET_LENGTHS: std::ops::RangeInclusive<usize> = 32..=88;
 
-/// Why a text is no URL of a webhook.
+/// The error for a string that is not a valid webhook URL.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("url must start with http:// or https:// and a host, and be at most 2048 bytes of printable ASCII")]
 pub struct UrlError;
 
-/// Why a text is no secret. It does not say which text.
+/// The error for a string that is not a valid secret. It omits the string, so that secrets do not leak into logs.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("secret must be whsec_ followed by the base64 encoding of 24 to 64 bytes")]
 pub struct SecretError;
 
-/// Where a webhook is sent: `http://` or `https://`, a host, and what follows.
+/// The destination of a webhook: an `http://` or `https://` URL with a host.
 #[derive(Clone, PartialEq, Eq)]
 pub struct WebhookUrl(Arc<str>);
 
-/// A secret that webhooks are signed with. Nothing prints it by accident.
+/// A webhook signing secret. Its `Debug` output is redacted, and it does not implement `Display`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(Arc<str>);
 
@@ -67,7 +68,7 @@ impl FromStr for Secret {
 }
 
 impl WebhookUrl {
-    /// The text itself.
+    /// The URL as a string slice.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -75,7 +76,7 @@ impl WebhookUrl {
 }
 
 impl Secret {
-    /// The secret, prefix and all: for those who sign with it.
+    /// The full secret, including its prefix, for signing.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
@@ -124,12 +125,12 @@ impl<'de> Deserialize<'de> for Secret {
     }
 }
 
-/// The bytes of a dead letter, as they came.
+/// The unmodified payload of a dead letter.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct LetterBody(Arc<[u8]>);
 
 impl LetterBody {
-    /// Takes the bytes over.
+    /// Wraps `bytes`.
     #[must_use]
     pub fn new(bytes: impl Into<Arc<[u8]>>) -> Self {
         Self(bytes.into())
@@ -172,96 +173,97 @@ impl<'de> Deserialize<'de> for LetterBody {
     }
 }
 
-/// Which way a dead letter was going.
+/// The direction in which a dead letter's message was sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum Direction {
-    /// To a store, which did not take it.
+    /// The message was sent to a store, which did not accept it.
     ToStore,
-    /// From a store, and nothing could be made of it.
+    /// The message came from a store and could not be processed.
     FromStore,
 }
 
-/// Where a dead letter stands.
+/// The status of a dead letter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum LetterStatus {
-    /// It waits for a person.
+    /// The letter is waiting for an operator.
     Dead,
-    /// A person wants it to be tried again.
+    /// An operator has requested a retry.
     Requeued,
 }
 
-/// What can be done to a subscription.
+/// An operation on a webhook subscription.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SubscriptionAction {
-    /// Makes it. With another secret than it has, and all else the same, that one is used from now on, and the one
-    /// before it stays good.
+    /// Creates the subscription. If it exists and only the secret differs, this rotates the secret: the new one becomes current and
+    /// the previous one stays valid.
     Subscribe {
         /// The store whose movements are sent.
         store: StoreId,
-        /// Where to.
+        /// The destination URL.
         url: WebhookUrl,
-        /// What they are signed with.
+        /// The signing secret.
         secret: Secret,
-        /// What it is, for people.
+        /// A human-readable description.
         description: Option<Description>,
     },
-    /// Takes it away, secrets and all.
+    /// Deletes the subscription and its secrets.
     Unsubscribe,
 }
 
-/// What can be done to a dead letter.
+/// An operation on a dead letter.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum LetterAction {
-    /// Keeps what could not be delivered; one that was tried again in vain is put back.
+    /// Stores a message that could not be delivered. If the letter exists and was requeued, its retry has failed and it becomes
+    /// dead again.
     Keep {
-        /// The store that it was for or came from.
+        /// The store that the message was sent to or came from.
         store: StoreId,
-        /// Which of the two.
+        /// The direction of the message.
         direction: Direction,
-        /// Why it is dead.
+        /// The reason that delivery failed.
         reason: Reason,
-        /// What it says.
+        /// The message's payload.
         body: LetterBody,
     },
-    /// Marks it to be tried again.
+    /// Marks the letter for a retry.
     Requeue,
-    /// Takes it away.
+    /// Deletes the letter.
     Remove,
 }
 
-/// A subscription as it stands.
+/// The current state of a webhook subscription.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SubscriptionView {
-    /// Which subscription.
+    /// The subscription's id.
     pub subscription: SubscriptionId,
     /// The store whose movements are sent.
     pub store: StoreId,
-    /// Where to.
+    /// The destination URL.
     pub url: WebhookUrl,
-    /// What they are signed with: the one in use first, then the one before it.
+    /// The signing secrets: the current one, then the previous one if any.
     pub secrets: Vec<Secret>,
-    /// What it is, for people.
+    /// A human-readable description.
     pub description: Option<Description>,
 }
 
-/// A dead letter as it stands.
+/// The current state of a dead letter.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DeadLetterView {
-    /// Which letter.
+    /// The letter's id.
     pub letter: DeadLetterId,
-    /// The store that it was for or came from.
+    /// The store that the message was sent to or came from.
     pub store: StoreId,
-    /// Which of the two.
+    /// The direction of the message.
     pub direction: Direction,
-    /// Where it stands.
+    /// The letter's status.
     pub status: LetterStatus,
-    /// Why it is dead, as was said last.
+    /// The reason for the most recent failure.
     pub reason: Reason,
-    /// What it says.
+    /// The message's payload.
     pub body: LetterBody,
-    /// When it first came, in cluster time.
+    /// When the letter was first stored, in cluster time.
     pub at: ClusterTime,
-    /// The same for people.
+    /// The same time in UTC, for display.
     pub at_utc: UtcMillis,
 }
 

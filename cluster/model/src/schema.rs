@@ -1,7 +1,7 @@
-//! JSON schemas (draft 2020-12) of ids and quantities: what their constructors accept, as far as a schema can say it.
+//! JSON schemas (draft 2020-12) of ids and quantities, for the OpenAPI documents. They describe what the constructors accept, as
+//! far as a schema can.
 //!
-//! A schema counts characters where a constructor counts bytes, so of texts for people only those in ASCII may be as long
-//! as it says.
+//! A schema counts characters, while a constructor counts bytes. Free text can therefore reach `maxLength` only if it is ASCII.
 
 use std::borrow::Cow;
 
@@ -85,7 +85,7 @@ fn uuid(description: &str, prefix: &str) -> Schema {
     json_schema!({"description": description, "type": "string", "pattern": pattern, "not": {"const": nil}})
 }
 
-/// Whole groups of four digits, the last of which may be filled up.
+/// Matches the prefix and then base64: groups of four characters, the last of which may be padded.
 fn secret_pattern() -> String {
     let digit = "[A-Za-z0-9+/]";
     let (least, most) = (SECRET_LENGTHS.start() / 4 - 1, SECRET_LENGTHS.end() / 4 - 1);

@@ -1,12 +1,12 @@
-//! Cluster time: what decides; and UTC: what people are shown.
+//! The model's two time scales. Cluster time drives deadlines and retention windows. UTC is shown to users and orders store facts.
 
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 
-/// Milliseconds that the cluster has spent since it was founded, measured by steady clocks of its leaders.
+/// Milliseconds of uptime since the cluster was bootstrapped, measured by the monotonic clocks of its leaders.
 ///
-/// It never goes back, no wall clock moves it, and it stands still while the whole cluster is down.
+/// Cluster time never decreases, is independent of wall clocks, and stops while the whole cluster is down.
 #[derive(
     Debug,
     Clone,
@@ -25,19 +25,19 @@ use crate::codec::{BorrowDecode, Encode};
 pub struct ClusterTime(pub u64);
 
 impl ClusterTime {
-    /// This time and `millis` more; stays at the largest time instead of overflowing.
+    /// Adds `millis`, saturating on overflow.
     #[must_use]
     pub const fn plus(self, millis: u64) -> Self {
         Self(self.0.saturating_add(millis))
     }
 
-    /// Milliseconds from `earlier` to this time, 0 when it is not earlier.
+    /// The milliseconds from `earlier` to this time, or 0 if `earlier` is later.
     #[must_use]
     pub const fn since(self, earlier: Self) -> u64 {
         self.0.saturating_sub(earlier.0)
     }
 
-    /// The same moment as UTC, given the offset between the two in milliseconds.
+    /// Converts to UTC, given the offset between the two scales in milliseconds.
     #[must_use]
     pub const fn to_utc(self, offset_ms: i64) -> UtcMillis {
         UtcMillis(offset_ms.saturating_add_unsigned(self.0))

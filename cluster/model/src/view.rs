@@ -1,4 +1,4 @@
-//! What readers see of the state.
+//! Read-only views of the state. The read accessors return them, and replies to commands contain them.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use crate::{
     StoreId, TransferId, UtcMillis,
 };
 
-/// Which stock row: an item in a store.
+/// The key of a stock row: an item in a store.
 #[derive(
     Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, BorrowDecode, Serialize, Deserialize,
 )]
@@ -19,47 +19,47 @@ pub struct RowKey {
     pub item: ItemId,
 }
 
-/// A stock row as it stands.
+/// The current state of a stock row.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct RowView {
-    /// Which row.
+    /// The row's key.
     pub row: RowKey,
     /// On hand − reserved.
     pub available: i64,
-    /// Held for somebody.
+    /// The quantity that holds reserve.
     pub reserved: u64,
-    /// Its change counter.
+    /// The row's version, which every movement increments.
     pub version: u64,
-    /// Its last movement.
+    /// The sequence number of the row's last movement.
     pub last_seq: Seq,
-    /// What may be sold beyond or short of it.
+    /// The row's safety stock and backorder limit.
     pub policy: Policy,
-    /// Takes no new holds.
+    /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
-    /// On hand when the row was made.
+    /// The on-hand quantity when the row was created.
     pub opening: u64,
-    /// Arrived from outside since.
+    /// The total received from outside the chain.
     pub received: u64,
-    /// Sum of all corrections.
+    /// The sum of all adjustments.
     pub adjusted: i64,
-    /// Sum of what stocktakes corrected.
+    /// The sum of all corrections from counts.
     pub counted: i64,
-    /// Arrived from other stores.
+    /// The total received from other stores.
     pub transferred_in: u64,
-    /// Left for other stores.
+    /// The total sent to other stores.
     pub transferred_out: u64,
-    /// Sold, by confirmed holds and recorded sales.
+    /// The total sold, through confirmed holds and recorded sales.
     pub sold: u64,
 }
 
 impl RowView {
-    /// Physically present, as far as is known; negative when goods are owed.
+    /// The quantity that is physically present according to the books. It is negative if more was sold than was in stock.
     #[must_use]
     pub const fn on_hand(&self) -> i64 {
         self.available.saturating_add_unsigned(self.reserved)
     }
 
-    /// What a hold could claim now; negative when more than that is already claimed. 0 for a retired row.
+    /// The quantity that a new hold could reserve. It is negative if the row is overcommitted, and 0 if the row is retired.
     #[must_use]
     pub const fn sellable(&self) -> i64 {
         if self.retired {
@@ -70,136 +70,136 @@ impl RowView {
             .saturating_add_unsigned(self.policy.backorder_limit)
     }
 
-    /// More is promised or gone than stock and backorder limit bear.
+    /// Whether more is reserved or sold than the stock and the backorder limit cover.
     #[must_use]
     pub const fn oversold(&self) -> bool {
         self.available.saturating_add_unsigned(self.policy.backorder_limit) < 0
     }
 }
 
-/// Where a hold stands.
+/// The status of a hold.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, BorrowDecode, Serialize, Deserialize,
 )]
 pub enum HoldStatus {
-    /// Something is still reserved.
+    /// The hold still reserves stock.
     Held,
-    /// It has ended, and something of it was sold.
+    /// The hold has ended, and at least one unit was sold.
     Confirmed,
-    /// It has ended by being given back.
+    /// The hold was released.
     Released,
-    /// It has ended by its deadline.
+    /// The hold expired.
     Expired,
 }
 
 /// One line of a hold. reserved + confirmed + released + expired = granted.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct HoldLineView {
-    /// Which row.
+    /// The row's key.
     pub row: RowKey,
-    /// What was asked for.
+    /// The requested quantity.
     pub requested: u64,
-    /// What was given; less than `requested` only where a part was allowed.
+    /// The granted quantity. It is less than `requested` only if the reservation allowed a partial grant.
     pub granted: u64,
-    /// Still held.
+    /// The quantity that is still reserved.
     pub reserved: u64,
-    /// Sold.
+    /// The quantity that was sold.
     pub confirmed: u64,
-    /// Given back.
+    /// The quantity that was released.
     pub released: u64,
-    /// Given back by the deadline.
+    /// The quantity that expired.
     pub expired: u64,
 }
 
-/// A hold as it stands.
+/// The current state of a hold.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct HoldView {
-    /// Which hold.
+    /// The hold's id.
     pub hold: HoldId,
-    /// Where it stands.
+    /// The hold's status.
     pub status: HoldStatus,
-    /// When it ends in cluster time; none when it does not by itself.
+    /// The deadline in cluster time, or `None` if the hold never expires.
     pub expires_at: Option<ClusterTime>,
-    /// The same for people.
+    /// The deadline in UTC, for display.
     pub expires_at_utc: Option<UtcMillis>,
-    /// Milliseconds that are left, 0 when it is over or has ended.
+    /// The milliseconds until the deadline, or 0 if the hold is overdue or has ended.
     pub expires_in_ms: Option<u64>,
-    /// Whom it is for.
+    /// The caller's label for the hold's owner.
     pub owner: Option<Owner>,
-    /// The order whose goods it holds.
+    /// The order that the hold belongs to, if any.
     pub order: Option<OrderId>,
-    /// Its lines, in the order in which they were asked for.
+    /// The hold's lines, in request order.
     pub lines: Vec<HoldLineView>,
 }
 
-/// An order as it stands.
+/// The current state of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderView {
-    /// Which order.
+    /// The order's id.
     pub order: OrderId,
-    /// Where it stands.
+    /// The order's status.
     pub status: OrderStatus,
-    /// What it belongs to.
+    /// An external reference, such as a customer number.
     pub reference: Option<Reference>,
-    /// The hold of its goods: whom it is for, its lines, until when it may be paid.
+    /// The order's hold, which has the owner, the lines and the payment deadline.
     pub hold: HoldView,
-    /// Its payments, in the order in which they first came.
+    /// The order's payments, in the order in which they were first reported.
     pub payments: Vec<Payment>,
 }
 
 impl OrderView {
-    /// Whether money is owed to the buyer.
+    /// Whether any payment must be refunded to the buyer.
     #[must_use]
     pub fn is_refund_due(&self) -> bool {
         self.payments.iter().any(|payment| payment.state == PaymentState::RefundDue)
     }
 }
 
-/// Where a transfer stands.
+/// The status of a transfer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum TransferStatus {
-    /// Something is under way.
+    /// Goods are still in transit.
     Shipped,
-    /// Nothing is under way any more: it arrived or fell short.
+    /// Nothing is in transit any more: every unit arrived or was booked as a shortfall.
     Received,
-    /// It was taken back.
+    /// The transfer was cancelled.
     Cancelled,
 }
 
-/// A transfer as it stands. received + shortfall + returned + under way = qty.
+/// The current state of a transfer. received + shortfall + returned + in transit = qty.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransferView {
-    /// Which transfer.
+    /// The transfer's id.
     pub transfer: TransferId,
-    /// Where it stands.
+    /// The transfer's status.
     pub status: TransferStatus,
     /// The item.
     pub item: ItemId,
-    /// The store that gave.
+    /// The source store.
     pub from: StoreId,
-    /// The store that gets.
+    /// The destination store.
     pub to: StoreId,
-    /// What was sent.
+    /// The quantity that was sent.
     pub qty: u64,
-    /// What has arrived.
+    /// The quantity that has arrived.
     pub received: u64,
-    /// What will never arrive.
+    /// The quantity that will never arrive.
     pub shortfall: u64,
-    /// What went back when it was cancelled.
+    /// The quantity that returned to the source store on cancellation.
     pub returned: u64,
 }
 
 impl TransferView {
-    /// What is still under way.
+    /// The quantity that is still in transit.
     #[must_use]
     pub const fn in_transit(&self) -> u64 {
         self.qty - self.received - self.shortfall - self.returned
     }
 }
 
-/// A 128-bit hash of the state in parts, each the sum of its records' hashes.
+/// A checksum of the state in 128-bit parts, each the sum of its records' hashes.
 ///
-/// Members at the same applied index have the same one.
+/// Members that have applied the same log index have the same digest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest {
     /// Stock rows.
@@ -210,16 +210,16 @@ pub struct Digest {
     pub transfers: u128,
     /// Orders.
     pub orders: u128,
-    /// Subscriptions and dead letters.
+    /// Subscriptions, dead letters and API keys.
     pub registry: u128,
     /// Idempotency keys, store events, and the times of counts and stated changes.
     pub keys: u128,
-    /// Clock, sequence, settings, version of the rules.
+    /// The clock, the ledger's bounds, the settings and the model version.
     pub config: u128,
 }
 
 impl Digest {
-    /// One number for all parts.
+    /// A single hash of all parts.
     #[must_use]
     pub fn total(&self) -> u128 {
         let parts =

@@ -4,12 +4,12 @@
 
 use hashbrown::HashTable;
 
-/// Tables that share the places, by the first bits of their hashes. A table that is full is copied into one of twice its
-/// size, and nothing else happens meanwhile: this many small ones never hold up anybody for as long as one large one would.
+/// The number of shards, selected by the top bits of the hash. A full shard is rehashed into one of twice the size, which blocks
+/// `apply`. Many small shards keep each such pause short.
 const TABLES: usize = 256;
 
-/// Places of records that lie elsewhere, all over the memory. Half of each hash is kept here, so that neither a search for
-/// what is not there nor a growing table looks at them.
+/// A sharded hash table of slots. Each entry stores 32 bits of its hash, so that neither a miss nor a resize has to read the
+/// records, which would cost cache misses.
 #[derive(Clone, Default)]
 pub struct Index(Vec<HashTable<IndexEntry>>);
 
@@ -19,19 +19,19 @@ struct IndexEntry {
     place: u32,
 }
 
-/// The half of a hash that is kept, as the whole that a table needs: it looks at both ends.
+/// Widens the stored 32 bits to 64. The hash table uses both the high and the low bits of a hash.
 fn widen(half: u32) -> u64 {
     u64::from(half) << 32 | u64::from(half)
 }
 
-/// The table that a hash belongs to, and the half that is kept there.
+/// Splits a hash into its shard and the 32 bits that are stored.
 #[expect(clippy::cast_possible_truncation, reason = "keeps the low 32 bits on purpose")]
 fn split_hash(hash: u64) -> (usize, u32) {
     ((hash >> 56) as usize % TABLES, hash as u32)
 }
 
 impl Index {
-    /// The place of the record with this hash that `is` the one.
+    /// The slot of the record that has this hash and satisfies `is`.
     #[inline]
     pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
         let (table, half) = split_hash(hash);
@@ -39,13 +39,13 @@ impl Index {
         found.map(|found| found.place)
     }
 
-    /// Where a record is if it is here at all, unless another one has the same half of its hash.
+    /// The probable slot for a hash, found without reading any record. After a collision of the stored bits it is another record's.
     #[inline]
     pub fn glance(&self, hash: u64) -> Option<u32> {
         self.find(hash, |_| true)
     }
 
-    /// Adds the place of a record that is not here yet.
+    /// Adds the slot of a record that is not yet in the index.
     pub fn insert(&mut self, hash: u64, place: u32) {
         if self.0.is_empty() {
             self.0.resize_with(TABLES, HashTable::new);
@@ -55,7 +55,7 @@ impl Index {
         self.0[table].insert_unique(widen(half), found, |found| widen(found.hash));
     }
 
-    /// Takes the place of a record away, when it is here.
+    /// Removes a record's slot, if present.
     pub fn remove(&mut self, hash: u64, place: u32) {
         let (table, half) = split_hash(hash);
         let Some(table) = self.0.get_mut(table) else { return };

@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 use super::index::Index;
 use super::paged::Paged;
 
-/// Names of one kind, numbered in the order in which they first came. A name is never forgotten.
+/// Strings of one type, numbered in order of first use. A string is never removed.
 #[derive(Clone)]
 pub struct Interner<T> {
     names: Paged<Name<T>>,
@@ -17,11 +17,11 @@ pub struct Interner<T> {
 #[derive(Clone)]
 struct Name<T> {
     text: T,
-    /// Stands for the text in digests, which must not depend on numbers.
+    /// Represents the text in digests, which must not depend on interned numbers.
     hash: u128,
 }
 
-/// The hash that stands for a name.
+/// The hash that represents a string in digests and in the row index.
 pub fn hash_of(text: &str) -> u128 {
     xxh3_128(text.as_bytes())
 }
@@ -33,7 +33,7 @@ impl<T> Default for Interner<T> {
 }
 
 impl<T: Clone + AsRef<str>> Interner<T> {
-    /// The number of a name, when it is known.
+    /// The number of `text`, if it has been interned.
     pub fn find(&self, text: &str) -> Option<u32> {
         self.index.find(xxh3_64(text.as_bytes()), |ix| self.names.get(ix).text.as_ref() == text)
     }
@@ -42,7 +42,7 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         self.index.glance(xxh3_64(text.as_bytes()))
     }
 
-    /// The number of a name, which is known from now on.
+    /// The number of `text`, which is interned if it is new.
     pub fn intern(&mut self, text: &T) -> u32 {
         if let Some(ix) = self.find(text.as_ref()) {
             return ix;
@@ -52,27 +52,25 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         ix
     }
 
-    /// The name with a number.
     pub fn text(&self, ix: u32) -> &T {
         &self.names.get(ix).text
     }
 
-    /// The hash that stands for the name with a number.
+    /// The result of `hash_of` for the string with this number.
     pub fn hash(&self, ix: u32) -> u128 {
         self.names.get(ix).hash
     }
 
-    /// How many names there are.
     pub fn len(&self) -> usize {
         self.names.len()
     }
 
-    /// All names in the order of their numbers.
+    /// All strings, ordered by number.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.names.iter().map(|name| &name.text)
     }
 
-    /// The names without the way to find them: enough for a frozen state.
+    /// A copy without the index, for a frozen state.
     pub fn frozen(&self) -> Self {
         Self { names: self.names.clone(), index: Index::default() }
     }

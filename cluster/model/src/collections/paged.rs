@@ -4,22 +4,23 @@
 
 use std::sync::Arc;
 
-/// Pages in a group. To take a snapshot is to count one more user of each group, while everybody waits; those of its pages are
-/// counted at the first write to it. Among millions of rows the one takes a fraction of a millisecond, the other microseconds.
+/// The number of pages in a group. A snapshot blocks `apply` while it increments the reference count of each group; the counts of a
+/// group's pages are incremented on the first write to the group. With millions of rows, the former takes a fraction of a
+/// millisecond and the latter microseconds.
 const GROUP: usize = 32;
 
 type Page<T, const PAGE: usize> = Arc<[T; PAGE]>;
 
-/// A vector in shared pages of `PAGE` elements. Few, so that the first write after a snapshot copies little: among many records
-/// nearly every write is the first one of a page. So many holds, of 120 bytes each, are 4 KiB with the counts of their users,
-/// which no allocator rounds up.
+/// A vector stored in shared pages of `PAGE` elements. Pages are small because, in a large table, nearly every write after a
+/// snapshot copies a page. The default of 34 holds of 120 bytes, plus the reference counts, is exactly 4 KiB, which no allocator
+/// rounds up.
 #[derive(Debug, Clone)]
 pub struct Paged<T, const PAGE: usize = 34> {
     /// Full groups of full pages.
     groups: Vec<Arc<[Page<T, PAGE>; GROUP]>>,
-    /// Full pages that are too few for a group.
+    /// Full pages that do not yet fill a group.
     pages: Vec<Page<T, PAGE>>,
-    /// Elements that are too few for a page.
+    /// Elements that do not yet fill a page.
     rest: Vec<T>,
 }
 
@@ -30,12 +31,10 @@ impl<T, const PAGE: usize> Default for Paged<T, PAGE> {
 }
 
 impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
-    /// How many elements there are.
     pub fn len(&self) -> usize {
         (self.groups.len() * GROUP + self.pages.len()) * PAGE + self.rest.len()
     }
 
-    /// The element at `ix`.
     pub fn get(&self, ix: u32) -> &T {
         let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
         match self.groups.get(page / GROUP) {
@@ -44,7 +43,7 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
         }
     }
 
-    /// The element at `ix`, to be written.
+    /// The element at `ix`. Its page is copied first if a snapshot shares it.
     pub fn get_mut(&mut self, ix: u32) -> &mut T {
         let (page, place) = (ix as usize / PAGE, ix as usize % PAGE);
         let page = match self.groups.get_mut(page / GROUP) {
@@ -55,10 +54,10 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
         &mut Arc::make_mut(page)[place]
     }
 
-    /// Adds an element; returns its place.
+    /// Appends an element and returns its index.
     ///
     /// # Panics
-    /// When there are 2^32 elements already.
+    /// If the vector already has 2^32 elements.
     pub fn push(&mut self, value: T) -> u32 {
         let ix = u32::try_from(self.len()).expect("fewer than 2^32 elements");
         self.rest.push(value);
@@ -71,16 +70,15 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
         ix
     }
 
-    /// All elements in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         let pages = self.groups.iter().flat_map(|group| group.iter()).chain(&self.pages);
         pages.flat_map(|page| page.iter()).chain(&self.rest)
     }
 }
 
-/// Takes `N` elements, which must be all there are, to where they are shared.
+/// Moves the contents of `all`, which must be exactly `N` elements, into a shared array.
 fn shared<T, const N: usize>(all: &mut Vec<T>) -> Arc<[T; N]> {
-    // In one piece: one by one they would take several times as long.
+    // A bulk move is several times faster than moving the elements one by one.
     let taken: Arc<[T]> = std::mem::replace(all, Vec::with_capacity(N)).into();
     taken.try_into().unwrap_or_else(|_| unreachable!("the vector has exactly N elements"))
 }

@@ -13,8 +13,8 @@ pub trait Identified {
     fn uuid(&self) -> Uuid;
 }
 
-/// Records, and the way to find them by id. A record's place stays the same while it is there, but says nothing: it
-/// may differ between members, and no outcome depends on it.
+/// Records with an index by id. A record keeps its slot until it is removed. Slots can differ between members, so no outcome may
+/// depend on them.
 #[derive(Clone)]
 pub struct Slab<T> {
     places: Paged<Option<T>>,
@@ -28,9 +28,9 @@ impl<T> Default for Slab<T> {
     }
 }
 
-/// How long ids with the time in them, which most are, lead to the same table of the index, in the power of two of milliseconds:
-/// what was made together is found, changed and ended together, in memory that is near by then. Ids that all say the same time share
-/// one table, which takes longer to grow.
+/// UUIDv7 ids, which most ids are, map to the same index shard for 2^6 milliseconds. Records that are created together tend to be
+/// read and ended together, so this improves cache locality. The cost is that many ids with the same timestamp share one shard,
+/// whose resizes take longer.
 const TIME_BUCKET_BITS: u32 = 6;
 
 fn spread(id: Uuid) -> u64 {
@@ -43,12 +43,12 @@ fn spread(id: Uuid) -> u64 {
 }
 
 impl<T: Clone + Identified> Slab<T> {
-    /// The place of the record with an id.
+    /// The slot of the record with this id.
     pub fn find(&self, id: Uuid) -> Option<u32> {
         self.index.find(spread(id), |ix| self.is_at(ix, id))
     }
 
-    /// Whether the record with an id is in a place.
+    /// Whether slot `ix` contains the record with this id.
     pub fn is_at(&self, ix: u32, id: Uuid) -> bool {
         self.places.get(ix).as_ref().is_some_and(|record| record.uuid() == id)
     }
@@ -57,15 +57,15 @@ impl<T: Clone + Identified> Slab<T> {
         self.index.glance(spread(id))
     }
 
-    /// The record in a place.
+    /// The record in slot `ix`.
     ///
     /// # Panics
-    /// When the place is empty: places come from [`Self::find`] and from indexes that are changed along with this.
+    /// If the slot is empty. Slots must come from [`Self::find`] or from an index that is updated together with the slab.
     pub fn get(&self, ix: u32) -> &T {
         self.places.get(ix).as_ref().expect("the slot is occupied")
     }
 
-    /// The record in a place, to be written. Its id must stay.
+    /// The record in slot `ix`. The caller must not change its id.
     ///
     /// # Panics
     /// As [`Self::get`].
@@ -73,7 +73,7 @@ impl<T: Clone + Identified> Slab<T> {
         self.places.get_mut(ix).as_mut().expect("the slot is occupied")
     }
 
-    /// Adds a record whose id is new; returns its place.
+    /// Adds a record with a new id and returns its slot.
     pub fn insert(&mut self, record: T) -> u32 {
         let hash = spread(record.uuid());
         let ix = match self.free.pop() {
@@ -87,7 +87,7 @@ impl<T: Clone + Identified> Slab<T> {
         ix
     }
 
-    /// Takes a record away.
+    /// Removes the record in slot `ix`.
     ///
     /// # Panics
     /// As [`Self::get`].
@@ -98,12 +98,11 @@ impl<T: Clone + Identified> Slab<T> {
         self.places.get_mut(ix).take().expect("the slot is occupied")
     }
 
-    /// How many records there are.
     pub fn len(&self) -> usize {
         self.places.len() - self.free.len()
     }
 
-    /// All places, for a frozen state; empty ones are none.
+    /// A copy-on-write copy of all slots, for a frozen state. Free slots are `None`.
     pub fn slots(&self) -> Paged<Option<T>> {
         self.places.clone()
     }

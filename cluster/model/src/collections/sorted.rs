@@ -4,12 +4,13 @@
 
 use std::collections::VecDeque;
 
-/// Elements in order, in short lists that follow each other. Of holds with the same time to live each is due after the one
-/// before: on its way to the end of a tree it would be compared with nearly all that it meets, and leave behind nodes that are half
-/// empty. A list has `MOST` elements at most; a hundred turns of holds take 2 KB.
+/// A sorted set stored as a sequence of chunks of at most `CHUNK_LEN` elements. By default a chunk of hold keys takes 2 KB.
+///
+/// Holds with the same time to live arrive in deadline order. A B-tree would compare each new key with nearly every key on the path
+/// to its last leaf, and would leave its nodes half empty.
 #[derive(Debug, Clone)]
 pub struct SortedSet<T, const CHUNK_LEN: usize = 100> {
-    /// None is empty, and two neighbours have more than half a list together.
+    /// No chunk is empty, and any two adjacent chunks together have more than `CHUNK_LEN / 2` elements.
     lists: VecDeque<VecDeque<T>>,
     len: usize,
 }
@@ -21,41 +22,37 @@ impl<T, const CHUNK_LEN: usize> Default for SortedSet<T, CHUNK_LEN> {
 }
 
 impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
-    /// How many elements there are.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// The least element.
     pub fn first(&self) -> Option<&T> {
         self.lists.front()?.front()
     }
 
-    /// The greatest element.
     pub fn last(&self) -> Option<&T> {
         self.lists.back()?.back()
     }
 
-    /// All elements in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.lists.iter().flatten()
     }
 
-    /// The elements above `least`, in order.
+    /// The elements greater than `least`, in order.
     pub fn after(&self, least: T) -> impl Iterator<Item = &T> {
         let mut lists = self.lists.range(self.list_of(&least)..);
         let first = lists.next().map(|list| list.range(list.partition_point(|element| *element <= least)..));
         first.unwrap_or_default().chain(lists.flatten())
     }
 
-    /// The list in which an element is, if it is here.
+    /// The index of the chunk that contains `element`, if the set contains it.
     fn list_of(&self, element: &T) -> usize {
         self.lists.partition_point(|list| list[0] <= *element).saturating_sub(1)
     }
 
-    /// Adds an element that is not here yet.
-    // Part of its caller, which has just made the element: to read it from memory in other pieces than it was written in takes
-    // until all writes before are done.
+    /// Adds an element that is not yet in the set.
+    // Inlined so that the element stays in registers. Loading it from memory in different widths than the caller stored it in
+    // defeats store forwarding, and stalls until all earlier writes have completed.
     #[inline(always)]
     pub fn insert(&mut self, element: T) {
         match self.lists.back_mut() {
@@ -68,7 +65,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
     #[inline(never)]
     fn insert_elsewhere(&mut self, element: T) {
         let Some(last) = self.lists.back() else {
-            // Many sets stay small.
+            // Many sets stay small, so do not allocate a full chunk yet.
             self.lists = [[element].into()].into();
             return;
         };
@@ -87,7 +84,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         list.insert(list.partition_point(|other| *other < element), element);
     }
 
-    /// Takes an element away, when it is here.
+    /// Removes an element, if present.
     pub fn remove(&mut self, element: &T) {
         let Some((at, place)) = self.find(element) else { return };
         let list = &mut self.lists[at];
@@ -101,7 +98,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         }
     }
 
-    /// The list of an element and its place there. A sweep always asks for the first.
+    /// The chunk and position of an element. It checks the first element first, because the expiry sweep always removes that one.
     fn find(&self, element: &T) -> Option<(usize, usize)> {
         if self.first()? == element {
             return Some((0, 0));
@@ -110,7 +107,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         Some((at, self.lists[at].binary_search(element).ok()?))
     }
 
-    /// Makes one list of two that follow each other, when they have little together.
+    /// Merges chunk `at` with the next one if together they fill at most half a chunk.
     fn join(&mut self, at: usize) {
         let len = |at: usize| self.lists.get(at).map(VecDeque::len);
         if let (Some(one), Some(next)) = (len(at), len(at.wrapping_add(1)))
@@ -121,7 +118,7 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         }
     }
 
-    /// A list of some elements, with room for as many as there may be.
+    /// A chunk that contains `elements` and has full capacity.
     fn list_with(elements: impl IntoIterator<Item = T>) -> VecDeque<T> {
         let mut list = VecDeque::with_capacity(CHUNK_LEN);
         list.extend(elements);

@@ -4,20 +4,20 @@ use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-/// A whole number below 2^56. Totals have 53 bits; a version or a sequence would get there after two thousand years of a
-/// million changes every second. It is encoded as any other number.
+/// An integer below 2^56. Totals need 53 bits, and a version or sequence number would take two thousand years to overflow at a
+/// million changes per second. It is serialized like a `u64`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "u64", try_from = "u64")]
 pub struct U56([u8; 7]);
 
-/// A number that does not fit.
+/// The error for a number that does not fit in 56 bits.
 #[derive(Debug, thiserror::Error)]
 #[error("{0} is not below 2^56")]
 pub struct TooLarge(u64);
 
 impl U56 {
     /// # Panics
-    /// When it does not fit.
+    /// If `number` does not fit in 56 bits.
     pub fn of(number: u64) -> Self {
         number.try_into().expect("totals are range-checked, and counters cannot reach 2^56")
     }

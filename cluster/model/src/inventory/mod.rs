@@ -32,38 +32,39 @@ use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
-/// From so many records on an entry shows them before its end: few enough to be in the processor's cache.
+/// Once an entry has this many pending records, they are offered to the caller. It is small enough that they are still in the CPU
+/// cache.
 const DRAIN_THRESHOLD: usize = 128;
 
 impl Inventory {
-    /// Decides one entry.
+    /// Applies one committed entry.
     ///
-    /// First time passes: it becomes the entry's stamp, unless that is earlier. Then holds end whose deadline has come,
-    /// oldest first, up to [`Config::expiries_per_entry`](crate::Config::expiries_per_entry); then what is older than its
-    /// window is forgotten. Then each command is decided, in order, and gets one reply.
+    /// First the clock advances to the entry's timestamp, unless that is earlier. Then overdue holds expire, oldest first, up to
+    /// [`Config::expiries_per_entry`](crate::Config::expiries_per_entry), and records past their retention window are evicted.
+    /// Finally the commands run in order, and each gets one reply.
     ///
-    /// - **Keys.** A key that came before with the same fingerprint is answered from the table, with another it is
-    ///   [`Refusal::KeyReused`]. A new one is remembered with its reply, refusals included. What a key tells of is never
-    ///   forgotten before the key.
-    /// - **Own ids.** A hold, a transfer, an order or a store's event that came before is answered with what it did, when the
-    ///   command says the same; else it is refused. An event that was refused may be corrected and sent again.
-    /// - **No refusal rests on a hold that is over.** What would be refused for lack of stock first ends the due holds on
-    ///   its rows, oldest first, and is decided again; a command on a hold that is due ends it first.
-    /// - **A refusal changes nothing** but the clock, the holds that time has ended and the table of keys.
-    /// - **No total passes [`crate::MAX_TOTAL`]**: what would is [`Refusal::QuantityOutOfRange`].
+    /// - **Idempotency keys.** A known key with the same fingerprint gets the stored reply, and with a different one it gets
+    ///   [`Refusal::KeyReused`]. A new key is stored with its reply, including a refusal. A record that a stored reply refers
+    ///   to is never evicted before the key.
+    /// - **Caller-chosen ids.** A command that reuses the id of a hold, transfer, order or store event is treated as a retry if its
+    ///   content is the same, and is refused otherwise. A refused event may be corrected and sent again under the same id.
+    /// - **Stock in overdue holds counts as free.** A command that lacks stock first expires the overdue holds on its rows, oldest
+    ///   first. A command on an overdue hold expires that hold first.
+    /// - **A refusal changes nothing** except the clock, overdue holds and the idempotency key table.
+    /// - **No total exceeds [`crate::MAX_TOTAL`].** A command that would exceed it gets [`Refusal::QuantityOutOfRange`].
     ///
-    /// Deterministic, and total: no entry makes it panic.
+    /// This function is deterministic, and no entry makes it panic.
     pub fn apply(&mut self, entry: &Entry) -> Applied {
         self.apply_in_parts(entry, true, &mut |_| {})
     }
 
-    /// The same for a member whom nobody asked: of the replies there are only refusals.
+    /// Like `apply`, for a member on which no client is waiting for the entry. Only refusals are returned as replies.
     pub fn apply_unasked(&mut self, entry: &Entry) -> Applied {
         self.apply_in_parts(entry, false, &mut |_| {})
     }
 
-    /// The same, either way, for who has use for the records of a large entry before its end, while they are in the processor's
-    /// cache: `take` is shown those that are there, now and then, and may take some of the oldest.
+    /// Like `apply` if `is_asked` is set, and like `apply_unasked` otherwise. While it applies a large entry, it periodically
+    /// passes the pending records to `take`, which may drain the oldest ones and process them while they are in the CPU cache.
     pub fn apply_in_parts(
         &mut self,
         entry: &Entry,
@@ -111,7 +112,7 @@ impl Inventory {
         Applied { replies, records: step.records, trim_before: step.trim_before }
     }
 
-    /// Decides one request; returns only a refusal.
+    /// Applies one request, and returns a reply only if it is refused.
     fn execute(&mut self, step: &mut Step, request: &Request) -> Option<Reply> {
         let is_remembered = request.key.is_some() || request.command.event().is_some();
         if is_remembered {
@@ -120,7 +121,7 @@ impl Inventory {
         self.perform(step, request).err().map(refused)
     }
 
-    /// The reply to one request: the one that its key is remembered with, or a new one.
+    /// Deduplicates a request by its idempotency key: returns the stored reply, or applies the request and stores the new one.
     fn decide(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
         let Some(key) = request.key else { return self.decide_once(step, request) };
@@ -146,7 +147,7 @@ impl Inventory {
         reply
     }
 
-    /// The reply to one request whose key is new or absent: the one that its event is remembered with, or a new one.
+    /// Deduplicates a request by its store event id, if it has one. Its idempotency key must be new or absent.
     fn decide_once(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
@@ -160,7 +161,7 @@ impl Inventory {
             return refused(refusal);
         }
         let reply = self.perform_and_reply(step, request);
-        // What was refused may be corrected and sent again under the same id.
+        // A refusal is not stored, so that the store can correct the event and send it again under the same id.
         if reply.result.is_ok()
             && let Some(record) = self.record(key, &reply, command)
         {
@@ -170,7 +171,8 @@ impl Inventory {
         reply
     }
 
-    /// The reply that `record` remembers. Fingerprints are hashes: one that fits another command is `otherwise`.
+    /// Rebuilds the reply stored in `record`. Fingerprints can collide: if the record cannot belong to `command`, the reply is
+    /// `otherwise`.
     fn replay(&self, record: &DedupRecord, command: &Command, otherwise: Refusal) -> Reply {
         record.outcome.reply(command, self).unwrap_or_else(|| refused(otherwise))
     }

@@ -16,12 +16,11 @@ use crate::Seq;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::rows::{self, Row, RowNames};
 
-/// In place of names where two rows are known to have the same.
+/// Stands in for the name hashes when comparing the digests of two rows that are known to have the same key.
 const PLACEHOLDER_NAMES: RowNames = RowNames { store: 0, item: 0 };
 
 impl Frozen {
-    /// Checks invariants 1 to 3, 5 and 6 on every row, hold, transfer, order and key, and that the digest is the sum of its
-    /// records.
+    /// Checks invariants 1 to 3, 5 and 6 on every row, hold, transfer, order and key, and recomputes the digest from the records.
     #[must_use]
     pub fn audit(&self) -> Audit {
         let mut audit = Audit::default();
@@ -37,15 +36,15 @@ impl Frozen {
         audit
     }
 
-    /// As [`Self::audit`], and invariant 4 against a ledger that was replayed from [`Self::ledger_start`], or before, up to
-    /// [`Self::last_seq`]. Of what is older than the start of a trimmed ledger, the balances are checked, not the sums.
+    /// Like [`Self::audit`], and also checks invariant 4 against the ledger. `replay` must cover at least [`Self::ledger_start`] to
+    /// [`Self::last_seq`]. For rows older than the start of a trimmed ledger, balances are checked but lifetime totals are not.
     #[must_use]
     pub fn audit_with(&self, replay: &Replay) -> Audit {
         self.audit_from(self.ledger_start(), replay)
     }
 
-    /// As [`Self::audit_with`], of a ledger that was replayed from `start`, or before: one of which more is gone than was
-    /// trimmed.
+    /// Like [`Self::audit_with`], but `replay` only needs to begin at or before `start`. Use it if the ledger lacks more records
+    /// than were trimmed.
     #[must_use]
     pub fn audit_from(&self, start: Seq, replay: &Replay) -> Audit {
         let mut audit = self.audit();
@@ -63,7 +62,7 @@ impl Frozen {
         audit
     }
 
-    /// Compares each row with what the ledger tells of it.
+    /// Compares each row with its replayed counterpart.
     fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
         for row in self.rows.iter().filter(|row| !row.removed) {
@@ -94,7 +93,7 @@ impl Frozen {
         }
     }
 
-    /// Compares what each line of a hold reserves with what the ledger tells of it.
+    /// Compares the reserved quantity of each hold line with the replayed quantity.
     fn audit_replayed_holds(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
         let place = |row: &Row| replay.slot_of(self.stores.text(row.store), self.items.text(row.item));
@@ -125,7 +124,7 @@ impl Frozen {
         }
     }
 
-    /// Compares what fell short of each item with what the ledger tells.
+    /// Compares each item's total transfer shortfall with the replayed total.
     fn audit_replayed_shortfalls(&self, audit: &mut Audit, replay: &Replay) {
         for (number, item) in (0_u32..).zip(self.items.iter()) {
             let known = (number as usize) < self.item_sums.len();
@@ -138,7 +137,7 @@ impl Frozen {
         }
     }
 
-    /// Checks each hold; returns what open lines reserve of each row.
+    /// Checks each hold, and returns the total that the holds reserve on each row.
     fn audit_holds(&self, audit: &mut Audit) -> BTreeMap<u32, u128> {
         let mut reserved = BTreeMap::new();
         for hold in self.holds() {
@@ -179,7 +178,7 @@ impl Frozen {
         }
     }
 
-    /// Per item over all stores: what left for other stores has arrived, is under way, or fell short.
+    /// Checks, for each item across all stores, that every unit sent has arrived, is in transit or was booked as a shortfall.
     fn audit_items(&self, audit: &mut Audit) {
         let mut open: BTreeMap<u32, i128> = BTreeMap::new();
         for row in self.rows.iter().filter(|row| !row.removed) {

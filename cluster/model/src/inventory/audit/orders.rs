@@ -12,7 +12,7 @@ use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_
 use crate::{HoldId, HoldStatus, OrderStatus, PaymentState, Seq};
 
 impl Frozen {
-    /// Checks each order against its hold and its payments, and that no hold of an order is left over.
+    /// Checks each order against its hold and its payments, and that no hold belongs to a missing order.
     pub(super) fn audit_orders(&self, audit: &mut Audit) {
         let mut kept: BTreeMap<HoldId, &Hold> =
             self.holds().filter(|hold| hold.is_retained_by_order()).map(|hold| (hold.id, hold)).collect();
@@ -35,7 +35,7 @@ impl Frozen {
         }
     }
 
-    /// Checks that subscriptions and dead letters are numbered as they came, and that a subscription can be signed for.
+    /// Checks that subscriptions and dead letters have valid numbers, and that each subscription has a valid number of secrets.
     pub(super) fn audit_registry(&self, audit: &mut Audit) {
         let last = self.clock.last_number;
         if !have_valid_numbers(self.subscriptions(), last) || !have_valid_numbers(self.letters(), last) {
@@ -48,7 +48,7 @@ impl Frozen {
         }
     }
 
-    /// Compares the orders that may be paid, and the payments that are owed, with what the ledger tells of them.
+    /// Compares the orders that await payment, and the refunds that are due, with the replayed ledger.
     pub(super) fn audit_replayed_orders(&self, audit: &mut Audit, replay: &Replay) {
         let first = replay.first_seq();
         let is_older = |seq: u64| Seq(seq) < first;
@@ -91,7 +91,7 @@ fn status_of_hold(status: OrderStatus) -> HoldStatus {
     }
 }
 
-/// Whether one payment was accepted where the order was paid and none elsewhere, and it ended where it is not to be paid.
+/// Whether the order has one accepted payment if it is paid and none otherwise, and has an end time unless it awaits payment.
 fn is_consistent(order: &Order) -> bool {
     let is_paid = order.status == OrderStatus::Paid;
     order.count(PaymentState::Accepted) == usize::from(is_paid)

@@ -18,48 +18,48 @@ use crate::{
     PaymentId, Record, Seq, StoreId,
 };
 
-/// Rows and open quantities as the ledger tells them.
+/// The stock rows and open hold quantities, rebuilt from the ledger.
 ///
-/// A ledger that was trimmed tells less of rows and holds that are older than its start: where they stand, from their
-/// first movement on, but not how they came there.
+/// A trimmed ledger has less information about rows and holds that predate its start. It gives their balances from their first
+/// retained movement on, but not their history.
 pub struct Replay {
     first: Seq,
     last_seq: Seq,
-    /// The number of the row that is made next; right only when the ledger begins with the first.
+    /// The creation number of the next row. It is correct only if the ledger is untrimmed.
     next_number: Number,
-    /// Names in the order in which the ledger first has them.
+    /// Store and item ids, in order of first appearance in the ledger.
     stores: Interner<StoreId>,
     items: Interner<ItemId>,
-    /// Rows in the order in which the ledger first tells of them; those that are gone are marked as removed.
+    /// Rows in order of first appearance in the ledger. Deleted rows stay, marked as removed.
     rows: Paged<ReplayedRow>,
-    /// Their places by their names.
+    /// Maps a row's key to its slot in `rows`.
     places: Index,
-    /// By hold and place of the row.
+    /// The open quantity of each hold line, by hold and row slot.
     open: BTreeMap<(HoldId, u32), OpenQuantity>,
     shortfalls: BTreeMap<ItemId, u64>,
-    /// Orders that may be paid.
+    /// Orders that await payment.
     placed: BTreeSet<OrderId>,
-    /// Payments that are owed to their buyers.
+    /// Payments for which a refund is due.
     due: BTreeSet<(OrderId, PaymentId)>,
 }
 
-/// A row as far as the ledger tells of it.
+/// A row as rebuilt from the ledger.
 #[derive(Clone)]
 pub(super) struct ReplayedRow {
     pub row: Row,
-    /// The ledger has the row's first movement.
+    /// Whether the ledger contains the row's first movement.
     pub whole: bool,
-    /// The last movement was the only retirement that the ledger has of a row that is older: either the row was retired,
-    /// or it is gone.
+    /// Whether the row predates the ledger and its last movement is its only retained `Retired` movement. That movement may have
+    /// retired the row or removed it.
     pub maybe_gone: bool,
 }
 
-/// What is open of one line of a hold, as far as the ledger tells.
+/// The quantity that a hold line still reserves, as far as the ledger shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum OpenQuantity {
-    /// So much.
+    /// The exact quantity.
     Exactly(u64),
-    /// So much less than at the ledger's start.
+    /// The quantity is unknown, but this much smaller than at the start of the ledger.
     Less(u64),
 }
 
@@ -70,7 +70,7 @@ impl Default for Replay {
 }
 
 impl Replay {
-    /// Before the first record of a ledger that starts at `first`: 1 unless it was trimmed.
+    /// An empty replay of a ledger that starts at `first`, which is 1 unless the ledger was trimmed.
     #[must_use]
     pub fn starting_at(first: Seq) -> Self {
         let last_seq = Seq(first.0.saturating_sub(1));
@@ -82,60 +82,60 @@ impl Replay {
         Self { first, last_seq, next_number, stores, items, rows, places, open, shortfalls, placed, due }
     }
 
-    /// The first record of the ledger.
+    /// The sequence number at which the replay starts.
     #[must_use]
     pub fn first_seq(&self) -> Seq {
         self.first
     }
 
-    /// The last record taken; the one before the first when there was none yet.
+    /// The sequence number of the last applied record, or the number before the first if none has been applied.
     #[must_use]
     pub fn last_seq(&self) -> Seq {
         self.last_seq
     }
 
-    /// Whether it began no later than at `start`, and so knows all of a ledger that starts there.
+    /// Whether the replay starts at or before `start`.
     pub(super) fn covers(&self, start: Seq) -> bool {
         self.first <= start
     }
 
-    /// All rows that are there, or may be.
+    /// All rows that exist or may exist.
     pub(super) fn rows(&self) -> impl Iterator<Item = &ReplayedRow> {
         self.rows.iter().filter(|told| !told.row.removed)
     }
 
-    /// The row in a place; none when it is gone.
+    /// The row in a slot, or `None` if it was removed.
     pub(super) fn row(&self, place: u32) -> Option<&ReplayedRow> {
         Some(self.rows.get(place)).filter(|told| !told.row.removed)
     }
 
-    /// The place of a row that the ledger tells of.
+    /// The slot of a row, if the row appears in the ledger.
     pub(super) fn slot_of(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         let (store, item) = (self.stores.find(store.as_str())?, self.items.find(item.as_str())?);
         self.places.find(self.row_hash((store, item)), |place| self.rows.get(place).names() == (store, item))
     }
 
-    /// The hash that a row is found by.
+    /// The row's hash in the index.
     fn row_hash(&self, (store, item): (u32, u32)) -> u64 {
         rows::spread(store, self.items.hash(item))
     }
 
-    /// What is open of each hold, by the place of the row.
+    /// The open quantity of each hold line, by hold and row slot.
     pub(super) fn open(&self) -> &BTreeMap<(HoldId, u32), OpenQuantity> {
         &self.open
     }
 
-    /// Orders that may be paid.
+    /// Orders that await payment.
     pub(super) fn placed(&self) -> &BTreeSet<OrderId> {
         &self.placed
     }
 
-    /// Payments that are owed to their buyers.
+    /// Payments for which a refund is due.
     pub(super) fn due(&self) -> &BTreeSet<(OrderId, PaymentId)> {
         &self.due
     }
 
-    /// What fell short of an item's transfers since the ledger's start.
+    /// The total shortfall of an item's transfers since the start of the ledger.
     pub(super) fn shortfall(&self, item: &ItemId) -> u64 {
         self.shortfalls.get(item).copied().unwrap_or_default()
     }
@@ -148,10 +148,10 @@ impl Replay {
         self.rows().fold(0, |sum, told| sum.wrapping_add(digest(told)))
     }
 
-    /// Takes the next record.
+    /// Applies the next ledger record.
     ///
     /// # Errors
-    /// A record that does not follow from those before it, in words.
+    /// If the record is inconsistent with the preceding ones. The violation describes how.
     pub fn apply(&mut self, record: &Record) -> Result<(), Violation> {
         let seq = record.seq();
         let fault = |detail: String| Violation { invariant: 4, detail: format!("record {seq}: {detail}") };
@@ -177,14 +177,14 @@ impl Replay {
         Ok(())
     }
 
-    /// Keeps whether the order may be paid, and what is owed for it.
+    /// Validates an order event, and tracks whether the order awaits payment and which refunds are due.
     fn replay_order(&mut self, event: &OrderEvent) -> Result<(), String> {
         let is_placed = event.status == OrderStatus::Placed;
         let may_be_placed = self.placed.contains(&event.order) || self.first > Seq(1);
         let is_possible = match event.kind {
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
-            // It may be paid for after it was over.
+            // An expired order can still be paid.
             OrderEventKind::Paid => event.status == OrderStatus::Paid,
             OrderEventKind::Cancelled => event.status == OrderStatus::Cancelled && may_be_placed,
             OrderEventKind::Expired => event.status == OrderStatus::Expired && may_be_placed,
@@ -228,7 +228,7 @@ impl Replay {
         }
     }
 
-    /// Lets the movement's row follow; returns its place.
+    /// Applies a movement to its row and returns the row's slot.
     fn replay_row(&mut self, movement: &Movement) -> Result<u32, String> {
         let place = self.slot_of(&movement.store, &movement.item).unwrap_or_else(|| self.add_slot(movement));
         let creates = movement.kind == MovementKind::Created;
@@ -251,7 +251,7 @@ impl Replay {
         Ok(place)
     }
 
-    /// A place for a row that is not there yet.
+    /// Allocates a slot for a row that has not appeared before.
     fn add_slot(&mut self, movement: &Movement) -> u32 {
         let (store, item) = (self.stores.intern(&movement.store), self.items.intern(&movement.item));
         let mut told = ReplayedRow::new((store, item), Number::default());
@@ -261,7 +261,7 @@ impl Replay {
         place
     }
 
-    /// Keeps what is open of the movement's hold on the row in `place`.
+    /// Updates the open quantity of the movement's hold on the row in slot `place`.
     fn replay_hold(&mut self, movement: &Movement, place: u32) -> Result<(), String> {
         let Cause::Hold { hold, .. } = movement.cause else { return Ok(()) };
         let (qty, is_whole) = (movement.qty.unsigned_abs(), self.first == Seq(1));
@@ -271,7 +271,7 @@ impl Replay {
             Entry::Vacant(_) => None,
         };
         let now = match (movement.kind, told) {
-            // A line is reserved when it is made, or taken again: when nothing of it is open.
+            // A line is reserved on creation or on reacquisition. In both cases nothing of it is open beforehand.
             (MovementKind::Reserved, None | Some(OpenQuantity::Less(_))) => OpenQuantity::Exactly(qty),
             (MovementKind::Extended, Some(OpenQuantity::Exactly(open))) if open != qty => {
                 return Err(format!(
@@ -297,7 +297,8 @@ impl Replay {
     }
 }
 
-/// What is open of a line when `qty` of it has ended, in a ledger that is whole or was trimmed.
+/// A line's open quantity after `qty` of it has ended, or `None` if that is impossible. `is_whole` says that the ledger is
+/// untrimmed.
 fn less(told: Option<OpenQuantity>, qty: u64, is_whole: bool) -> Option<OpenQuantity> {
     match told {
         Some(OpenQuantity::Exactly(open)) => open.checked_sub(qty).map(OpenQuantity::Exactly),
@@ -308,17 +309,17 @@ fn less(told: Option<OpenQuantity>, qty: u64, is_whole: bool) -> Option<OpenQuan
 }
 
 impl ReplayedRow {
-    /// A row that is about to be made.
+    /// An empty row, ready for its `Created` movement.
     fn new(names: (u32, u32), number: Number) -> Self {
         Self { row: Row::new(names, number, 0), whole: true, maybe_gone: false }
     }
 
-    /// The numbers of its store's and its item's names.
+    /// The interned numbers of the row's store and item.
     fn names(&self) -> (u32, u32) {
         (self.row.store, self.row.item)
     }
 
-    /// A row that is older than the ledger, as it stood before its first movement there.
+    /// Reconstructs a row that predates the ledger, as it was before `movement`, its first retained movement.
     fn before(names: (u32, u32), movement: &Movement) -> Option<Self> {
         let (available, reserved) = effect(movement)?;
         let mut row = Row::new(names, Number::default(), 0);
@@ -349,7 +350,7 @@ impl ReplayedRow {
     }
 }
 
-/// By how much a movement changes available and reserved; none when its quantity is invalid.
+/// A movement's changes to the available and reserved quantities, or `None` if its quantity is invalid.
 fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let qty = movement.qty;
     let possible = match movement.kind {
@@ -378,7 +379,7 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
     })
 }
 
-/// What a movement does to its row; none when it is impossible.
+/// Applies a movement to a row's balances and totals. Returns `None` if the movement is invalid.
 fn change(row: &mut Row, movement: &Movement) -> Option<()> {
     let (available, reserved) = effect(movement)?;
     row.available = row.available.checked_add(available)?;

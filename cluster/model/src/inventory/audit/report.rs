@@ -1,30 +1,30 @@
 //! The result of an audit. The invariant checks and the ledger replay report their violations in these types.
 
-/// How many violations an audit tells at most: the first ones say what is wrong.
+/// The maximum number of violations that an audit reports. The first few are enough for a diagnosis.
 const MAX_VIOLATIONS: usize = 100;
 
-/// One invariant that does not hold somewhere.
+/// One violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
-    /// Which of the invariants: 1 a row's sums, 2 what is reserved, 3 a hold's ends, 4 the ledger, 5 keys, 6 orders. 0
-    /// for the digest, and for what is kept for stores.
+    /// The violated invariant: 1 row totals, 2 reserved quantities, 3 hold lines and status, 4 the ledger, 5 dedup keys, 6 orders.
+    /// 0 stands for the digest, subscriptions and dead letters.
     pub invariant: u8,
-    /// Where and how, in words.
+    /// A human-readable description of the violation.
     pub detail: String,
 }
 
-/// What an audit looked at and found.
+/// The coverage and findings of an audit.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Audit {
-    /// Rows that were checked.
+    /// The number of rows checked.
     pub rows: u64,
-    /// Holds that were checked.
+    /// The number of holds checked.
     pub holds: u64,
-    /// Orders that were checked.
+    /// The number of orders checked.
     pub orders: u64,
-    /// Records of the ledger that were replayed, 0 when the ledger was not part of it.
+    /// The number of ledger records replayed, or 0 if the audit did not include the ledger.
     pub movements: u64,
-    /// What does not hold, the first hundred of it.
+    /// The first 100 violations found.
     pub violations: Vec<Violation>,
 }
 

@@ -94,7 +94,7 @@ impl Inventory {
         Err(Refusal::NotEmpty { row: self.row_key(ix), on_hand, reserved, in_transit })
     }
 
-    /// Takes a retired row away: a second movement says so. Its transfers stay in the sums of its item.
+    /// Removes a retired row, and records that with a second `Retired` movement. The row's net transfers move to its item's totals.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_| {});
         let view = self.row_view(ix);
@@ -148,7 +148,7 @@ impl Inventory {
     }
 }
 
-/// A key remembers a hold by its id alone, so a hold must be remembered for at least as long as a key.
+/// A stored reply refers to a hold only by id, so ended holds must be retained at least as long as idempotency keys.
 fn check_windows(config: &Config, changes: &[ConfigChange]) -> Result<(), Refusal> {
     if config.ended_window_ms >= config.key_window_ms {
         return Ok(());

@@ -47,7 +47,7 @@ impl Inventory {
         }
         let stores = stores.map(<[StoreId]>::to_vec);
         let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now };
-        // The same secret under two names would leave open who asked.
+        // Two keys with the same secret would make the caller's identity ambiguous.
         if !self.api_keys.can_insert(&key) {
             return Err(Refusal::ApiKeyExists { name: name.clone() });
         }

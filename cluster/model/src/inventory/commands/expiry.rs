@@ -10,12 +10,12 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{Cause, ClusterTime, Command, MovementKind};
 
-/// How many records of each kind an entry forgets at most, beyond two for each of its commands: a backlog always shrinks,
-/// since a command adds one of a kind, and no entry takes long.
+/// An entry evicts at most this many records of each kind, plus two per command. The limit bounds the entry's duration. A command
+/// adds at most one record of each kind, so a backlog always shrinks.
 const EVICTIONS_PER_ENTRY: usize = 64;
 
 impl Inventory {
-    /// Expires what is due, oldest first, up to the limit of an entry.
+    /// Expires overdue holds, oldest first, up to the per-entry limit.
     pub(crate) fn sweep(&mut self, step: &mut Step) {
         for _ in 0..self.config.expiries_per_entry {
             match self.holds.next_due() {
@@ -25,13 +25,13 @@ impl Inventory {
         }
     }
 
-    /// What holds that are over still reserve of a row: nobody's any more, so that no refusal may rest on it.
+    /// The quantity that overdue holds still reserve on a row. It counts as free, so it must never cause a refusal.
     pub(super) fn due_on(&mut self, row: u32) -> u64 {
         self.holds.due_on(row)
     }
 
-    /// Expires due holds on a row, oldest first, until it `fits` what is asked of it, and no more than that: a command is
-    /// not made to pay for a backlog that it does not need.
+    /// Expires overdue holds on a row, oldest first, until the row `fits`. It stops there, so that a command does not pay for more
+    /// of the backlog than it needs.
     pub(super) fn expire_due_on(&mut self, step: &mut Step, row: u32, fits: impl Fn(&Row) -> bool) {
         while !fits(self.rows.get(row))
             && let Some(ix) = self.holds.next_due_on(row)
@@ -40,7 +40,7 @@ impl Inventory {
         }
     }
 
-    /// Expires one hold when it is due.
+    /// Expires a hold if it is open and overdue.
     pub(super) fn expire_if_due(&mut self, step: &mut Step, ix: u32) {
         let hold = self.holds.get(ix);
         if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
@@ -83,7 +83,7 @@ impl Inventory {
         });
     }
 
-    /// Forgets keys, events, holds, transfers and orders whose windows are over, up to the limit of an entry.
+    /// Evicts dedup records and ended holds, transfers and orders that are past their retention window, up to the per-entry limit.
     pub(crate) fn evict(&mut self, requests: usize) {
         let limit = EVICTIONS_PER_ENTRY.saturating_add(requests.saturating_mul(2));
         let kinds =
@@ -151,7 +151,7 @@ impl Inventory {
         }
     }
 
-    /// Forgets an order and the hold that it keeps.
+    /// Evicts the oldest ended order together with its hold.
     fn evict_order(&mut self) -> bool {
         match self.orders.first_ended() {
             Some((at, ix)) if self.may_evict_ended(at) => {
@@ -164,13 +164,14 @@ impl Inventory {
         }
     }
 
-    /// A key remembers a hold, a transfer or an order by its id alone, so nothing is forgotten before the keys that tell of it.
+    /// A stored reply refers to a hold, transfer or order only by id, so that record must outlive every key that may refer to it.
     fn may_evict_ended(&self, at: ClusterTime) -> bool {
         let key_remains = self.keys.oldest().is_some_and(|key| key.at <= at);
         self.is_past_window(at, self.config.ended_window_ms) && !key_remains
     }
 
-    /// Starts the window of the ended hold, transfer or order of `command` again: a key that tells of it was just remembered.
+    /// Restarts the retention window of the ended hold, transfer or order that `command` names. It is called after storing a key
+    /// that refers to that record.
     pub(crate) fn renew_retention(&mut self, command: &Command) {
         let now = self.clock.now;
         if let Some(ix) = command.hold().and_then(|hold| self.holds.find(hold))

@@ -12,9 +12,9 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{Cause, HoldId, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
-/// So much of one line of a hold.
+/// A quantity of one line of a hold.
 struct LinePart {
-    /// Which line.
+    /// The line's position in the hold.
     line: usize,
     row: u32,
     qty: u64,
@@ -107,14 +107,14 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    /// The hold with an id, ended first when it is due: no command meets a hold that is over but not ended.
+    /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
     pub(super) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<u32> {
         let ix = self.holds.find_with_hint(id, step.hint.hold)?;
         self.expire_if_due(step, ix);
         Some(ix)
     }
 
-    /// A hold of an order is sold and given back with the order alone, so that the two never disagree.
+    /// Refuses a hold that belongs to an order. Only the order may confirm or release it, so that the two always agree.
     fn check_no_order(&self, ix: u32) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
         match hold.order {
@@ -123,7 +123,8 @@ impl Inventory {
         }
     }
 
-    /// The parts of a hold that `lines` name, or all that `open` leaves of it; names every line that asks too much.
+    /// Resolves `lines` against a hold, or selects all of it if `lines` is `None`. `open` gives the usable quantity of a line. The
+    /// refusal lists every line that requests more.
     fn parts(
         &self,
         ix: u32,
@@ -159,7 +160,7 @@ impl Inventory {
         }
     }
 
-    /// A repeat of the action that ended a hold is answered with the hold; a part of what is gone is too much.
+    /// Handles a confirm or release of an ended hold. A whole one is replayed as a retry; a partial one exceeds what is reserved.
     fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
         if lines.is_some() {
             self.parts(ix, lines, |line| line.reserved)?;
@@ -209,7 +210,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    /// Takes again what a hold lost to its deadline, and sells it in the same step.
+    /// Reserves the expired quantities of a hold again and sells them in the same step.
     pub(super) fn reacquire(
         &mut self,
         step: &mut Step,
@@ -238,7 +239,7 @@ impl Inventory {
         for part in &parts {
             self.sell(step, by, part, cause.clone());
         }
-        // What has expired of a line is what its other parts leave, so it shrinks as the sold part grows.
+        // A line's expired quantity is derived from the others, so increasing `confirmed` reduces it.
         self.settle(ix, &parts, EndedBy::Expiry, |line, qty| line.confirmed += qty);
         if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
             self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
@@ -253,7 +254,7 @@ impl Inventory {
         });
     }
 
-    /// Changes the lines of a hold, and ends it when nothing is left reserved.
+    /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
     fn settle(
         &mut self,
         ix: u32,
@@ -317,7 +318,7 @@ impl Inventory {
     }
 }
 
-/// The lines of a partial action, merged. Repeating one would count twice, so it needs a key.
+/// Merges the lines of a partial confirm or release. It requires an idempotency key, because a retry would otherwise apply twice.
 fn part_lines(lines: Option<&[Line]>, has_key: bool) -> Result<Option<LineVec<MergedLine<'_>>>, Refusal> {
     match lines {
         None => Ok(None),

@@ -7,22 +7,21 @@ use smallvec::{SmallVec, smallvec};
 use crate::inventory::state::Inventory;
 use crate::{Line, MAX_TOTAL, Refusal, RowKey};
 
-/// So many lines are compared with each other sooner than they are put in order.
+/// Up to this many lines, a linear scan finds duplicates faster than a sorted map.
 const LINEAR_SCAN_LINES: usize = 16;
 
-/// A list of what mostly is one: that takes no memory of its own.
+/// A vector that stores one element inline, because most commands have a single line.
 pub type LineVec<T> = SmallVec<[T; 1]>;
 
-/// A line of a command, merged with the others of its row.
+/// All of a command's lines for one row, merged.
 pub struct MergedLine<'a> {
-    /// The first line of the row.
+    /// The first line for the row.
     pub line: &'a Line,
-    /// The sum over all of them.
+    /// The total quantity of the lines.
     pub qty: u64,
 }
 
 impl MergedLine<'_> {
-    /// The row's names.
     pub fn key(&self) -> RowKey {
         key_of(self.line)
     }
@@ -32,10 +31,10 @@ fn key_of(line: &Line) -> RowKey {
     RowKey { store: line.store.clone(), item: line.item.clone() }
 }
 
-/// Lines of the same row become one, in the order in which each row first came.
+/// Merges lines for the same row. Rows stay in order of first appearance.
 ///
 /// # Errors
-/// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] for a sum that is too large.
+/// [`Refusal::NoLines`], or [`Refusal::QuantityOutOfRange`] if a sum is too large.
 pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
     match lines {
         [] => return Err(Refusal::NoLines),
@@ -57,7 +56,7 @@ pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
         if place == next {
             merged.push(MergedLine { line, qty: 0 });
         }
-        // Two numbers of 53 bits: their sum fits.
+        // Both operands fit in 53 bits, so the sum cannot overflow.
         merged[place].qty += line.qty.get();
         if merged[place].qty > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(key_of(line)) });
@@ -67,8 +66,7 @@ pub fn merge(lines: &[Line]) -> Result<LineVec<MergedLine<'_>>, Refusal> {
 }
 
 impl Inventory {
-    /// The rows of several lines, when all exist. Their memory is waited for together: one search after the other would wait for
-    /// each.
+    /// The row slots of several lines, or `None` if any row is missing. It prefetches the rows so that their cache misses overlap.
     pub(super) fn find_rows(&self, lines: &[MergedLine<'_>]) -> Option<Vec<u32>> {
         let rows: Vec<u32> =
             lines.iter().map(|merged| self.glance_row(merged.line)).collect::<Option<_>>()?;

@@ -1,7 +1,7 @@
-//! The rules of every command, one file per family. `apply` calls [`Inventory::perform`] for each request that the dedup
-//! tables do not answer, and `expiry` at the start of each entry.
+//! The rules of every command, one file per family. `apply` calls [`Inventory::perform`] for each request that is not a duplicate,
+//! and `expiry` at the start of each entry.
 //!
-//! `step`, `done` and `lines` hold what the families share.
+//! `step`, `success` and `lines` hold what the families share.
 
 mod admin;
 mod api_keys;

@@ -16,16 +16,16 @@ use crate::{
     PaymentOutcome, PaymentState, Reason, Record, Reference, Refusal, Seq,
 };
 
-/// What the movements say that give back the goods of replaced lines.
+/// The reason on the movements that release an order's replaced lines.
 const LINES_REPLACED: &str = "the order's lines were replaced";
 
-/// What an order is asked for: the fields of [`OrderAction::Place`].
+/// The fields of [`OrderAction::Place`].
 struct PlaceOrderArgs<'a> {
     ask: HoldRequest<'a>,
     reference: Option<&'a Reference>,
 }
 
-/// What is said of a payment: the fields of [`OrderAction::Pay`].
+/// The fields of [`OrderAction::Pay`].
 struct PaymentReport<'a> {
     payment: &'a PaymentId,
     outcome: PaymentOutcome,
@@ -115,7 +115,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// A hold's id that an order brings along must be new: another use of it is not the order's.
+    /// Refuses a hold id that is already in use. An order must create its own hold and cannot adopt one.
     fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
         match self.find_and_expire_hold(step, id) {
             Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
@@ -147,7 +147,7 @@ impl Inventory {
             order: Some(id),
         };
         let content = goods_content(&ask, &merged);
-        // The lines that it has already, or had under this very hold: a repeat.
+        // This is a retry if the order has, or once had, these lines under this hold id.
         if let Some(known) = self.holds.find(hold).map(|known| self.holds.get(known))
             && known.order == Some(id)
             && known.content == content
@@ -186,7 +186,7 @@ impl Inventory {
             if is_same && amount == paying.amount {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq)));
             }
-            // One that failed may go through after all; nothing else may change.
+            // A failed payment may succeed later. Any other change to a known payment is refused.
             if is_same || !had_failed {
                 return Err(Refusal::PaymentExists { payment: paying.payment.clone(), state });
             }
@@ -198,7 +198,8 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Sells the goods for a payment, or keeps it as owed to the buyer. Never refused: the money is there.
+    /// Sells the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has already
+    /// paid.
     fn record_successful_payment(
         &mut self,
         step: &mut Step,
@@ -275,7 +276,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// An order's hold was over before it was paid.
+    /// Marks an order as expired after its hold has expired.
     pub(super) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
             self.set_status(ix, OrderStatus::Expired);
@@ -283,7 +284,8 @@ impl Inventory {
         }
     }
 
-    /// The order with an id, expired first when its hold is due: no command meets an order that is over but not ended.
+    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
+    /// open.
     fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
@@ -294,10 +296,10 @@ impl Inventory {
         self.find_and_expire_order(step, id).ok_or(Refusal::UnknownOrder { order: id })
     }
 
-    /// The place of an order's hold.
+    /// The slot of an order's hold.
     ///
     /// # Panics
-    /// When it is not there: it is forgotten along with the order.
+    /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
     pub(super) fn hold_of(&self, ix: u32) -> u32 {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }
@@ -312,13 +314,13 @@ impl Inventory {
         }
     }
 
-    /// Brings an order to where the next event says that it stands.
+    /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
     fn set_status(&mut self, ix: u32, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
 
-    /// Keeps a payment as the next event tells it, and tells it.
+    /// Adds or updates a payment and emits its event.
     fn record_payment(
         &mut self,
         step: &mut Step,
@@ -332,7 +334,7 @@ impl Inventory {
         self.emit_order_event(step, by, ix, kind, Some(&payment));
     }
 
-    /// Writes down what happened to an order, as it stands after it.
+    /// Appends an order event that shows the order's current state.
     fn emit_order_event(
         &mut self,
         step: &mut Step,
@@ -360,7 +362,7 @@ impl Inventory {
         }));
     }
 
-    /// Changes an order and its share of the digest.
+    /// Changes an order and updates the digest.
     pub(super) fn change_order(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
         let before = self.orders.get(ix).digest();
         self.orders.change(ix, change);
@@ -369,12 +371,13 @@ impl Inventory {
     }
 }
 
-/// Hash of an order's goods alone: what its hold is known by, whoever it is for and however long it lasts.
+/// The content hash of an order's hold. It excludes the owner and the time to live, so that it can be compared with replacement
+/// lines.
 fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     content_hash(&HoldRequest { ttl_ms: None, owner: None, ..*ask }, merged)
 }
 
-/// Hash of what an order is asked for, given that of its hold.
+/// The content hash of a `Place` request, given the hash of its hold request.
 fn order_content(hold: u64, reference: Option<&Reference>) -> u64 {
     let mut hash = Xxh3::new();
     hash.update(&hold.to_le_bytes());

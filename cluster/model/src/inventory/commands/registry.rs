@@ -61,7 +61,7 @@ impl Inventory {
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// The number of the next subscription or dead letter.
+    /// Allocates the creation number of a subscription or dead letter.
     fn next_number(&mut self) -> u64 {
         self.clock.last_number += 1;
         self.clock.last_number
@@ -122,7 +122,8 @@ impl Inventory {
         Ok(Success::applied(Outcome::DeadLetter(id)))
     }
 
-    /// A letter that comes again was tried again in vain: it waits for a person once more, for the reason of now.
+    /// Handles `Keep` for an existing letter. If it was requeued, its retry has failed, so it becomes dead again with the new
+    /// reason.
     fn keep_again(&mut self, ix: u32, again: &DeadLetter) -> Decision {
         let known = self.letters.get(ix);
         if (&known.store, known.direction, &known.body) != (&again.store, again.direction, &again.body) {

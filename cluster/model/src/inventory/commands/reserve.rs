@@ -16,7 +16,7 @@ use crate::{
     Cause, ClusterTime, HoldId, Line, MAX_TOTAL, MovementKind, OrderId, Owner, Refusal, Seq, ShortLine,
 };
 
-/// What is asked for: the fields of [`crate::Command::Reserve`], and the order that asks.
+/// The fields of [`crate::Command::Reserve`], and the order that the hold is for, if any.
 #[derive(Clone, Copy)]
 pub struct HoldRequest<'a> {
     pub hold: HoldId,
@@ -27,17 +27,17 @@ pub struct HoldRequest<'a> {
     pub order: Option<OrderId>,
 }
 
-/// One line that is asked for, its row, and what it gets.
+/// A requested line, its row and the quantity that it is granted.
 pub struct Claim<'a> {
     merged: MergedLine<'a>,
     row: u32,
-    /// What the hold that this one takes the place of has of the row. It can always be had again.
+    /// The quantity that the hold being replaced reserves on this row. It can always be granted again.
     own: u64,
     granted: u64,
 }
 
 impl Claim<'_> {
-    /// What it takes of the row beyond what it can have again.
+    /// The granted quantity beyond what the replaced hold already reserves.
     fn more(&self) -> u64 {
         self.granted.saturating_sub(self.own)
     }
@@ -71,7 +71,7 @@ impl Inventory {
         self.holds.get(ix).content == content_hash(ask, merged)
     }
 
-    /// The answer to a second use of a hold's id.
+    /// Handles a reused hold id: the same content is a retry, and different content is refused.
     fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
         let hold = self.holds.get(ix);
         if same_content {
@@ -94,8 +94,8 @@ impl Inventory {
         if ttl_ms == 0 || ttl_ms > max_ms { Err(Refusal::TtlOutOfRange { max_ms }) } else { Ok(()) }
     }
 
-    /// The lines with their rows; names every row that does not exist, or else every one that takes no new holds.
-    /// `old` is the hold that the new one takes the place of, `hint` the prefetched row of a single line.
+    /// Resolves lines to their rows. The refusal lists every missing row or, if none is missing, every retired one. `old` is the
+    /// hold being replaced, and `hint` is the prefetched row of a single line.
     pub(super) fn claims<'a>(
         &self,
         merged: LineVec<MergedLine<'a>>,
@@ -131,8 +131,7 @@ impl Inventory {
         Ok(claims)
     }
 
-    /// Settles how much each line gets, and ends the holds on these rows that are over and in the way of it. What is
-    /// refused ends none.
+    /// Decides how much each line is granted, and expires the overdue holds whose stock it needs. A refusal expires no holds.
     pub(super) fn grant(
         &mut self,
         step: &mut Step,
@@ -153,7 +152,7 @@ impl Inventory {
         Ok(())
     }
 
-    /// Gives each line what is to be had of it now; returns those that are short.
+    /// Grants each line as much as is available, and returns the lines that lack stock.
     fn measure(&mut self, claims: &mut [Claim<'_>]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for claim in claims {
@@ -168,7 +167,7 @@ impl Inventory {
         short
     }
 
-    /// What can be sold of a row. Where that is less than `wanted`, what holds that are over reserve of it counts as well.
+    /// The sellable quantity of a row. If that is less than `wanted`, the result includes the stock that overdue holds reserve.
     pub(super) fn sellable_for(&mut self, row: u32, wanted: u64) -> i64 {
         let sellable = self.rows.get(row).sellable();
         #[cfg(feature = "planted-bugs")]
@@ -178,7 +177,7 @@ impl Inventory {
         if sellable >= signed(wanted) { sellable } else { sellable.saturating_add_unsigned(self.due_on(row)) }
     }
 
-    /// Whether a row's reserved total has room for `qty` more, without what holds that are over reserve of it.
+    /// Whether a row can reserve `qty` more without its reserved total exceeding `MAX_TOTAL`. Overdue holds do not count.
     pub(super) fn reserved_total_fits(&mut self, row: u32, qty: u64) -> bool {
         let total = self.rows.get(row).reserved + qty;
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
@@ -188,7 +187,7 @@ impl Inventory {
         ttl_ms.map(|ttl_ms| self.clock.now.plus(ttl_ms))
     }
 
-    /// Makes a hold of what was granted, known by the hash `content`; returns its place.
+    /// Creates a hold from the granted claims and returns its slot. `content` is the hash by which retries are recognised.
     pub(super) fn make_hold(
         &mut self,
         step: &mut Step,
@@ -243,9 +242,9 @@ impl Inventory {
     }
 }
 
-/// Hash of what a hold is asked for.
+/// The content hash of a hold request, which distinguishes a retry from a reuse of the id.
 pub fn content_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
-    /// What a line takes, with names of usual length.
+    /// The size of a line with ids of typical length.
     const USUAL_LINE_BYTES: usize = 48;
     let mut bytes = Vec::with_capacity(USUAL_LINE_BYTES * (merged.len() + 1));
     let mut put = |part: &[u8]| {

@@ -8,16 +8,16 @@ use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::{Actor, Cause, ItemId, Movement, MovementKind, Reason, Record, Reference, RowKey, Seq, StoreId};
 
-/// What an entry has done so far.
+/// The context of the entry that is being applied, and its output so far.
 #[derive(Default)]
 pub struct Step {
     pub records: Vec<Record>,
     pub trim_before: Option<Seq>,
-    /// Of the request that is decided now.
+    /// The prefetch hint for the current request.
     pub hint: PrefetchHint,
 }
 
-/// Who asked for a movement, why, and what it belongs to.
+/// The actor, reason and reference that are recorded on a ledger record.
 #[derive(Default, Clone, Copy)]
 pub struct Attribution<'a> {
     pub actor: Option<&'a Actor>,
@@ -25,7 +25,7 @@ pub struct Attribution<'a> {
     pub reference: Option<&'a Reference>,
 }
 
-/// The row that a command is about.
+/// A borrowed row key.
 #[derive(Clone, Copy)]
 pub struct RowName<'a> {
     pub store: &'a StoreId,
@@ -39,7 +39,7 @@ impl RowName<'_> {
 }
 
 impl Inventory {
-    /// Changes a row and writes down the movement that says so. The one way in which a row changes.
+    /// Changes a row and emits the corresponding movement. Every change to a row's balances goes through this function.
     pub(super) fn book(
         &mut self,
         step: &mut Step,
@@ -58,7 +58,7 @@ impl Inventory {
         let names = self.row_names(ix);
         let row = self.rows.get_mut(ix);
         let prev_seq = Seq(row.last_seq);
-        // A row that is being made was not in the sum before.
+        // A new row is not yet part of the digest.
         let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
         change(row);
         row.version += 1;
@@ -84,7 +84,7 @@ impl Inventory {
         }));
     }
 
-    /// Changes a hold and its share of the digest.
+    /// Changes a hold and updates the digest.
     pub(super) fn change_hold(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
         let before = self.hold_digest(self.holds.get(ix));
         self.holds.change(ix, change);
@@ -92,7 +92,7 @@ impl Inventory {
         self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Changes a transfer and its share of the digest.
+    /// Changes a transfer and updates the digest.
     pub(super) fn change_transfer(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
         let before = self.transfer_digest(self.transfers.get(ix));
         self.transfers.change(ix, change);
@@ -100,7 +100,7 @@ impl Inventory {
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(after);
     }
 
-    /// Changes the sums of an item and their share of the digest.
+    /// Changes an item's transfer totals and updates the digest.
     pub(super) fn change_sums(&mut self, item: u32, change: impl FnOnce(&mut ItemSums)) {
         let name = self.items.hash(item);
         let mut sums = self.transfers.sums(item);

@@ -50,7 +50,7 @@ impl Inventory {
             if available.saturating_add(delta) < 0 {
                 return Err(Refusal::BelowZero { available, delta });
             }
-            // Ending holds moves the row on, so the version was checked before, against what the caller saw.
+            // Expiring holds increments the row's version, which is why `expected_version` was checked first.
             self.expire_due_on(step, ix, fits);
         }
         let row = self.rows.get(ix);
@@ -91,7 +91,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// What was on hand when a stocktake was made, as the leader looked it up.
+    /// The on-hand quantity at the time of a count, as the leader looked it up.
     fn on_hand_at(&self, name: RowName<'_>, basis: &CountBasis) -> Result<i64, Refusal> {
         let (last, oldest) = (self.clock.last_seq, self.clock.ledger_start);
         if basis.seq > last {
@@ -154,7 +154,8 @@ impl Inventory {
         }
     }
 
-    /// Refuses what would change a row's balances by `delta`, or bring one of its sums to `sum`, beyond the largest total.
+    /// Refuses a change if it would take a row beyond `MAX_TOTAL`. `delta` is the change to the balances, and `sum` is the new
+    /// value of the affected lifetime total.
     pub(super) fn check_overflow(&self, ix: u32, delta: i64, sum: u64) -> Result<(), Refusal> {
         if self.rows.get(ix).can_change_by(delta) && sum <= MAX_TOTAL {
             Ok(())

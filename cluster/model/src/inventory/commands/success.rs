@@ -7,14 +7,14 @@ use crate::{Outcome, Refusal, Seq};
 
 pub type Decision = Result<Success, Refusal>;
 
-/// What a command that was not refused did.
+/// The result of a command that was not refused.
 pub struct Success {
     pub what: OutcomeRef,
-    /// The command was a repeat, of something whose last movement this is.
+    /// Set if the command was a retry. It is the last ledger record of the original command.
     pub repeats: Option<Seq>,
 }
 
-/// Where what it did is seen: nothing is made of that for members whom nobody asked.
+/// A reference to a command's outcome. No view is built from it on a member where no client is waiting.
 pub enum OutcomeRef {
     Row(u32),
     Hold(u32),
@@ -41,7 +41,7 @@ impl Success {
 }
 
 impl Inventory {
-    /// What a command did, as it stands right after it.
+    /// Builds the outcome from the current state. It must be called before the next command runs.
     pub(crate) fn outcome(&self, what: OutcomeRef) -> Outcome {
         match what {
             OutcomeRef::Row(ix) => Outcome::Row(self.row_view(ix)),

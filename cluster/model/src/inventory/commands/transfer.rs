@@ -12,7 +12,7 @@ use crate::{
     TransferStatus,
 };
 
-/// What goes where.
+/// The item, source store and destination store of a transfer.
 #[derive(Clone, Copy)]
 pub struct Route<'a> {
     pub item: &'a ItemId,
@@ -68,7 +68,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
     }
 
-    /// The answer to a second use of a transfer's id.
+    /// Handles a reused transfer id: the same content is a retry, and different content is refused.
     fn replay_transfer(&self, ix: u32, content: u64) -> Decision {
         let known = self.transfers.get(ix);
         if known.content == content {
@@ -189,7 +189,7 @@ impl Inventory {
         });
     }
 
-    /// Changes a transfer after its movement, and ends it as `end` when nothing is under way any more.
+    /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
     fn advance_transfer(
         &mut self,
         ix: u32,
@@ -208,7 +208,7 @@ impl Inventory {
         Success::applied(OutcomeRef::Transfer(ix))
     }
 
-    /// The answer to a repeat of the action that ended a transfer.
+    /// The result for a retry of the action that ended a transfer.
     fn replay_ended_transfer(&self, ix: u32) -> Success {
         Success::replayed(OutcomeRef::Transfer(ix), Seq(self.transfers.get(ix).last_seq))
     }
@@ -227,7 +227,7 @@ fn cause_of(id: TransferId) -> Cause {
     Cause::Transfer { transfer: id }
 }
 
-/// Hash of what a transfer is asked for.
+/// The content hash of a transfer request, which distinguishes a retry from a reuse of the id.
 fn content_hash(route: Route<'_>, qty: Quantity, at_once: bool) -> u64 {
     let mut hash = Xxh3::new();
     for text in [route.item.as_str(), route.from.as_str(), route.to.as_str()] {

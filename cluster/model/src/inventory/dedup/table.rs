@@ -13,15 +13,15 @@ use crate::collections::index::Index;
 use crate::inventory::tables::digest::{self, DigestKind};
 use crate::{ClusterTime, Command, Key, codec, fingerprint};
 
-/// Bytes that one record takes: what the caps of the tables count.
+/// The size of one record, which is what counts against a table's size limit.
 pub const RECORD_BYTES: u64 = 64;
 
 const _: () = assert!(size_of::<DedupRecord>() as u64 == RECORD_BYTES);
 
-/// Records in a page, which is shared with snapshots until it is next written.
+/// The number of records in a page. A page is shared with snapshots until it is next written.
 const PAGE: usize = 256;
 
-/// What is remembered of one key.
+/// One idempotency key or store event, with its stored reply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DedupRecord {
     pub id: u128,
@@ -31,35 +31,35 @@ pub struct DedupRecord {
 }
 
 impl DedupRecord {
-    /// The record's share of the digest.
+    /// The record's contribution to the digest.
     pub fn digest(&self, kind: DigestKind) -> u128 {
-        // Encoded numbers take up to one byte more than they have.
+        // A variable-length integer can take one byte more than its in-memory size.
         let mut buffer = [0; RECORD_BYTES as usize + 16];
         digest::hash(kind, codec::encode_in(self, &mut buffer))
     }
 }
 
-/// Records in the order in which they came, and the way to find them.
+/// Records in insertion order, with an index by id. Records are numbered consecutively.
 #[derive(Clone, Default)]
 pub struct DedupTable {
     pages: VecDeque<Arc<Vec<DedupRecord>>>,
-    /// Number of the first record of the first page.
+    /// The number of the first record of the first page.
     first: u64,
-    /// Number of the oldest record that is remembered.
+    /// The number of the oldest retained record.
     head: u64,
-    /// Number that the next record gets.
+    /// The number that the next record will get.
     next: u64,
-    /// The low half of the numbers of the records that are remembered, of which there are fewer than 2^32.
+    /// Maps an id to the low 32 bits of its record's number. That is unambiguous, because fewer than 2^32 records are retained.
     index: Index,
 }
 
-/// What a table says of a key.
+/// The result of looking up a key.
 pub enum DedupLookup<'a> {
-    /// It came before, with the same content.
+    /// The key is known and has the same fingerprint.
     Same(&'a DedupRecord),
-    /// It came before, with other content.
+    /// The key is known with a different fingerprint.
     Other,
-    /// It is new.
+    /// The key is not in the table.
     New,
 }
 
@@ -80,7 +80,6 @@ impl DedupTable {
         &self.pages[offset / PAGE][offset % PAGE]
     }
 
-    /// What is remembered of `key`.
     pub fn look_up(&self, key: Key) -> DedupLookup<'_> {
         match self.find(key.id) {
             Some(record) if record.fingerprint == key.fingerprint => DedupLookup::Same(record),
@@ -98,12 +97,12 @@ impl DedupTable {
         self.index.find(spread(id), |ix| record(ix).id == id).map(record)
     }
 
-    /// Whether one more record would pass the cap.
+    /// Whether one more record would exceed the size limit.
     pub fn is_full(&self, cap_bytes: u64) -> bool {
         (self.len() + 1) * RECORD_BYTES > cap_bytes || self.len() >= u64::from(u32::MAX)
     }
 
-    /// Remembers a record, which must be no older than those before it, and whose id is new.
+    /// Appends a record. Its id must be new, and it must not be older than the last record.
     pub fn push(&mut self, record: DedupRecord) {
         let id = record.id;
         match self.pages.back_mut() {
@@ -119,12 +118,11 @@ impl DedupTable {
         self.index.insert(spread(id), low(number));
     }
 
-    /// The oldest record.
     pub fn oldest(&self) -> Option<&DedupRecord> {
         (self.head < self.next).then(|| self.at(self.head))
     }
 
-    /// Forgets the oldest record, if any.
+    /// Evicts the oldest record, if any.
     pub fn evict_oldest(&mut self) {
         let Some(id) = self.oldest().map(|record| record.id) else { return };
         self.index.remove(spread(id), low(self.head));
@@ -139,12 +137,12 @@ impl DedupTable {
         self.next - self.head
     }
 
-    /// The records that are remembered, oldest first.
+    /// The retained records, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &DedupRecord> {
         (self.head..self.next).map(|number| self.at(number))
     }
 
-    /// The records without the way to find them: enough for a frozen state.
+    /// A copy without the index, for a frozen state.
     pub fn frozen(&self) -> Self {
         Self { pages: self.pages.clone(), index: Index::default(), ..*self }
     }

@@ -20,10 +20,10 @@ use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeli
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::{Config, Digest, HoldId, HoldView, ItemId, RowKey, RowView, Seq, StoreId, UtcMillis, codec};
 
-/// What a chunk takes at most, in bytes before its records are encoded; a single record may be longer.
+/// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
 const CHUNK_BYTES: usize = 128 << 10;
 
-/// A state that does not change any more, cheap to take: shares all it can with the live one.
+/// An immutable copy of the state. It is cheap to take, because it shares its pages with the live state.
 #[derive(Clone)]
 pub struct Frozen {
     pub(crate) clock: Clock,
@@ -37,7 +37,7 @@ pub struct Frozen {
     pub(crate) orders: Paged<Option<Order>>,
     pub(crate) subscriptions: Paged<Option<Subscription>>,
     pub(crate) letters: Paged<Option<DeadLetter>>,
-    /// In one piece: there are few.
+    /// Copied in full, because there are few keys.
     pub(crate) api_keys: Vec<ApiKey>,
     pub(crate) keys: DedupTable,
     pub(crate) events: DedupTable,
@@ -46,7 +46,7 @@ pub struct Frozen {
     digest: Digest,
 }
 
-/// One record of a snapshot. The header comes first and counts what follows, so that nothing can be missing unseen.
+/// One chunk of a snapshot. The header comes first and counts the records that follow, so that a missing chunk is detected.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Chunk {
     Header(Box<Header>),
@@ -73,12 +73,12 @@ pub(super) struct Header {
     pub clock: Clock,
     pub config: Config,
     pub sums: Sums,
-    /// The digest's part for clock and settings.
+    /// The part of the digest that covers the clock and the settings.
     pub config_digest: u128,
     pub counts: Counts,
 }
 
-/// How many records of each kind a snapshot has.
+/// The number of records of each kind in a snapshot.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Counts {
     pub stores: u64,
@@ -95,7 +95,7 @@ pub(super) struct Counts {
 }
 
 impl Inventory {
-    /// A copy of the state as it is now, without stopping the live one.
+    /// Takes an immutable copy of the state. The live state can keep changing while the copy is read.
     #[must_use]
     pub fn freeze(&self) -> Frozen {
         let (transfers, item_sums) = self.transfers.frozen();
@@ -122,7 +122,7 @@ impl Inventory {
 }
 
 impl Frozen {
-    /// The state as records of bounded size, each with its format byte.
+    /// Encodes the state as chunks of bounded size. Each chunk starts with the format byte.
     pub fn chunks(&self) -> impl Iterator<Item = Vec<u8>> + Send + '_ {
         let header = Chunk::Header(Box::new(self.header()));
         let hold_bytes = |hold: &Hold| size_of::<Hold>() + hold.lines.len() * size_of::<HoldLine>();
@@ -187,7 +187,7 @@ impl Frozen {
         self.letters.iter().flatten()
     }
 
-    /// The items that have sums, by number.
+    /// The nonzero transfer totals, with the interned number of their item.
     pub(crate) fn item_sums(&self) -> impl Iterator<Item = (u32, ItemSums)> + Send {
         let all = (0_u32..).zip(self.item_sums.iter().copied());
         all.filter(|(_, sums)| *sums != ItemSums::default())
@@ -199,26 +199,26 @@ impl Frozen {
         self.digest
     }
 
-    /// The last movement of the frozen state.
+    /// The sequence number of the last ledger record in the frozen state.
     #[must_use]
     pub fn last_seq(&self) -> Seq {
         self.clock.last_seq
     }
 
-    /// The oldest movement that the ledger keeps, as of the frozen state.
+    /// The sequence number of the oldest retained ledger record, as of the frozen state.
     #[must_use]
     pub fn ledger_start(&self) -> Seq {
         self.clock.ledger_start
     }
 
-    /// When it was frozen, for people.
+    /// The time of the frozen state, in UTC.
     #[must_use]
     pub fn at_utc(&self) -> UtcMillis {
         self.clock.now.to_utc(self.clock.utc_offset_ms.unwrap_or_default())
     }
 
-    /// The rows in `places` places from `from` on, a store's when one is given, and the place to go on from; none at the
-    /// end. A place may be empty, and a row may be of another store: what is bounded is the work.
+    /// Scans `places` row slots starting at `from`, optionally filtered by store. Returns the rows and the slot at which to
+    /// continue, or `None` at the end. `places` bounds the work, so fewer rows may be returned.
     #[must_use]
     pub fn rows(&self, store: Option<&StoreId>, from: u32, places: u32) -> (Vec<RowView>, Option<u32>) {
         let count = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
@@ -230,8 +230,8 @@ impl Frozen {
         (views.collect(), (end < count).then_some(end))
     }
 
-    /// Open holds in `places` places from `from` on, each with the lines that still reserve something, of a store when one is
-    /// given; and the place to go on from, as for [`Self::rows`].
+    /// Scans `places` hold slots starting at `from`, like [`Self::rows`]. Returns the open holds with only the lines that still
+    /// reserve stock, optionally filtered by store.
     #[must_use]
     pub fn open_holds(
         &self,
@@ -252,8 +252,8 @@ impl Frozen {
         (views.collect(), (end < count).then_some(end))
     }
 
-    /// Open holds that reserve something of a row, at most `limit`, the earliest deadline first and those without one last;
-    /// and how many there are. Looks at every hold.
+    /// Returns up to `limit` open holds that reserve stock on a row, and their total number. They are ordered by deadline, and
+    /// those without one come last. This scans every hold.
     #[must_use]
     pub fn holds_on(&self, row: &RowKey, limit: usize) -> (Vec<HoldId>, u64) {
         let is_it = |place: u32| {
@@ -268,7 +268,7 @@ impl Frozen {
         (found.iter().take(limit).map(|hold| hold.id).collect(), found.len() as u64)
     }
 
-    /// The digest's parts, computed anew from every record.
+    /// Recomputes the parts of the digest from every record.
     pub(crate) fn recomputed(&self) -> Sums {
         let add = |sum: &mut u128, digest: u128| *sum = sum.wrapping_add(digest);
         let names = |row: u32| rows::names(self.rows.get(row), &self.stores, &self.items);

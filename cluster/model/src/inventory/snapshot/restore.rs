@@ -13,27 +13,27 @@ use crate::inventory::tables::rows::{Row, spread};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::{ItemId, Key, StoreId, codec};
 
-/// A snapshot that cannot be made a state of.
+/// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {
-    /// What it holds is no state.
+    /// The snapshot is corrupt or incomplete.
     #[error("snapshot cannot be restored: {0}")]
     Broken(String),
-    /// Another release wrote it.
+    /// The snapshot was written by a release with an unsupported format or model version.
     #[error("it has {0}, which this release does not know")]
     Unknown(String),
 }
 
 type RestoreResult = Result<(), RestoreError>;
 
-/// A chunk of [`crate::Frozen::chunks`] that was read: half of the work of making a state of one, which another thread can do.
+/// A decoded chunk of [`crate::Frozen::chunks`]. Decoding is about half the work of a restore, and can run on another thread.
 pub struct Piece(Chunk);
 
 impl Piece {
-    /// Reads a chunk.
+    /// Decodes a chunk.
     ///
     /// # Errors
-    /// When another release wrote it.
+    /// If the chunk cannot be decoded, which is reported as an unknown format.
     pub fn read(chunk: &[u8]) -> Result<Self, RestoreError> {
         let unknown = |error| RestoreError::Unknown(format!("a state chunk ({error})"));
         codec::decode(chunk).map(Self).map_err(unknown)
@@ -41,15 +41,15 @@ impl Piece {
 }
 
 impl Inventory {
-    /// A state from the chunks of [`crate::Frozen::chunks`], in order. Every index is made anew.
+    /// Restores a state from the chunks of [`crate::Frozen::chunks`], which must be in order, and rebuilds every index.
     ///
     /// # Errors
-    /// When a chunk is damaged, missing, or does not give the digest that was frozen; or when another release wrote them.
+    /// If a chunk is corrupt or missing, the digest does not match, or an incompatible release wrote the snapshot.
     pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Self, RestoreError> {
         Self::assemble(chunks.map(|chunk| Piece::read(&chunk)))
     }
 
-    /// The same from chunks that were read already.
+    /// Restores a state from chunks that are already decoded.
     ///
     /// # Errors
     /// As [`Self::restore`].
@@ -80,7 +80,7 @@ fn corrupt(what: &str) -> RestoreError {
     RestoreError::Broken(what.to_owned())
 }
 
-/// A state that is being read.
+/// A partly restored state, and the number of records loaded so far.
 struct Restorer {
     inventory: Inventory,
     counts: Counts,
@@ -189,7 +189,7 @@ impl Restorer {
         Ok(())
     }
 
-    /// An order comes after its hold, which must be its own.
+    /// Holds precede orders in a snapshot, so the order's hold must already be loaded and must belong to it.
     fn load_order(&mut self, order: Order) -> RestoreResult {
         let at = &mut self.inventory;
         let hold = at.holds.find(order.hold).map(|ix| at.holds.get(ix));
@@ -234,7 +234,7 @@ impl Restorer {
         if frozen.recomputed() != header.sums || frozen.digest().config != header.config_digest {
             return Err(corrupt("its records do not match its digest"));
         }
-        // A crowd of holds that is about to be due is listed here, where nobody waits for it.
+        // If a burst of holds is about to expire, index it now, while no request is waiting.
         self.inventory.holds.advance_to(self.inventory.clock.now);
         Ok(self.inventory)
     }

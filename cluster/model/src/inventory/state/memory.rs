@@ -10,8 +10,8 @@ use crate::entry::LINE_BYTES;
 use crate::{Command, HoldId, OrderAction, Request, Target};
 
 impl Inventory {
-    /// About how many bytes of memory `requests` take: what they bring, and what they name. A few bytes may name a hold of a
-    /// thousand lines, each of which is moved and told of.
+    /// Estimates the memory that `requests` need, in bytes, including the lines of the holds and orders that they refer to. A
+    /// request of a few bytes can name a hold with a thousand lines, each of which produces a movement and appears in the reply.
     #[must_use]
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
         let brought: usize = requests.iter().map(Request::memory_bytes).sum();
@@ -27,7 +27,8 @@ impl Inventory {
         brought + named * LINE_BYTES
     }
 
-    /// How many lines and payments a command names: of what is there, and of what those before it will have `made`.
+    /// The number of lines and payments that a command refers to. `made` tracks those that earlier commands of the batch will
+    /// create.
     fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len();

@@ -31,7 +31,7 @@ pub const MODEL_VERSION: u32 = 3;
 /// Entries that were logged before this version replay under the older rules, so that their digests still verify.
 pub const TIMED_FACTS_VERSION: u32 = 3;
 
-/// Everything that the members agree on.
+/// The replicated state, which is the same on every member that has applied the same entries.
 pub struct Inventory {
     pub(super) clock: Clock,
     pub(super) config: Config,
@@ -43,7 +43,7 @@ pub struct Inventory {
     pub(super) orders: Orders,
     pub(super) subscriptions: RegistryTable<Subscription>,
     pub(super) letters: RegistryTable<DeadLetter>,
-    /// What all dead letters count for.
+    /// The total size that the dead letters count against their limit.
     pub(super) letter_bytes: u64,
     pub(super) api_keys: ApiKeys,
     pub(super) keys: DedupTable,
@@ -109,14 +109,14 @@ impl Inventory {
         self.row_slot(store, item).filter(|&ix| !self.rows.get(ix).removed)
     }
 
-    /// The place of a row, also of one that was taken away.
+    /// The slot of a row, even if the row has been removed.
     pub(super) fn row_slot(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         let store = self.stores.find(store.as_str())?;
         let is_same = |row: &Row| row.store == store && self.items.text(row.item) == item;
         self.rows.find(spread(store, hash_of(item.as_str())), is_same)
     }
 
-    /// Whether a row is there and the one that a line names.
+    /// Whether slot `ix` contains the row of `line`, and that row has not been removed.
     pub(super) fn is_row_of(&self, ix: u32, line: &Line) -> bool {
         let row = self.rows.get(ix);
         !row.removed && self.items.text(row.item) == &line.item && self.stores.text(row.store) == &line.store

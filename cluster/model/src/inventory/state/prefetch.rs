@@ -13,7 +13,7 @@ use crate::{Command, Line, Request};
 /// The number of requests that are prefetched together.
 pub const PREFETCH_REQUESTS: usize = 16;
 
-/// Where a request probably finds what it is about. It looks there first, and elsewhere when that is something else by then.
+/// The probable slots of a request's records. A hint can be wrong or stale, so its user verifies it and falls back to a look-up.
 #[derive(Clone, Copy, Default)]
 pub struct PrefetchHint {
     pub hold: Option<u32>,
@@ -26,7 +26,7 @@ impl Inventory {
     /// several lines prefetches its own rows.
     pub(crate) fn prefetch_requests(&self, requests: &[Request]) -> [PrefetchHint; PREFETCH_REQUESTS] {
         let mut hints = [PrefetchHint::default(); PREFETCH_REQUESTS];
-        // One by itself would only be looked up twice.
+        // A single request gains nothing from prefetching; it would only be looked up twice.
         let is_on_hold = |request: &&Request| {
             matches!(
                 request.command,
@@ -55,7 +55,7 @@ impl Inventory {
         }
         for hint in &hints {
             if let Some(row) = hint.row {
-                // It lies in two lines of the cache.
+                // A row spans two cache lines, so read a field in each.
                 let row = self.rows.get(row);
                 black_box((row.available, row.removed));
             }
@@ -69,7 +69,7 @@ impl Inventory {
         hints
     }
 
-    /// Looks at rows that are about to change, and at the names that their movements will have.
+    /// Prefetches rows that are about to change, and the item ids that their movements will contain.
     pub(crate) fn prefetch_rows(&self, rows: impl ExactSizeIterator<Item = u32>) {
         if rows.len() < 2 {
             return;
@@ -79,7 +79,7 @@ impl Inventory {
         }
     }
 
-    /// Where the row that a line names is, if it is here at all, unless an index takes another one for it.
+    /// The probable slot of a line's row. After a hash collision it is another row's slot.
     #[inline]
     pub(crate) fn glance_row(&self, line: &Line) -> Option<u32> {
         let store = self.stores.glance(line.store.as_str())?;

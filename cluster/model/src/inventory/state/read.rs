@@ -19,76 +19,76 @@ use crate::{
     SubscriptionView, TransferId, TransferView, codec,
 };
 
-/// Some rows, orders or other things, and where to go on.
+/// One page of a paginated list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Page<T> {
-    /// They, in the order in which they came to be.
+    /// The records, in creation order.
     pub items: Vec<T>,
-    /// Give this as `after` for the next page; none when this was the last.
+    /// The cursor to pass as `after` for the next page, or `None` on the last page.
     pub next: Option<u64>,
 }
 
-/// How much there is of everything.
+/// The number of records of each kind in the state.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Stats {
     /// Stock rows.
     pub rows: u64,
-    /// Holds that still reserve something.
+    /// Holds that still reserve stock.
     pub holds_open: u64,
-    /// Holds that have ended and are still remembered.
+    /// Ended holds that are still retained.
     pub holds_ended: u64,
-    /// Those of them of which something was sold.
+    /// Retained ended holds of which at least one unit was sold.
     pub holds_confirmed: u64,
-    /// Those of them that were given back.
+    /// Retained ended holds that were released.
     pub holds_released: u64,
-    /// Those of them that have expired.
+    /// Retained ended holds that expired.
     pub holds_expired: u64,
-    /// Open holds whose deadline has passed and which no entry has swept yet.
+    /// Open holds that are overdue but that no entry has expired yet.
     pub holds_due: u64,
-    /// Transfers with goods under way.
+    /// Transfers with goods in transit.
     pub transfers_open: u64,
-    /// Orders that may be paid.
+    /// Orders that await payment.
     pub orders_placed: u64,
-    /// Orders that have ended and are still remembered.
+    /// Ended orders that are still retained.
     pub orders_ended: u64,
-    /// Orders for which money is owed to the buyer.
+    /// Orders with a refund due.
     pub refunds_due: u64,
     /// Webhook subscriptions.
     pub subscriptions: u64,
     /// Dead letters.
     pub dead_letters: u64,
-    /// Idempotency keys that are remembered.
+    /// Retained idempotency keys.
     pub keys: u64,
-    /// Store events that are remembered.
+    /// Retained store events.
     pub events: u64,
 }
 
 impl Inventory {
-    /// Cluster time of the last entry.
+    /// The cluster time of the last applied entry.
     #[must_use]
     pub fn now(&self) -> ClusterTime {
         self.clock.now
     }
 
-    /// What to add to cluster time to get UTC, in milliseconds; none before the first offset came.
+    /// The milliseconds to add to cluster time to get UTC, or `None` until an entry has set the offset.
     #[must_use]
     pub fn utc_offset_ms(&self) -> Option<i64> {
         self.clock.utc_offset_ms
     }
 
-    /// The last movement.
+    /// The sequence number of the last ledger record.
     #[must_use]
     pub fn last_seq(&self) -> Seq {
         self.clock.last_seq
     }
 
-    /// The oldest movement that the ledger keeps.
+    /// The sequence number of the oldest retained ledger record.
     #[must_use]
     pub fn ledger_start(&self) -> Seq {
         self.clock.ledger_start
     }
 
-    /// The version of the rules in force.
+    /// The model version in force.
     #[must_use]
     pub fn model_version(&self) -> u32 {
         self.clock.model_version
@@ -100,7 +100,7 @@ impl Inventory {
         &self.config
     }
 
-    /// The digest of the state, kept up to date by every change.
+    /// The digest of the state. It is cheap, because every change updates it incrementally.
     #[must_use]
     pub fn digest(&self) -> Digest {
         Digest {
@@ -114,20 +114,20 @@ impl Inventory {
         }
     }
 
-    /// One row.
+    /// Looks up a stock row.
     #[must_use]
     pub fn row(&self, store: &StoreId, item: &ItemId) -> Option<RowView> {
         self.find_row(store, item).map(|ix| self.row_view(ix))
     }
 
-    /// A store's rows, at most `limit`, after the place that an earlier page named.
+    /// A page of up to `limit` of a store's rows. `after` is the previous page's cursor.
     #[must_use]
     pub fn rows_of_store(&self, store: &StoreId, after: Option<u64>, limit: usize) -> Page<RowView> {
         let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
         self.page(rows, after, limit)
     }
 
-    /// An item's rows in all stores, at most `limit`, after the place that an earlier page named.
+    /// A page of up to `limit` of an item's rows across all stores. `after` is the previous page's cursor.
     #[must_use]
     pub fn rows_of_item(&self, item: &ItemId, after: Option<u64>, limit: usize) -> Page<RowView> {
         let rows = self.items.find(item.as_str()).map_or(&[][..], |item| self.rows.of_item(item));
@@ -143,45 +143,45 @@ impl Inventory {
         Page { items, next }
     }
 
-    /// One hold, open or ended within the window.
+    /// Looks up a hold that is open or still retained.
     #[must_use]
     pub fn hold(&self, hold: HoldId) -> Option<HoldView> {
         self.holds.find(hold).map(|ix| self.hold_view(self.holds.get(ix)))
     }
 
-    /// Open holds that have a deadline, at most `limit`, the earliest deadline first.
+    /// Up to `limit` open holds that have a deadline, earliest first.
     #[must_use]
     pub fn holds_by_deadline(&self, limit: usize) -> Vec<HoldView> {
         self.holds.by_deadline().take(limit).map(|hold| self.hold_view(hold)).collect()
     }
 
-    /// One transfer, open or ended within the window.
+    /// Looks up a transfer that is open or still retained.
     #[must_use]
     pub fn transfer(&self, transfer: TransferId) -> Option<TransferView> {
         self.transfers.find(transfer).map(|ix| self.transfer_view(self.transfers.get(ix)))
     }
 
-    /// One order, open or ended within the window.
+    /// Looks up an order that is open or still retained.
     #[must_use]
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
         self.orders.find(order).map(|ix| self.order_view(self.orders.get(ix)))
     }
 
-    /// Orders, or those of a status, at most `limit`, after the place that an earlier page named.
+    /// A page of up to `limit` orders, optionally filtered by status. `after` is the previous page's cursor.
     #[must_use]
     pub fn orders(&self, status: Option<OrderStatus>, after: Option<u64>, limit: usize) -> Page<OrderView> {
         let found = self.orders.page(status, after.unwrap_or(0), limit.saturating_add(1));
         self.page_of_orders(found, limit)
     }
 
-    /// Orders for which money is owed to the buyer, likewise.
+    /// A page of up to `limit` orders with a refund due. `after` is the previous page's cursor.
     #[must_use]
     pub fn orders_with_refund_due(&self, after: Option<u64>, limit: usize) -> Page<OrderView> {
         let found = self.orders.page_of_refunds(after.unwrap_or(0), limit.saturating_add(1));
         self.page_of_orders(found, limit)
     }
 
-    /// The page of what was found, which is one more than fits when there is another page.
+    /// Builds a page from up to `limit + 1` orders. The extra one shows that another page follows.
     fn page_of_orders(&self, mut found: Vec<u32>, limit: usize) -> Page<OrderView> {
         let is_last = found.len() <= limit;
         found.truncate(limit);
@@ -190,13 +190,13 @@ impl Inventory {
         Page { items: orders().map(|order| self.order_view(order)).collect(), next }
     }
 
-    /// One subscription, with its secrets.
+    /// Looks up a subscription, including its secrets.
     #[must_use]
     pub fn subscription(&self, id: SubscriptionId) -> Option<SubscriptionView> {
         self.subscriptions.find(id.uuid()).map(|ix| subscription_view(self.subscriptions.get(ix)))
     }
 
-    /// A store's subscriptions, or all of them, at most `limit`, after the place that an earlier page named.
+    /// A page of up to `limit` subscriptions, optionally filtered by store. `after` is the previous page's cursor.
     #[must_use]
     pub fn subscriptions(
         &self,
@@ -208,14 +208,13 @@ impl Inventory {
         numbered_page(&found, limit, subscription_view)
     }
 
-    /// One dead letter.
+    /// Looks up a dead letter.
     #[must_use]
     pub fn dead_letter(&self, id: DeadLetterId) -> Option<DeadLetterView> {
         self.letters.find(id.uuid()).map(|ix| self.letter_view(self.letters.get(ix)))
     }
 
-    /// A store's dead letters, or all of them, with a status when one is given, at most `limit`, after the place that an
-    /// earlier page named.
+    /// A page of up to `limit` dead letters, optionally filtered by store and status. `after` is the previous page's cursor.
     #[must_use]
     pub fn dead_letters(
         &self,
@@ -243,19 +242,19 @@ impl Inventory {
         }
     }
 
-    /// The API key that a secret is of.
+    /// Looks up an API key by the hash of its secret.
     #[must_use]
     pub fn api_key(&self, secret: &SecretHash) -> Option<ApiKeyView> {
         self.api_keys.of_secret(secret).map(|key| self.api_key_view(key))
     }
 
-    /// All API keys, by name.
+    /// All API keys, ordered by name.
     #[must_use]
     pub fn api_keys(&self) -> Vec<ApiKeyView> {
         self.api_keys.iter().map(|key| self.api_key_view(key)).collect()
     }
 
-    /// Whether there is an API key.
+    /// Whether any API key exists.
     #[must_use]
     pub fn has_api_keys(&self) -> bool {
         !self.api_keys.is_empty()
@@ -271,20 +270,20 @@ impl Inventory {
         }
     }
 
-    /// When the next open hold is due; none when no open hold has a deadline.
+    /// The earliest deadline of any open hold.
     #[must_use]
     pub fn next_deadline(&self) -> Option<ClusterTime> {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// From when on an entry has work to do even without commands: to expire a hold, or to prepare for a great many that are
-    /// about to be due. The latter changes no outcome, and may differ between members.
+    /// The earliest time at which an entry without commands has work to do: expiring a hold, or indexing a burst of holds that will
+    /// expire soon. Indexing affects no outcome, so this time may differ between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
         self.next_deadline().into_iter().chain(self.holds.next_indexing_time()).min()
     }
 
-    /// How much there is of everything.
+    /// Counts the records of each kind.
     #[must_use]
     pub fn stats(&self) -> Stats {
         let [holds_confirmed, holds_released, holds_expired] = self.holds.ended_as();
@@ -391,14 +390,14 @@ fn subscription_view(subscription: &Subscription) -> SubscriptionView {
     }
 }
 
-/// The page of what was found, which is one more than fits when there is another page.
+/// Builds a page from up to `limit + 1` records. The extra one shows that another page follows.
 fn numbered_page<T: RegistryRecord, V>(found: &[&T], limit: usize, view: impl Fn(&T) -> V) -> Page<V> {
     let shown = &found[..found.len().min(limit)];
     let next = if found.len() > limit { shown.last().map(|last| last.number()) } else { None };
     Page { items: shown.iter().map(|record| view(record)).collect(), next }
 }
 
-/// The part of the digest that is small enough to be made when it is asked for.
+/// The digest of the clock and the settings. They are small enough to hash on demand.
 fn config_digest(clock: &Clock, config: &Config) -> u128 {
     xxh3_128(&codec::encode(&(clock, config)))
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::digest::{self, DigestKind};
 use crate::{Actor, ClusterTime, Roles, SecretHash, StoreId, codec};
 
-/// An API key as it is kept.
+/// A stored API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApiKey {
     pub name: Actor,
@@ -19,19 +19,19 @@ pub struct ApiKey {
 }
 
 impl ApiKey {
-    /// The key's share of the digest.
+    /// The key's contribution to the digest.
     pub fn digest(&self) -> u128 {
         digest::hash(DigestKind::ApiKey, &codec::encode(self))
     }
 
-    /// What it takes in a snapshot, about, in bytes.
+    /// The key's approximate size in a snapshot, in bytes.
     pub fn bytes(&self) -> usize {
         let stores = self.stores.iter().flatten().map(|store| store.as_str().len() + 1);
         size_of::<Self>() + stores.sum::<usize>()
     }
 }
 
-/// All API keys, and the ways to find them.
+/// All API keys, indexed by name and by the hash of the secret.
 #[derive(Default)]
 pub struct ApiKeys {
     by_name: BTreeMap<Actor, ApiKey>,
@@ -39,12 +39,11 @@ pub struct ApiKeys {
 }
 
 impl ApiKeys {
-    /// The key that a secret is of.
     pub fn of_secret(&self, secret: &SecretHash) -> Option<&ApiKey> {
         self.by_name.get(self.names.get(secret)?)
     }
 
-    /// Adds a key whose name and secret are new.
+    /// Adds a key. Its name and its secret must both be unused.
     pub fn insert(&mut self, key: ApiKey) {
         self.names.insert(key.secret, key.name.clone());
         self.by_name.insert(key.name.clone(), key);
@@ -74,12 +73,12 @@ impl ApiKeys {
         self.by_name.is_empty()
     }
 
-    /// Whether neither the name nor the secret of a key is taken.
+    /// Whether both the key's name and its secret are unused.
     pub fn can_insert(&self, key: &ApiKey) -> bool {
         !self.by_name.contains_key(&key.name) && !self.names.contains_key(&key.secret)
     }
 
-    /// The keys without the ways to find them.
+    /// A copy of the keys without the indexes, for a frozen state.
     pub fn frozen(&self) -> Vec<ApiKey> {
         self.by_name.values().cloned().collect()
     }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ClusterTime, Seq, UtcMillis};
 
-/// Time, and how far the ledger has come.
+/// The cluster time and the state's counters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Clock {
     pub now: ClusterTime,
@@ -14,7 +14,7 @@ pub struct Clock {
     pub last_seq: Seq,
     pub ledger_start: Seq,
     pub model_version: u32,
-    /// The number that a subscription or dead letter got last.
+    /// The creation number of the newest subscription or dead letter.
     pub last_number: u64,
 }
 

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128_with_seed;
 
-/// The parts of the digest that are kept up to date by every change.
+/// The parts of the digest that every change updates incrementally.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sums {
     pub stock: u128,
@@ -15,7 +15,7 @@ pub struct Sums {
     pub keys: u128,
 }
 
-/// What a record is: records of different kinds never hash alike, even when their bytes do.
+/// The type of a hashed record. It seeds the hash, so that records of different types with the same bytes hash differently.
 #[derive(Debug, Clone, Copy)]
 pub enum DigestKind {
     Row = 1,
@@ -35,11 +35,11 @@ pub enum DigestKind {
     Horizon,
 }
 
-/// The longest record, in bytes: a stock row.
+/// The size of the largest record, a stock row.
 const MAX_RECORD_BYTES: usize = 152;
 
-/// The bytes of one record: numbers in little endian, names as their hashes, since the number that stands for a name is
-/// no part of the state that members agree on.
+/// A buffer for the bytes of one record. Integers are little-endian. Store and item ids are added as hashes, because their interned
+/// numbers are not part of the replicated state.
 pub struct DigestInput {
     bytes: [u8; MAX_RECORD_BYTES],
     len: usize,
@@ -56,12 +56,11 @@ impl DigestInput {
         self
     }
 
-    /// Adds an id, or the hash of a name.
+    /// Appends a UUID or the hash of a string.
     pub fn wide(&mut self, number: u128) -> &mut Self {
         self.put(&number.to_le_bytes())
     }
 
-    /// Adds numbers.
     pub fn numbers(&mut self, numbers: &[u64]) -> &mut Self {
         for number in numbers {
             self.put(&number.to_le_bytes());
@@ -69,19 +68,17 @@ impl DigestInput {
         self
     }
 
-    /// Adds a number that may be absent.
+    /// Appends a presence flag and the number.
     pub fn optional(&mut self, number: Option<u64>) -> &mut Self {
         self.numbers(&[u64::from(number.is_some()), number.unwrap_or_default()])
     }
 
-    /// The hash of the record.
     #[inline]
     pub fn hash(&self, kind: DigestKind) -> u128 {
         hash(kind, &self.bytes[..self.len])
     }
 }
 
-/// The hash of a record's bytes.
 #[inline]
 pub fn hash(kind: DigestKind, bytes: &[u8]) -> u128 {
     xxh3_128_with_seed(bytes, kind as u64)

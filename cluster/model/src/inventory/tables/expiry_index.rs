@@ -9,18 +9,17 @@ use std::hint::black_box;
 use crate::ClusterTime;
 use crate::collections::sorted::SortedSet;
 
-/// Lists that the rows share. A list takes as much as five lines, so one for each row would outweigh the holds where these are
-/// spread over many rows. Of so many, one is short enough to be changed in its middle.
+/// The number of buckets that the rows share. A bucket's overhead is five lines, so one bucket per row would use more memory than
+/// the holds when they are spread over many rows. With this many, a bucket stays short enough for cheap inserts in the middle.
 const BUCKETS: usize = 1 << 14;
 
-/// Lines that a list takes room for at a time: 1 KiB.
+/// The number of lines that a bucket allocates at a time: 1 KiB.
 const CHUNK_LINES: usize = 32;
 
-/// So many lines are added together.
+/// The number of lines whose buckets are prefetched together.
 const INSERT_BATCH_LINES: usize = 64;
 
-/// What orders holds that are due or ended together: by time, then in the order in which they were made. There is one for
-/// each hold, so it takes no room for its alignment.
+/// Orders holds by deadline or end time, and breaks ties by creation order. It is packed, because there is one for each hold.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(Rust, packed(4))]
 pub struct HoldSortKey {
@@ -30,18 +29,18 @@ pub struct HoldSortKey {
 }
 
 impl HoldSortKey {
-    /// After every other at a time.
+    /// The greatest key with time `at`.
     pub const fn last_at(at: ClusterTime) -> Self {
         Self { at, made_seq: u64::MAX, ix: u32::MAX }
     }
 }
 
-/// Lines of holds by row.
+/// Hold lines by row, in deadline order.
 #[derive(Default)]
 pub struct ExpiryIndex {
     lists: Vec<SortedSet<IndexedLine, CHUNK_LINES>>,
-    /// Of rows that were asked for and have something due. Each line is added once, however often a row that is sold out is
-    /// asked for.
+    /// Cached overdue totals of rows that were queried and have overdue lines. Each line is summed only once, however often a
+    /// sold-out row is queried.
     sums: BTreeMap<u32, OverdueTotal>,
 }
 
@@ -52,7 +51,7 @@ struct IndexedLine {
     qty: u64,
 }
 
-/// What the lines on a row reserve up to a turn.
+/// The quantity that a row's lines reserve, up to and including the key `upto`.
 #[derive(Clone, Copy, Default)]
 struct OverdueTotal {
     units: u64,
@@ -60,7 +59,7 @@ struct OverdueTotal {
 }
 
 impl ExpiryIndex {
-    /// What the lines on a row reserve that are due by `now`, which is not before what it was.
+    /// The quantity that a row's overdue lines reserve at `now`. `now` must not decrease between calls.
     pub fn units_due(&mut self, row: u32, now: ClusterTime) -> u64 {
         let (known, upto) = (self.sums.get(&row).copied().unwrap_or_default(), HoldSortKey::last_at(now));
         let new = self.after(row, known.upto).take_while(|line| line.turn <= upto);
@@ -71,12 +70,12 @@ impl ExpiryIndex {
         units
     }
 
-    /// The first turn on a row, due or not.
+    /// The key of the earliest indexed hold on a row, whether or not it is overdue.
     pub fn first(&self, row: u32) -> Option<HoldSortKey> {
         self.after(row, HoldSortKey::default()).next().map(|line| line.turn)
     }
 
-    /// Adds a line that is not here.
+    /// Adds a line that is not yet indexed.
     pub fn insert(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
         let list = bucket_of(row);
         if self.lists.len() <= list {
@@ -88,7 +87,8 @@ impl ExpiryIndex {
         }
     }
 
-    /// Adds lines that are not here, each with its row, turn and quantity. The memory of their lists is waited for together.
+    /// Adds lines that are not yet indexed, each as row, key and quantity. It prefetches their buckets so that cache misses
+    /// overlap.
     pub fn extend(&mut self, mut lines: impl Iterator<Item = (u32, HoldSortKey, u64)>) {
         let mut next = Vec::new();
         loop {
@@ -105,7 +105,7 @@ impl ExpiryIndex {
         }
     }
 
-    /// Takes away a line that was added.
+    /// Removes an indexed line.
     pub fn remove(&mut self, row: u32, turn: HoldSortKey, qty: u64) {
         self.lists[bucket_of(row)].remove(&IndexedLine { row, turn, qty });
         if let Entry::Occupied(mut sum) = self.sums.entry(row)
@@ -118,7 +118,7 @@ impl ExpiryIndex {
         }
     }
 
-    /// The lines on a row after a turn, in order.
+    /// A row's lines after the key `turn`, in order.
     fn after(&self, row: u32, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
         let list = self.lists.get(bucket_of(row)).into_iter();
         let lines = list.flat_map(move |list| list.after(IndexedLine { row, turn, qty: u64::MAX }));

@@ -6,10 +6,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::collections::u56::U56;
 
-/// One line of a hold. What is neither reserved, confirmed nor released of `granted` has expired.
+/// One line of a hold. The part of `granted` that is not reserved, confirmed or released has expired.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldLine {
-    /// The row's place, which it keeps even when it is taken away.
+    /// The row's slot, which stays valid even if the row is removed.
     pub row: u32,
     pub requested: u64,
     pub granted: u64,
@@ -23,14 +23,14 @@ impl HoldLine {
         self.granted - self.reserved - self.confirmed - self.released
     }
 
-    /// Whether the line's parts fit into what was granted.
+    /// Whether the line's quantities fit within `granted`, and `granted` within `requested`.
     pub fn is_consistent(&self) -> bool {
         let used = self.reserved.checked_add(self.confirmed).and_then(|used| used.checked_add(self.released));
         used.is_some_and(|used| used <= self.granted) && self.granted <= self.requested
     }
 }
 
-/// Where all units of a line are.
+/// The state that all units of an undivided line share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LineState {
     Reserved,
@@ -39,8 +39,8 @@ enum LineState {
     Expired,
 }
 
-/// A line that was granted in full and never divided, as nearly all are: it takes a quarter of the room. There are many, and new
-/// memory is dear.
+/// A line that was granted in full and whose units are all in the same state, as is nearly always the case. It takes a quarter of
+/// the memory of a `HoldLine`, which matters because lines are numerous and fresh memory is expensive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Undivided {
     row: u32,
@@ -74,7 +74,7 @@ impl From<Undivided> for HoldLine {
     }
 }
 
-/// The lines of a hold. One that is undivided takes no allocation.
+/// The lines of a hold. A single undivided line needs no allocation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum HoldLines {
     One(Undivided),
@@ -126,7 +126,7 @@ impl HoldLines {
         }
     }
 
-    /// Changes the lines, each in its place.
+    /// Lets `change` modify the lines, then stores them in the most compact form.
     pub fn change(&mut self, change: impl FnOnce(&mut [HoldLine])) {
         if let Self::One(line) = *self {
             let mut line = line.into();
@@ -140,7 +140,7 @@ impl HoldLines {
     }
 }
 
-/// Lines as snapshots have them.
+/// The snapshot encoding of a hold's lines.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "HoldLines")]
 enum Written {

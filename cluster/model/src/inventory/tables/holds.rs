@@ -16,17 +16,17 @@ use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
 use crate::{ClusterTime, HoldId, HoldLineView, HoldStatus, HoldView, OrderId, Owner, RowKey};
 
-/// What ended a hold.
+/// The action that ended a hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EndedBy {
     Confirm = 1,
     Release,
     Expiry,
-    /// Its order has another hold now.
+    /// Its order's lines were replaced, and another hold reserves the new ones.
     Replacement,
 }
 
-/// When a hold ends, if it does. It takes no room for its alignment.
+/// A hold's optional deadline, packed to avoid padding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Option<ClusterTime>", into = "Option<ClusterTime>")]
 #[repr(Rust, packed)]
@@ -47,7 +47,7 @@ impl From<Deadline> for Option<ClusterTime> {
     }
 }
 
-/// A hold as readers see it.
+/// Builds the public view of a hold.
 pub fn view(hold: &Hold, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> HoldView {
     let lines = hold.lines.iter().map(|line| HoldLineView {
         row: row_key(line.row),
@@ -72,23 +72,23 @@ pub fn view(hold: &Hold, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> Hold
     }
 }
 
-/// One hold.
+/// A stored hold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hold {
     pub id: HoldId,
-    /// Hash of what was asked for, to tell a repeat from another use of the id.
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
     pub content: u64,
     pub owner: Option<Owner>,
-    /// The order whose goods it holds: it ends with that alone.
+    /// The order that the hold belongs to. Only that order can confirm or release it.
     pub order: Option<OrderId>,
-    /// The last movement of its making. No two holds share it, so it orders those that are due or ended together.
+    /// The last movement of the hold's creation. It is unique, so it breaks ties between equal deadlines or end times.
     pub made_seq: u64,
-    /// The last movement that it made.
+    /// The hold's most recent movement.
     pub last_seq: u64,
     pub deadline: Deadline,
-    /// What ended it; none while it is open.
+    /// `None` while the hold is open.
     pub ended_by: Option<EndedBy>,
-    /// From when on it is remembered for the window of ended holds; 0 while it is open.
+    /// The start of the hold's retention window, or 0 while it is open.
     pub ended_at: ClusterTime,
     pub lines: HoldLines,
 }
@@ -100,7 +100,7 @@ impl Identified for Hold {
 }
 
 impl Hold {
-    /// When it ends; none when it does not.
+    /// The deadline, or `None` if the hold never expires.
     pub fn deadline(&self) -> Option<ClusterTime> {
         self.deadline.into()
     }
@@ -109,12 +109,12 @@ impl Hold {
         self.lines.iter().any(|line| line.reserved > 0)
     }
 
-    /// Rows and quantities of the lines that still reserve something.
+    /// The row slot and quantity of each line that still reserves stock.
     pub fn reserved_lines(&self) -> impl Iterator<Item = (u32, u64)> {
         self.lines.iter().map(|line| (line.row, line.reserved)).filter(|&(_, qty)| qty > 0)
     }
 
-    /// An ended hold is confirmed when any unit was sold, else it is as its last act says.
+    /// An ended hold is `Confirmed` if any unit was sold. Otherwise its status follows the action that ended it.
     pub fn status(&self) -> HoldStatus {
         let sold = self.lines.iter().any(|line| line.confirmed > 0);
         match self.ended_by {
@@ -126,12 +126,12 @@ impl Hold {
         }
     }
 
-    /// Whether its order keeps it: then it is forgotten along with that.
+    /// Whether this is an order's current hold, which is evicted only together with the order.
     pub fn is_retained_by_order(&self) -> bool {
         self.order.is_some() && self.ended_by != Some(EndedBy::Replacement)
     }
 
-    /// The hold's share of the digest: one hash for itself and one for each line.
+    /// The hold's contribution to the digest: one hash for the hold and one for each line.
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let id = self.id.uuid().as_u128();
         let owner = self.owner.as_ref().map_or(0, |owner| xxh3_128(owner.as_str().as_bytes()));
@@ -155,47 +155,48 @@ impl Hold {
     }
 }
 
-/// Holds that are counted at most each time that time passes: to count a million takes 25 ms, and everybody waits meanwhile.
+/// The maximum number of newly overdue holds that one entry counts. Counting a million would block `apply` for 25 ms.
 const MAX_COUNTED_PER_ENTRY: usize = 4096;
 
-/// So many holds may come due without being listed by row: the first command that is short of stock lists them in no time. More
-/// are a crowd, which is listed beforehand, since to list a million at once takes as long as an election timeout.
+/// Up to this many holds may become overdue without being indexed by row, because the first command that lacks stock can index them
+/// cheaply. More are a *burst*, which is indexed in advance: indexing a million at once takes as long as an election timeout.
 const BURST_THRESHOLD: usize = 512;
 
-/// Lines of a crowd that are listed for each millisecond that passes, beyond as many as the last entry added. It goes by time, so
-/// that a node which applies many entries spends no more on it.
+/// The number of lines of a burst that are indexed per millisecond, in addition to as many as the previous entry added. The budget
+/// depends on elapsed time, so that a node that applies many entries does not spend more on indexing.
 const INDEXED_LINES_PER_MS: usize = 60;
 
-/// A crowd is listed a millisecond earlier for so many open lines, 20 s for a million: a fifth more than all of them would take.
+/// Indexing of a burst starts one millisecond earlier for each this many open lines, which is 20 s for a million. That is a fifth
+/// longer than indexing all of them takes.
 const LINES_PER_LEAD_MS: usize = 50;
 
-/// How often time is to pass while a crowd is listed, and the most of it that one entry makes up for.
+/// The tick interval while a burst is being indexed, and the most elapsed time whose indexing one entry catches up on.
 const INDEXING_TICK_MS: u64 = 10;
 const MAX_STEP_MS: u64 = 50;
 
-/// All holds, and the ways to find them.
+/// The table of holds and its indexes.
 #[derive(Default)]
 pub struct Holds {
     holds: Slab<Hold>,
     /// Open holds that have a deadline.
     deadlines: SortedSet<HoldSortKey>,
-    /// How many lines they have, and how many they had when time passed last.
+    /// The number of lines of the holds in `deadlines`, now and when the clock last advanced.
     lines: usize,
     lines_before: usize,
-    /// Up to when time has passed.
+    /// The time to which the table has advanced.
     now: ClusterTime,
-    /// How many of them there are up to `counted`.
+    /// The number of holds in `deadlines` up to and including `counted`.
     due: u64,
-    /// Deadlines that have come are counted up to this one.
+    /// The key up to which overdue holds have been counted.
     counted: HoldSortKey,
-    /// Lines of open holds by row, up to the turn `listed`, which decides no outcome. Most holds end long before they are due,
-    /// and never come here.
+    /// The lines of open holds by row, up to the key `listed`. How far it reaches affects no outcome. Most holds end long before
+    /// their deadline and are never indexed.
     expiry_index: ExpiryIndex,
     listed: HoldSortKey,
     ended: SortedSet<HoldSortKey>,
-    /// Ended holds that their orders keep.
+    /// The number of ended holds that are retained by their orders.
     kept: u64,
-    /// Ended holds by how they ended: sold, given back, expired.
+    /// The number of ended holds by status: confirmed, released, expired.
     ended_as: [u64; 3],
 }
 
@@ -217,21 +218,20 @@ impl Holds {
         hint.filter(|&ix| self.holds.is_at(ix, id.uuid())).or_else(|| self.find(id))
     }
 
-    /// Adds a hold whose id is new; returns its place.
+    /// Adds a hold with a new id and returns its slot.
     pub fn insert(&mut self, hold: Hold) -> u32 {
         let ix = self.holds.insert(hold);
         self.add_to_indexes(ix);
         ix
     }
 
-    /// Changes a hold and keeps every index right.
+    /// Changes a hold and updates every index.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
         self.remove_from_indexes(ix);
         change(self.holds.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
-    /// Forgets a hold.
     pub fn evict(&mut self, ix: u32) {
         self.remove_from_indexes(ix);
         self.holds.remove(ix);
@@ -281,7 +281,7 @@ impl Holds {
         }
     }
 
-    /// Lets time pass up to `now`, which is not before what it was.
+    /// Advances to `now`, which must not decrease. It counts newly overdue holds and indexes part of an approaching burst.
     pub fn advance_to(&mut self, now: ClusterTime) {
         let step_ms = now.since(self.now).min(MAX_STEP_MS);
         self.now = now;
@@ -304,17 +304,17 @@ impl Holds {
         }
     }
 
-    /// How long before its deadline a crowd is listed.
+    /// How long before its deadline indexing of a burst starts.
     fn lead_ms(&self) -> u64 {
         (self.lines / LINES_PER_LEAD_MS) as u64
     }
 
-    /// When time is to pass next for a crowd to be listed.
+    /// The time of the next tick that is needed to index a burst, if there is one.
     pub fn next_indexing_time(&self) -> Option<ClusterTime> {
         Some(self.burst_indexing_start()?.max(self.now.plus(INDEXING_TICK_MS)))
     }
 
-    /// From when on there is a crowd to list.
+    /// The time at which indexing of the next burst should start, if there is one.
     fn burst_indexing_start(&self) -> Option<ClusterTime> {
         let crowd = self.deadlines.after(self.listed).nth(BURST_THRESHOLD)?.at;
         Some(ClusterTime(crowd.0.saturating_sub(self.lead_ms())))
@@ -325,13 +325,13 @@ impl Holds {
         self.deadlines.first().map(|turn| (turn.at, turn.ix))
     }
 
-    /// Units of `row` that open holds whose deadline has come still reserve.
+    /// The quantity that overdue open holds still reserve on `row`.
     pub fn due_on(&mut self, row: u32) -> u64 {
         self.index_by_row(self.now, usize::MAX);
         self.expiry_index.units_due(row, self.now)
     }
 
-    /// The open hold on `row` whose deadline has come and whose turn is next.
+    /// The overdue open hold on `row` with the earliest deadline.
     pub fn next_due_on(&mut self, row: u32) -> Option<u32> {
         self.index_by_row(self.now, usize::MAX);
         self.expiry_index
@@ -340,7 +340,7 @@ impl Holds {
             .map(|turn| turn.ix)
     }
 
-    /// Lists by row the open holds that are due by `until`, and stops early after so many `lines`.
+    /// Adds the open holds with deadlines up to `until` to the expiry index, and stops once it has added at least `lines` lines.
     fn index_by_row(&mut self, until: ClusterTime, mut lines: usize) {
         if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
@@ -357,7 +357,7 @@ impl Holds {
         self.expiry_index.extend(holds.flatten());
     }
 
-    /// The hold that ended first, of those that no order keeps.
+    /// The ended hold with the oldest retention start, excluding those that orders retain.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|turn| (turn.at, turn.ix))
     }
@@ -370,7 +370,7 @@ impl Holds {
         self.ended.len() as u64 + self.kept
     }
 
-    /// Ended holds by how they ended: sold, given back, expired.
+    /// The number of ended holds by status: confirmed, released, expired.
     pub fn ended_as(&self) -> [u64; 3] {
         self.ended_as
     }
@@ -380,18 +380,18 @@ impl Holds {
         self.deadlines.iter().map(|turn| self.holds.get(turn.ix))
     }
 
-    /// Open holds whose deadline has come. Where a great many have at once, they are counted by and by.
+    /// The number of overdue open holds. After a burst it lags behind, because each entry counts only a limited number.
     pub fn due_count(&self) -> u64 {
         self.due
     }
 
-    /// The holds without the ways to find them: enough for a frozen state.
+    /// A copy without the indexes, for a frozen state.
     pub fn frozen(&self) -> Paged<Option<Hold>> {
         self.holds.slots()
     }
 }
 
-/// Where an ended hold is counted.
+/// A hold's position in `Holds::ended_as`, or `None` if it is open.
 fn ended_as(hold: &Hold) -> Option<usize> {
     match hold.status() {
         HoldStatus::Held => None,

@@ -14,30 +14,30 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{ClusterTime, HoldId, OrderId, OrderStatus, Payment, PaymentId, PaymentState, Reference, Seq};
 
-/// A payment, and the event that last told of it.
+/// A payment and the sequence number of its most recent event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderPayment {
     pub payment: Payment,
     pub seq: u64,
 }
 
-/// One order. Whom it is for, its lines and its deadline are its hold's.
+/// A stored order. Its owner, lines and deadline are stored in its hold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Order {
     pub id: OrderId,
-    /// Hash of what was asked for, to tell a repeat from another use of the id.
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
     pub content: u64,
     pub reference: Option<Reference>,
-    /// The hold that it has now, which is remembered as long as the order.
+    /// The order's current hold, which is retained as long as the order.
     pub hold: HoldId,
     pub status: OrderStatus,
-    /// In the order in which they first came.
+    /// Payments in the order in which they were first reported.
     pub payments: Vec<OrderPayment>,
-    /// The event of its making. No two orders share it, so it orders them.
+    /// The sequence number of the `Placed` event. It is unique, so it gives the creation order.
     pub made_seq: u64,
-    /// The event that brought it to where it stands.
+    /// The sequence number of the event that set the current status.
     pub status_seq: u64,
-    /// From when on it is remembered for the window of ended orders; none while it may be paid.
+    /// The start of the order's retention window, or `None` while it awaits payment.
     pub ended_at: Option<ClusterTime>,
 }
 
@@ -48,19 +48,18 @@ impl Identified for Order {
 }
 
 impl Order {
-    /// The payment with an id.
     pub fn payment(&self, id: &PaymentId) -> Option<&OrderPayment> {
         self.payments.iter().find(|known| known.payment.id == *id)
     }
 
-    /// Brings the order to where the event `seq` says that it stands from `now` on.
+    /// Ends the order with `status` at time `now`. `seq` is the event that records the change.
     pub fn set_status(&mut self, status: OrderStatus, now: ClusterTime, seq: Seq) {
         self.status = status;
         self.status_seq = seq.0;
         self.ended_at = Some(now);
     }
 
-    /// Keeps a payment, in the place of what was known of it.
+    /// Adds a payment, or replaces the one with the same id.
     pub fn upsert_payment(&mut self, payment: Payment, seq: Seq) {
         let kept = OrderPayment { payment, seq: seq.0 };
         match self.payments.iter_mut().find(|known| known.payment.id == kept.payment.id) {
@@ -69,7 +68,7 @@ impl Order {
         }
     }
 
-    /// How many of its payments are in a state.
+    /// The number of payments in `state`.
     pub fn count(&self, state: PaymentState) -> usize {
         self.payments.iter().filter(|known| known.payment.state == state).count()
     }
@@ -78,12 +77,12 @@ impl Order {
         self.count(PaymentState::RefundDue) > 0
     }
 
-    /// When its window begins: none while it may be paid, or money is owed for it.
+    /// The start of the retention window, or `None` while the order awaits payment or has a refund due.
     fn retention_start(&self) -> Option<ClusterTime> {
         self.ended_at.filter(|_| !self.is_refund_due())
     }
 
-    /// The order's share of the digest: one hash for itself and one for each payment.
+    /// The order's contribution to the digest: one hash for the order and one for each payment.
     pub fn digest(&self) -> u128 {
         let id = self.id.uuid().as_u128();
         let text = |text: &str| xxh3_128(text.as_bytes());
@@ -105,13 +104,13 @@ impl Order {
     }
 }
 
-/// All orders, and the ways to find them.
+/// The table of orders and its indexes.
 #[derive(Default)]
 pub struct Orders {
     orders: Slab<Order>,
-    /// By status, in the order in which they were made.
+    /// The orders of each status, in creation order.
     by_status: [BTreeSet<(u64, u32)>; OrderStatus::ALL.len()],
-    /// Those for which money is owed, in the order in which they were made.
+    /// The orders with a refund due, in creation order.
     refund_due: BTreeSet<(u64, u32)>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
 }
@@ -125,21 +124,20 @@ impl Orders {
         self.orders.get(ix)
     }
 
-    /// Adds an order whose id is new; returns its place.
+    /// Adds an order with a new id and returns its slot.
     pub fn insert(&mut self, order: Order) -> u32 {
         let ix = self.orders.insert(order);
         self.add_to_indexes(ix);
         ix
     }
 
-    /// Changes an order and keeps every index right.
+    /// Changes an order and updates every index.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
         self.remove_from_indexes(ix);
         change(self.orders.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
-    /// Forgets an order.
     pub fn evict(&mut self, ix: u32) {
         self.remove_from_indexes(ix);
         self.orders.remove(ix);
@@ -167,12 +165,12 @@ impl Orders {
         }
     }
 
-    /// The order whose window began first.
+    /// The order with the oldest retention start.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
 
-    /// Up to `limit` orders made after the event `after`, in the order in which they were made.
+    /// Up to `limit` orders created after sequence number `after`, in creation order.
     pub fn page(&self, status: Option<OrderStatus>, after: u64, limit: usize) -> Vec<u32> {
         let wanted = OrderStatus::ALL.into_iter().filter(|&one| status.is_none_or(|status| status == one));
         let mut found: Vec<(u64, u32)> =
@@ -182,7 +180,7 @@ impl Orders {
         found.into_iter().map(|(_, ix)| ix).collect()
     }
 
-    /// The same of the orders for which money is owed.
+    /// Like `page`, for the orders with a refund due.
     pub fn page_of_refunds(&self, after: u64, limit: usize) -> Vec<u32> {
         after_in(&self.refund_due, after).take(limit).map(|(_, ix)| ix).collect()
     }
@@ -199,7 +197,7 @@ impl Orders {
         self.refund_due.len() as u64
     }
 
-    /// The orders without the ways to find them: enough for a frozen state.
+    /// A copy without the indexes, for a frozen state.
     pub fn frozen(&self) -> Paged<Option<Order>> {
         self.orders.slots()
     }

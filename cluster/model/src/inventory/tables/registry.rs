@@ -16,10 +16,10 @@ use crate::{
     SubscriptionId, WebhookUrl, codec,
 };
 
-/// How many secrets of a subscription are good at once: the one in use, and the one that receivers may still know.
+/// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
 pub const LIVE_SECRETS: usize = 2;
 
-/// What a dead letter counts for beside its body, in bytes: ids and texts at their longest.
+/// The overhead that a dead letter counts in addition to its body, in bytes. It covers ids and texts of maximum length.
 const LETTER_BYTES: u64 = 512;
 
 /// A webhook subscription of a store.
@@ -28,13 +28,13 @@ pub struct Subscription {
     pub id: SubscriptionId,
     pub store: StoreId,
     pub url: WebhookUrl,
-    /// The one in use first.
+    /// The current secret comes first.
     pub secrets: Vec<Secret>,
     pub description: Option<Description>,
     pub number: u64,
 }
 
-/// What could not be delivered.
+/// A message that could not be delivered or processed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeadLetter {
     pub id: DeadLetterId,
@@ -43,34 +43,34 @@ pub struct DeadLetter {
     pub status: LetterStatus,
     pub reason: Reason,
     pub body: LetterBody,
-    /// When it first came.
+    /// When the letter was first stored.
     pub at: ClusterTime,
     pub number: u64,
 }
 
 impl DeadLetter {
-    /// What it counts for.
+    /// The size that the letter counts against the limit, in bytes.
     pub fn bytes(&self) -> u64 {
         letter_bytes(&self.body)
     }
 }
 
-/// What a letter with a body counts for, in bytes.
+/// The size that a letter with this body counts against the limit, in bytes.
 pub fn letter_bytes(body: &LetterBody) -> u64 {
     body.as_bytes().len() as u64 + LETTER_BYTES
 }
 
-/// A record of a store that has a number.
+/// A record that belongs to a store and has a creation number.
 pub trait RegistryRecord: Identified + Clone + Serialize {
-    /// What it is in digests.
+    /// The record's type in the digest.
     const KIND: DigestKind;
 
     fn store(&self) -> &StoreId;
 
-    /// No two records share it, and a later one has a greater one.
+    /// The creation number, which is unique and increases with each new record.
     fn number(&self) -> u64;
 
-    /// The record's share of the digest.
+    /// The record's contribution to the digest.
     fn digest(&self) -> u128 {
         digest::hash(Self::KIND, &codec::encode(self))
     }
@@ -112,7 +112,7 @@ impl RegistryRecord for DeadLetter {
     }
 }
 
-/// Records of stores, and the ways to find them.
+/// A table of records, indexed by id, by creation number and by store.
 pub struct RegistryTable<T> {
     records: Slab<T>,
     all: BTreeMap<u64, u32>,
@@ -134,7 +134,7 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.records.get(ix)
     }
 
-    /// Adds a record whose id and number are new.
+    /// Adds a record. Its id and its number must both be unused.
     pub fn insert(&mut self, record: T) {
         let (store, number) = (record.store().clone(), record.number());
         let ix = self.records.insert(record);
@@ -142,12 +142,11 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.by_store.entry(store).or_default().insert(number, ix);
     }
 
-    /// The record in a place, to be written. Its id, store and number must stay.
+    /// The record in slot `ix`. The caller must not change its id, store or number.
     pub fn get_mut(&mut self, ix: u32) -> &mut T {
         self.records.get_mut(ix)
     }
 
-    /// Takes a record away.
     pub fn remove(&mut self, ix: u32) -> T {
         let record = self.records.remove(ix);
         self.all.remove(&record.number());
@@ -160,12 +159,12 @@ impl<T: RegistryRecord> RegistryTable<T> {
         record
     }
 
-    /// Up to `limit` records after a number, of one store or of all, in the order in which they came.
+    /// Up to `limit` records with numbers above `after`, in creation order, optionally filtered by store.
     pub fn page(&self, store: Option<&StoreId>, after: u64, limit: usize) -> Vec<&T> {
         self.after(store, after).take(limit).collect()
     }
 
-    /// The records after a number, of one store or of all, in the order in which they came.
+    /// The records with numbers above `after`, in creation order, optionally filtered by store.
     pub fn after(&self, store: Option<&StoreId>, after: u64) -> impl Iterator<Item = &T> {
         let list = store.map_or(Some(&self.all), |store| self.by_store.get(store));
         let after = (Bound::Excluded(after), Bound::Unbounded);
@@ -176,18 +175,18 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.all.len() as u64
     }
 
-    /// Whether any record has a number.
+    /// Whether any record has this creation number.
     pub fn has_number(&self, number: u64) -> bool {
         self.all.contains_key(&number)
     }
 
-    /// The records without the ways to find them: enough for a frozen state.
+    /// A copy without the indexes, for a frozen state.
     pub fn frozen(&self) -> Paged<Option<T>> {
         self.records.slots()
     }
 }
 
-/// Whether no two of the records have the same number, and none has one that was not given yet.
+/// Whether the records' numbers are distinct and between 1 and `last`.
 pub fn have_valid_numbers<'a, T: RegistryRecord + 'a>(
     records: impl Iterator<Item = &'a T>,
     last: u64,

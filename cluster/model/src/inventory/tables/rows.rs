@@ -12,7 +12,7 @@ use crate::collections::paged::Paged;
 use crate::collections::u56::U56;
 use crate::{ItemId, MAX_TOTAL, Policy, RowKey, RowView, Seq, StoreId};
 
-/// One stock row. Its fields are what the ledger tells, and no more.
+/// A stored stock row. Every field can be rebuilt from the ledger.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     pub store: u32,
@@ -31,17 +31,17 @@ pub struct Row {
     pub safety_stock: U56,
     pub backorder_limit: U56,
     pub retired: bool,
-    /// Orders rows by when they were made, the last time.
+    /// The creation number. A row that is removed and created again gets a new one.
     pub number: Number,
-    /// The row was taken away. It stays as the key of holds and transfers that named it, and comes back in the same
-    /// place when it is created again.
+    /// Whether the row has been removed. It keeps its slot, because holds and transfers may still refer to it, and reuses that slot
+    /// if it is created again.
     pub removed: bool,
 }
 
 const _: () = assert!(size_of::<Row>() == 112);
 
-/// All rows, as many in a page as fit 2 KiB: in twice as much, a snapshot of millions makes every write beside it half as dear
-/// again, since the copies take new memory from the kernel.
+/// Rows in pages of 2 KiB. With 4 KiB pages, writes during a snapshot of millions of rows cost half as much again, because the
+/// copied pages need fresh memory from the kernel.
 pub type RowPages = Paged<Row, 18>;
 
 impl Row {
@@ -81,29 +81,29 @@ impl Row {
         self.available.saturating_add_unsigned(self.reserved)
     }
 
-    /// What a hold could claim.
+    /// The quantity that a new hold could reserve.
     pub fn sellable(&self) -> i64 {
         self.sendable().saturating_add_unsigned(self.backorder_limit.get())
     }
 
-    /// Whether a hold may take `qty` units: they are to be had, and the reserved total has room for them.
+    /// Whether a hold can reserve `qty` units: they are sellable, and the reserved total stays within `MAX_TOTAL`.
     pub fn may_reserve(&self, qty: u64) -> bool {
         self.sellable() >= signed(qty) && self.reserved + qty <= MAX_TOTAL
     }
 
-    /// What a transfer could take: goods that are there and not kept back.
+    /// The quantity that a transfer could send: available stock minus safety stock.
     pub fn sendable(&self) -> i64 {
         self.available.saturating_sub_unsigned(self.safety_stock.get())
     }
 
-    /// Whether the balances may change by `delta`: no total passes the largest.
+    /// Whether available and on hand stay within `MAX_TOTAL` after a change of `delta`.
     pub fn can_change_by(&self, delta: i64) -> bool {
         let fits =
             |total: i64| total.checked_add(delta).is_some_and(|total| total.unsigned_abs() <= MAX_TOTAL);
         fits(self.available) && fits(self.on_hand())
     }
 
-    /// opening + received + adjusted + counted + in − out − sold: what on hand must be.
+    /// The on-hand quantity that the lifetime totals imply: opening + received + adjusted + counted + in − out − sold.
     pub fn accounted(&self) -> i128 {
         let plus = i128::from(self.opening) + i128::from(self.received) + i128::from(self.transferred_in);
         let minus = i128::from(self.transferred_out) + i128::from(self.sold);
@@ -115,12 +115,12 @@ impl Row {
         self.on_hand() - signed(self.opening.get()) - self.counted
     }
 
-    /// What left for other stores and did not come from other stores.
+    /// The total sent to other stores minus the total received from them.
     pub fn net_out(&self) -> i128 {
         i128::from(self.transferred_out) - i128::from(self.transferred_in)
     }
 
-    /// The row's share of the digest.
+    /// The row's contribution to the digest.
     pub fn digest(&self, names: RowNames) -> u128 {
         let numbers = [
             self.available.cast_unsigned(),
@@ -143,7 +143,7 @@ impl Row {
     }
 }
 
-/// How many rows had been made before one: 48 bits, which fit where a row has room.
+/// A row's creation number: the number of rows created before it. It has 48 bits, so that it fits in the row's padding.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Number([u8; 6]);
 
@@ -154,10 +154,10 @@ impl Number {
         u64::from_be_bytes(bytes)
     }
 
-    /// The number of the row that is made next.
+    /// The next creation number.
     ///
     /// # Panics
-    /// After 2^48 rows: nine years of a million new rows every second.
+    /// After 2^48 rows, which takes nine years at a million new rows per second.
     pub fn next(self) -> Self {
         let [0, 0, bytes @ ..] = (self.get() + 1).to_be_bytes() else {
             panic!("fewer than 2^48 rows are made")
@@ -166,42 +166,42 @@ impl Number {
     }
 }
 
-/// A total as a signed number.
+/// Converts a total to a signed integer.
 ///
 /// # Panics
-/// When it does not fit: no total passes 53 bits.
+/// If it does not fit. That cannot happen, because totals are limited to 53 bits.
 pub fn signed(total: u64) -> i64 {
     i64::try_from(total).expect("totals fit 53 bits")
 }
 
-/// The hashes that stand for a row's names in digests.
+/// The hashes of a row's store id and item id, which represent them in digests.
 #[derive(Clone, Copy)]
 pub struct RowNames {
     pub store: u128,
     pub item: u128,
 }
 
-/// All rows, and the ways to find them.
+/// The table of rows and its indexes.
 #[derive(Clone, Default)]
 pub struct Rows {
     rows: RowPages,
-    /// By key; rows that were taken away too.
+    /// The index by key. It includes removed rows.
     index: Index,
-    /// Live rows by store and by item, in the order of their numbers.
+    /// Live rows by store and by item, in creation order.
     by_store: Vec<Vec<u32>>,
     by_item: Vec<Vec<u32>>,
     live: u64,
     next_number: Number,
 }
 
-/// The hash that a row is found by, of its store's number and the hash of its item's name: so nobody looks up the item first.
+/// A row's hash in the index. It uses the hash of the item id instead of its interned number, which saves an interner look-up.
 #[expect(clippy::cast_possible_truncation, reason = "half of a hash spreads as well")]
 pub fn spread(store: u32, item: u128) -> u64 {
     xxh3_64(&(u64::from(store) ^ item as u64).to_le_bytes())
 }
 
 impl Rows {
-    /// The place of the row with this hash that `is` the one, also when it was taken away.
+    /// The slot of the row that has this hash and satisfies `is`, even if the row has been removed.
     pub fn find(&self, hash: u64, is: impl Fn(&Row) -> bool) -> Option<u32> {
         self.index.find(hash, |ix| is(self.rows.get(ix)))
     }
@@ -218,7 +218,7 @@ impl Rows {
         self.rows.get_mut(ix)
     }
 
-    /// Makes a row that is not there; returns its place, which is its old one when it was there before.
+    /// Creates a row and returns its slot. A row that was removed earlier gets its old slot back.
     pub fn create(&mut self, hash: u64, (store, item): (u32, u32), opening: u64) -> u32 {
         let row = Row::new((store, item), self.next_number, opening);
         match self.find(hash, |old| (old.store, old.item) == (store, item)) {
@@ -231,13 +231,13 @@ impl Rows {
         }
     }
 
-    /// Adds a row in a new place.
+    /// Adds a row in a new slot.
     pub fn push(&mut self, hash: u64, row: Row) -> u32 {
         let (removed, number) = (row.removed, row.number);
         let ix = self.rows.push(row);
         self.index.insert(hash, ix);
         if removed {
-            // No later row may get a number before this one's.
+            // Later rows must get higher numbers, even though this one is removed.
             self.next_number = self.next_number.max(number.next());
         } else {
             self.add_to_indexes(ix);
@@ -245,7 +245,7 @@ impl Rows {
         ix
     }
 
-    /// Takes a row away; its place stays.
+    /// Marks a row as removed. It keeps its slot.
     pub fn remove(&mut self, ix: u32) {
         let row = self.rows.get_mut(ix);
         row.removed = true;
@@ -265,7 +265,7 @@ impl Rows {
         self.next_number = self.next_number.max(number.next());
         let rows = &self.rows;
         for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
-            // Nearly always it is the last one.
+            // The row nearly always belongs at the end.
             let is_last = list.last().is_none_or(|&last| rows.get(last).number < number);
             let before = |&other: &u32| rows.get(other).number < number;
             let at = if is_last { list.len() } else { list.partition_point(before) };
@@ -274,12 +274,12 @@ impl Rows {
         self.live += 1;
     }
 
-    /// Live rows.
+    /// The number of rows that are not removed.
     pub fn count(&self) -> u64 {
         self.live
     }
 
-    /// Places, those of rows that were taken away too.
+    /// The number of slots, including those of removed rows.
     pub fn slot_count(&self) -> u64 {
         self.rows.len() as u64
     }
@@ -292,7 +292,7 @@ impl Rows {
         self.by_item.get(item as usize).map_or(&[], Vec::as_slice)
     }
 
-    /// The rows without the ways to find them: enough for a frozen state.
+    /// A copy without the indexes, for a frozen state.
     pub fn frozen(&self) -> RowPages {
         self.rows.clone()
     }
@@ -306,7 +306,7 @@ fn list_of(lists: &mut Vec<Vec<u32>>, number: u32) -> &mut Vec<u32> {
     &mut lists[number]
 }
 
-/// The row as readers see it.
+/// Builds the public view of a row.
 pub fn view(row: &Row, key: RowKey) -> RowView {
     RowView {
         row: key,
@@ -326,12 +326,11 @@ pub fn view(row: &Row, key: RowKey) -> RowView {
     }
 }
 
-/// The row's names.
+/// The row's store id and item id.
 pub fn key(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> RowKey {
     RowKey { store: stores.text(row.store).clone(), item: items.text(row.item).clone() }
 }
 
-/// The hashes of the row's names.
 pub fn names(row: &Row, stores: &Interner<StoreId>, items: &Interner<ItemId>) -> RowNames {
     RowNames { store: stores.hash(row.store), item: items.hash(row.item) }
 }

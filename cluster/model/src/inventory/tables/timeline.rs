@@ -84,7 +84,7 @@ fn digest_unless_default<T: Default + PartialEq + Serialize>(
     digest::hash(kind, codec::encode_in(&(id, record), &mut [0; RECORD_BYTES]))
 }
 
-/// Replaces one record's share of a digest part.
+/// Replaces one record's contribution to a digest part.
 fn replace(sum: &mut u128, old: u128, new: u128) {
     *sum = sum.wrapping_sub(old).wrapping_add(new);
 }
@@ -213,7 +213,7 @@ impl Timeline {
         Some(self.horizon).filter(|horizon| *horizon != Horizon::default())
     }
 
-    /// The timeline's share of the digest, computed from every record.
+    /// The timeline's contribution to the digest, computed from every record.
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let rows = self.rows().map(|(row, times)| times.digest(names(row)));
         let numbers = (1..).map(|position| self.horizon.evicted_changes.wrapping_add(position));

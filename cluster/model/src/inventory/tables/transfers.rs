@@ -13,13 +13,13 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{ClusterTime, TransferId, TransferStatus};
 
-/// One transfer.
+/// A stored transfer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transfer {
     pub id: TransferId,
-    /// Hash of what was asked for, to tell a repeat from another use of the id.
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
     pub content: u64,
-    /// The places of the two rows, which they keep even when they are taken away.
+    /// The slots of the source and destination rows, which stay valid even if the rows are removed.
     pub from: u32,
     pub to: u32,
     pub status: TransferStatus,
@@ -27,11 +27,11 @@ pub struct Transfer {
     pub received: u64,
     pub shortfall: u64,
     pub returned: u64,
-    /// The last movement of its making. No two transfers share it, so it orders those that ended together.
+    /// The last movement of the transfer's creation. It is unique, so it breaks ties between equal end times.
     pub made_seq: u64,
-    /// The last movement that it made.
+    /// The transfer's most recent movement.
     pub last_seq: u64,
-    /// From when on it is remembered for the window of ended transfers; none while it is under way.
+    /// The start of the transfer's retention window, or `None` while goods are in transit.
     pub ended_at: Option<ClusterTime>,
 }
 
@@ -46,13 +46,13 @@ impl Transfer {
         self.qty - self.received - self.shortfall - self.returned
     }
 
-    /// Whether the transfer's parts fit into what was sent.
+    /// Whether the received, shortfall and returned quantities fit within the quantity sent.
     pub fn is_consistent(&self) -> bool {
         let gone = self.received.checked_add(self.shortfall).and_then(|gone| gone.checked_add(self.returned));
         gone.is_some_and(|gone| gone <= self.qty)
     }
 
-    /// The transfer's share of the digest.
+    /// The transfer's contribution to the digest.
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
         let numbers = [
@@ -76,18 +76,18 @@ impl Transfer {
     }
 }
 
-/// What became of an item's goods that no row and no remembered transfer tells: with it, what left stores is what
-/// arrived, what is under way and what fell short.
+/// An item's transfer totals that cannot be derived from live rows and retained transfers. The audit needs them to check that every
+/// unit sent has arrived, is in transit or was booked as a shortfall.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemSums {
-    /// What fell short of all transfers so far; no more than the largest total.
+    /// The total shortfall of all transfers so far. It never exceeds `MAX_TOTAL`.
     pub shortfall: u64,
-    /// What rows that were taken away had sent to other stores, less what they had got from them.
+    /// The total that removed rows had sent to other stores, minus the total that they had received from them.
     pub net_out: i128,
 }
 
 impl ItemSums {
-    /// The item's share of the digest; an item without sums has none.
+    /// The item's contribution to the digest, which is 0 if both totals are 0.
     pub fn digest(&self, item: u128) -> u128 {
         if *self == Self::default() {
             return 0;
@@ -97,12 +97,12 @@ impl ItemSums {
     }
 }
 
-/// All transfers, the ways to find them, and the sums of items.
+/// The table of transfers, its indexes and the per-item totals.
 #[derive(Default)]
 pub struct Transfers {
     transfers: Slab<Transfer>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
-    /// What is under way to or from a row. Wider than a total: a row may get goods from many.
+    /// The quantity in transit to or from each row. It is wider than a total, because many stores can send to one row.
     under_way: BTreeMap<u32, u128>,
     sums: Paged<ItemSums>,
 }
@@ -116,21 +116,20 @@ impl Transfers {
         self.transfers.get(ix)
     }
 
-    /// Adds a transfer whose id is new; returns its place.
+    /// Adds a transfer with a new id and returns its slot.
     pub fn insert(&mut self, transfer: Transfer) -> u32 {
         let ix = self.transfers.insert(transfer);
         self.add_to_indexes(ix);
         ix
     }
 
-    /// Changes a transfer and keeps every index right.
+    /// Changes a transfer and updates every index.
     pub fn change(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
         self.remove_from_indexes(ix);
         change(self.transfers.get_mut(ix));
         self.add_to_indexes(ix);
     }
 
-    /// Forgets a transfer.
     pub fn evict(&mut self, ix: u32) {
         self.remove_from_indexes(ix);
         self.transfers.remove(ix);
@@ -165,12 +164,12 @@ impl Transfers {
         }
     }
 
-    /// What is under way to or from a row.
+    /// The quantity in transit to or from a row.
     pub fn in_transit_on(&self, row: u32) -> u128 {
         self.under_way.get(&row).copied().unwrap_or_default()
     }
 
-    /// The transfer that ended first.
+    /// The ended transfer with the oldest retention start.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
@@ -179,12 +178,10 @@ impl Transfers {
         (self.transfers.len() - self.ended.len()) as u64
     }
 
-    /// The sums of an item.
     pub fn sums(&self, item: u32) -> ItemSums {
         if (item as usize) < self.sums.len() { *self.sums.get(item) } else { ItemSums::default() }
     }
 
-    /// Sets the sums of an item.
     pub fn set_sums(&mut self, item: u32, sums: ItemSums) {
         while self.sums.len() <= item as usize {
             self.sums.push(ItemSums::default());
@@ -192,7 +189,7 @@ impl Transfers {
         *self.sums.get_mut(item) = sums;
     }
 
-    /// The transfers without the ways to find them, and the sums by item: enough for a frozen state.
+    /// A copy of the transfers and the per-item totals without the indexes, for a frozen state.
     pub fn frozen(&self) -> (Paged<Option<Transfer>>, Paged<ItemSums>) {
         (self.transfers.slots(), self.sums.clone())
     }

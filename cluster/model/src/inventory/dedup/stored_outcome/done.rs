@@ -7,7 +7,7 @@ use super::parts::{Id, Int};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{Command, Outcome, RowView, Seq};
 
-/// What a command did.
+/// The stored form of a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Done {
     Ticked,
@@ -27,14 +27,14 @@ pub enum Done {
     ApiKeyRevoked,
 }
 
-/// A row as it stood right after the command.
+/// A row's balances immediately after the command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowNumbers {
     available: Int,
     reserved: Int,
     version: Int,
     last_seq: Int,
-    /// The command made the row's last movement, or repeats the one that did.
+    /// Whether the reply's sequence number is the row's last movement. Otherwise it is 0.
     moved: bool,
 }
 

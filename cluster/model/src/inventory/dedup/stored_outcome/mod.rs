@@ -19,7 +19,7 @@ use crate::{Command, Reply, Seq};
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
 
-/// A stored outcome.
+/// The stored form of a reply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredOutcome(Result<Done, Refused>);
 
@@ -30,7 +30,7 @@ impl Default for StoredOutcome {
 }
 
 impl StoredOutcome {
-    /// What is remembered of `reply` to `command`; none of what only says that nothing could be remembered.
+    /// Packs the reply to `command`. Returns `None` for refusals that are not stored, such as a full table or a misused key.
     pub fn of(reply: &Reply, command: &Command, state: &impl StateReader) -> Option<Self> {
         match &reply.result {
             Ok(outcome) => Some(Self(Ok(Done::of(outcome, reply.seq)))),
@@ -40,7 +40,7 @@ impl StoredOutcome {
         }
     }
 
-    /// The reply to a repeat of `command`; none when this cannot have been the reply to it.
+    /// Rebuilds the reply for a retry of `command`. Returns `None` if the stored outcome cannot belong to that command.
     pub fn reply(&self, command: &Command, state: &impl StateReader) -> Option<Reply> {
         let (result, seq) = match &self.0 {
             Ok(done) => {

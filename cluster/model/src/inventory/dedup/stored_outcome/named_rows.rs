@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{Command, Line, RowKey, Target};
 
-/// The rows that a command names, or that what it names is about, in an order that a repeat of it has too.
+/// The rows that a command refers to, directly or through its hold or transfer. A retry gets them in the same order.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
     let properties = command.properties();
     if let Some(lines) = properties.lines {
@@ -29,14 +29,14 @@ pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
     }
 }
 
-/// The rows of lines, each once, whatever their sums are.
+/// The distinct rows of `lines`, in order of first appearance. Unlike merging, it cannot fail on a sum that is too large.
 fn distinct(lines: &[Line]) -> Vec<RowKey> {
     let mut seen = BTreeSet::new();
     let key_of = |line: &Line| RowKey { store: line.store.clone(), item: line.item.clone() };
     lines.iter().filter(|line| seen.insert((line.store.as_str(), line.item.as_str()))).map(key_of).collect()
 }
 
-/// How many of `row` the command asked for; 0 when it does not say.
+/// The quantity that the command requests of `row`, or 0 if it states none.
 pub fn requested(command: &Command, row: &RowKey) -> u64 {
     if let Command::Transfer { qty, .. } = command {
         return qty.get();

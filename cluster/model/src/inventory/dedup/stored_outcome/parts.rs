@@ -7,12 +7,12 @@ use uuid::Uuid;
 use super::named_rows::requested;
 use crate::{Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SubscriptionId, TransferId};
 
-/// How many rows a stored refusal keeps; it counts the rest.
+/// The number of rows that a stored refusal lists. Further rows are only counted.
 const KEPT_ROWS: usize = 13;
-/// How many short lines a stored refusal keeps; it counts the rest.
+/// The number of short lines that a stored refusal lists. Further lines are only counted.
 const KEPT_LINES: usize = 3;
 
-/// A whole number in seven bytes: totals fit 53 bits and a sign.
+/// A signed integer in seven bytes. Totals need 53 bits and a sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Int([u8; 7]);
 
@@ -31,7 +31,7 @@ impl Int {
     pub fn get(self) -> i64 {
         let mut bytes = [0; 8];
         bytes[1..].copy_from_slice(&self.0);
-        // The seven bytes are the high ones now: shifting them down brings the sign along.
+        // The value is in the high seven bytes, so the arithmetic shift extends its sign.
         i64::from_le_bytes(bytes) >> 8
     }
 
@@ -78,7 +78,7 @@ impl Id {
     }
 }
 
-/// Which of the rows that the command names, in the order of [`super::named_rows::rows_named`].
+/// A row's position in the list that [`super::named_rows::rows_named`] returns.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowPosition([u8; 2]);
 
@@ -93,21 +93,21 @@ impl RowPosition {
     }
 }
 
-/// The first rows of a refusal, and how many more there were.
+/// The first rows of a refusal, and the number of further rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rows {
     first: [RowPosition; KEPT_ROWS],
     pub rest: Rest,
 }
 
-/// The first short lines of a refusal, and how many more there were.
+/// The first short lines of a refusal, and the number of further lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lines {
     first: [(RowPosition, Int); KEPT_LINES],
     pub rest: Rest,
 }
 
-/// How many are kept, and how many are not.
+/// The numbers of stored and omitted elements of a truncated list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rest {
     kept: u8,

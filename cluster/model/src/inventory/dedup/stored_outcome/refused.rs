@@ -10,7 +10,7 @@ use crate::{
     ShortLine, TransferStatus,
 };
 
-/// Why a command did nothing.
+/// The stored form of a refusal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refused {
     UnknownItem(Rows),
@@ -19,7 +19,7 @@ pub enum Refused {
         current_version: Int,
     },
     InsufficientStock(Lines),
-    /// The same, to a command that does not say how many it asks for.
+    /// `InsufficientStock` for a confirm without lines. The requested quantity is stored, because the command does not contain it.
     WholeInsufficientStock {
         row: RowPosition,
         requested: Int,
@@ -370,7 +370,6 @@ impl Refused {
     }
 }
 
-/// The payment that a command names.
 fn payment_of(command: &Command) -> Option<PaymentId> {
     match command {
         Command::Order {
