@@ -7,11 +7,11 @@ use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, WireCall, header};
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER};
 use reqwest::{Method, RequestBuilder, StatusCode};
 
-use crate::together;
-use crate::wire::Wire;
+use crate::coalescer;
+use crate::transport::Transport;
 
 /// A wait that a node asks for is cut to this: a client is not to be put to sleep for hours.
-const MAX_ASKED_WAIT: Duration = Duration::from_secs(5);
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// What a request sends.
 #[derive(Debug, Clone)]
@@ -71,18 +71,18 @@ pub enum Attempt {
     /// The cluster said no, for good.
     Refused { problem: Box<Problem>, answer: Answer },
     /// Not carried out: that node leads.
-    Elsewhere(String),
+    Redirect(String),
     /// Not carried out, and may be later, after the wait that the node asked for.
-    NotTaken { detail: String, problem: Option<Box<Problem>>, wait: Option<Duration> },
+    NotAccepted { detail: String, problem: Option<Box<Problem>>, wait: Option<Duration> },
     /// Sent, and no telling.
     Unknown(String),
     /// An answer outside the contract.
-    Senseless(String),
+    InvalidResponse(String),
 }
 
 /// What a node sent back.
 #[derive(Debug, Clone)]
-pub struct Reply {
+pub struct RawResponse {
     pub status: StatusCode,
     pub headers: HeaderMap,
     pub body: Bytes,
@@ -90,69 +90,74 @@ pub struct Reply {
 
 /// Why nothing was sent back.
 #[derive(Debug, Clone)]
-pub enum Lost {
+pub enum TransportError {
     /// It was not sent.
     NotSent(String),
     /// It cannot be sent.
-    Senseless(String),
+    InvalidRequest(String),
     /// It was sent, and no telling.
     Unknown(String),
 }
 
 /// Sends a call to a node and reads what it answers within `timeout`.
-pub async fn attempt(wire: &Wire, node: &str, call: &Call<'_>, timeout: Duration) -> Attempt {
-    let sent = match send_together(wire, node, call, timeout).await {
+pub async fn attempt(transport: &Transport, node: &str, call: &Call<'_>, timeout: Duration) -> Attempt {
+    let sent = match send_coalesced(transport, node, call, timeout).await {
         Some(sent) => sent,
-        None => send_alone(wire, node, call, timeout).await,
+        None => send_direct(transport, node, call, timeout).await,
     };
     match sent {
-        Ok(reply) => read(node, reply, wire.is_on_behalf()),
-        Err(Lost::NotSent(detail)) => {
-            Attempt::NotTaken { detail: format!("{node}: {detail}"), problem: None, wait: None }
+        Ok(reply) => classify_response(node, reply, transport.is_on_behalf()),
+        Err(TransportError::NotSent(detail)) => {
+            Attempt::NotAccepted { detail: format!("{node}: {detail}"), problem: None, wait: None }
         }
-        Err(Lost::Senseless(detail)) => Attempt::Senseless(format!("{node}: {detail}")),
-        Err(Lost::Unknown(detail)) => Attempt::Unknown(format!("{node}: {detail}")),
+        Err(TransportError::InvalidRequest(detail)) => Attempt::InvalidResponse(format!("{node}: {detail}")),
+        Err(TransportError::Unknown(detail)) => Attempt::Unknown(format!("{node}: {detail}")),
     }
 }
 
 /// Headers that say how a call is to be carried out.
-fn wishes(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
-    let mut wishes = Vec::with_capacity(4);
+fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
+    let mut headers = Vec::with_capacity(4);
     if call.method != Method::GET {
-        wishes.push((header::REDIRECT, "1".to_owned()));
-        wishes.push((header::TIMEOUT_MS, header::timeout_ms(timeout).to_string()));
+        headers.push((header::REDIRECT, "1".to_owned()));
+        headers.push((header::TIMEOUT_MS, header::timeout_ms(timeout).to_string()));
     }
     if let Some(key) = call.key {
-        wishes.push((header::IDEMPOTENCY_KEY, key.to_owned()));
+        headers.push((header::IDEMPOTENCY_KEY, key.to_owned()));
     }
-    wishes
+    headers
 }
 
 /// Sends a small change along with others; none when it is no such, or the client sends each alone.
-async fn send_together(
-    wire: &Wire,
+async fn send_coalesced(
+    transport: &Transport,
     node: &str,
     call: &Call<'_>,
     timeout: Duration,
-) -> Option<Result<Reply, Lost>> {
-    let together = wire.together()?;
+) -> Option<Result<RawResponse, TransportError>> {
+    let coalescer = transport.coalescer()?;
     let Payload::Json(body) = &call.payload else { return None };
-    if call.method.is_safe() || body.len() > together::MAX_BODY_BYTES {
+    if call.method.is_safe() || body.len() > coalescer::MAX_BODY_BYTES {
         return None;
     }
     let mut headers: Vec<(String, String)> =
-        wishes(call, timeout).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
-    if let Some(span) = wire.traceparent().and_then(|span| span.to_str().ok()) {
+        control_headers(call, timeout).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    if let Some(span) = transport.traceparent().and_then(|span| span.to_str().ok()) {
         headers.push((header::TRACEPARENT.to_owned(), span.to_owned()));
     }
     let (method, path) = (call.method.to_string(), call.path.to_owned());
     let call = WireCall { method, path, headers, body: String::from_utf8(body.to_vec()).ok()? };
-    together.send(wire, node, call, timeout).await
+    coalescer.send(transport, node, call, timeout).await
 }
 
-async fn send_alone(wire: &Wire, node: &str, call: &Call<'_>, timeout: Duration) -> Result<Reply, Lost> {
-    let mut request = wire.request(call.method.clone(), node, call.path).timeout(timeout);
-    for (name, value) in wishes(call, timeout) {
+async fn send_direct(
+    transport: &Transport,
+    node: &str,
+    call: &Call<'_>,
+    timeout: Duration,
+) -> Result<RawResponse, TransportError> {
+    let mut request = transport.request(call.method.clone(), node, call.path).timeout(timeout);
+    for (name, value) in control_headers(call, timeout) {
         request = request.header(name, value);
     }
     send(match &call.payload {
@@ -164,19 +169,20 @@ async fn send_alone(wire: &Wire, node: &str, call: &Call<'_>, timeout: Duration)
 }
 
 /// Sends a request and reads its answer.
-pub async fn send(request: RequestBuilder) -> Result<Reply, Lost> {
+pub async fn send(request: RequestBuilder) -> Result<RawResponse, TransportError> {
     let mut response = request.send().await.map_err(|error| match error {
-        error if error.is_connect() => Lost::NotSent(cause(&error)),
-        error if error.is_builder() => Lost::Senseless(cause(&error)),
-        error => Lost::Unknown(cause(&error)),
+        error if error.is_connect() => TransportError::NotSent(cause(&error)),
+        error if error.is_builder() => TransportError::InvalidRequest(cause(&error)),
+        error => TransportError::Unknown(cause(&error)),
     })?;
     let (status, headers) = (response.status(), std::mem::take(response.headers_mut()));
-    let broke_off = |error| Lost::Unknown(format!("the response was interrupted: {}", cause(&error)));
-    Ok(Reply { status, headers, body: response.bytes().await.map_err(broke_off)? })
+    let broke_off =
+        |error| TransportError::Unknown(format!("the response was interrupted: {}", cause(&error)));
+    Ok(RawResponse { status, headers, body: response.bytes().await.map_err(broke_off)? })
 }
 
-fn read(node: &str, reply: Reply, is_on_behalf: bool) -> Attempt {
-    let Reply { status, headers, body } = reply;
+fn classify_response(node: &str, reply: RawResponse, is_on_behalf: bool) -> Attempt {
+    let RawResponse { status, headers, body } = reply;
     if status.as_u16() == 307 {
         return redirect(node, &headers);
     }
@@ -194,12 +200,12 @@ fn read(node: &str, reply: Reply, is_on_behalf: bool) -> Attempt {
         Ok(problem) if is_on_behalf && problem.code == ErrorCode::RateLimited => {
             Attempt::Refused { problem: Box::new(problem), answer }
         }
-        Ok(problem) => of_problem(node, problem, answer, wait.map(Duration::from_secs)),
+        Ok(problem) => classify_problem(node, problem, answer, wait.map(Duration::from_secs)),
         // Something between here and the node, or a node that broke: it may have passed the request on.
         Err(_) if status.is_server_error() => {
             Attempt::Unknown(format!("{node}: status {status} without problem details"))
         }
-        Err(_) => Attempt::Senseless(format!("{node}: status {status} without problem details")),
+        Err(_) => Attempt::InvalidResponse(format!("{node}: status {status} without problem details")),
     }
 }
 
@@ -214,12 +220,12 @@ fn redirect(node: &str, headers: &HeaderMap) -> Attempt {
         .and_then(|rest| rest.split('/').next())
         .and_then(|leader| crate::nodes::address(leader).ok());
     match target {
-        Some(leader) => Attempt::Elsewhere(leader),
-        None => Attempt::Senseless(format!("{node}: the redirect has no valid Location header")),
+        Some(leader) => Attempt::Redirect(leader),
+        None => Attempt::InvalidResponse(format!("{node}: the redirect has no valid Location header")),
     }
 }
 
-fn of_problem(node: &str, problem: Problem, answer: Answer, asked_wait: Option<Duration>) -> Attempt {
+fn classify_problem(node: &str, problem: Problem, answer: Answer, asked_wait: Option<Duration>) -> Attempt {
     let detail = format!("{node}: {}", problem.detail);
     if problem.code.may_have_effect() {
         Attempt::Unknown(detail)
@@ -232,8 +238,8 @@ fn of_problem(node: &str, problem: Problem, answer: Answer, asked_wait: Option<D
                 | ErrorCode::EventTableFull
                 | ErrorCode::RateLimited
         );
-        let wait = asked_wait.filter(|_| is_full).map(|wait| wait.min(MAX_ASKED_WAIT));
-        Attempt::NotTaken { detail, problem: Some(Box::new(problem)), wait }
+        let wait = asked_wait.filter(|_| is_full).map(|wait| wait.min(MAX_RETRY_AFTER));
+        Attempt::NotAccepted { detail, problem: Some(Box::new(problem)), wait }
     } else {
         Attempt::Refused { problem: Box::new(problem), answer }
     }

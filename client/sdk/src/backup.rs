@@ -9,12 +9,12 @@ use reqwest::{Method, Response};
 use tokio::time::timeout;
 
 use crate::attempt::cause;
-use crate::feed::is_for_good;
+use crate::feed::is_permanent;
 use crate::pages::parameter;
 use crate::{Client, Error};
 
 /// A node that sends no data for this long is considered dead.
-const SILENCE: Duration = Duration::from_secs(30);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A backup download in progress.
 pub struct Download {
@@ -34,7 +34,7 @@ impl Client {
         let mut last =
             Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {
-            let asked = self.wire().request(Method::GET, node, &path).send();
+            let asked = self.transport().request(Method::GET, node, &path).send();
             let unavailable =
                 |detail: String| Error::Unavailable { detail: format!("{node}: {detail}"), problem: None };
             let response = match timeout(self.options().call_timeout, asked).await {
@@ -56,7 +56,7 @@ impl Client {
             let problem =
                 body.ok().and_then(Result::ok).and_then(|body| serde_json::from_slice::<Problem>(&body).ok());
             last = match problem {
-                Some(problem) if is_for_good(problem.code) => return Err(Error::Refused(Box::new(problem))),
+                Some(problem) if is_permanent(problem.code) => return Err(Error::Refused(Box::new(problem))),
                 Some(problem) => {
                     let detail = format!("{node}: {}", problem.detail);
                     Error::Unavailable { detail, problem: Some(Box::new(problem)) }
@@ -82,7 +82,7 @@ impl Download {
     pub async fn next(&mut self) -> Result<Option<Bytes>, Error> {
         let failed =
             |what: String| Error::Unavailable { detail: format!("{}: {what}", self.node), problem: None };
-        match timeout(SILENCE, self.response.chunk()).await {
+        match timeout(IDLE_TIMEOUT, self.response.chunk()).await {
             Ok(Ok(part)) => Ok(part),
             Ok(Err(error)) => Err(failed(format!("the backup download was interrupted: {}", cause(&error)))),
             Err(_) => Err(failed("the backup download timed out waiting for data".to_owned())),

@@ -21,7 +21,7 @@ impl Client {
     /// # Errors
     /// See [`Error`]. An error applies to the whole request; the refusal of a single command is in its reply.
     pub async fn batch(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
-        commands.iter_mut().for_each(name);
+        commands.iter_mut().for_each(make_idempotent);
         self.send_batch(&commands, true).await
     }
 
@@ -50,7 +50,7 @@ impl Client {
 }
 
 /// Makes a command safe to retry: assigns its missing IDs, and adds an idempotency key if it still needs one.
-fn name(request: &mut BatchCommand) {
+fn make_idempotent(request: &mut BatchCommand) {
     request.command.assign_ids(Uuid::now_v7);
     if !request.command.properties().idempotent {
         request.idempotency_key.get_or_insert_with(new_key);
@@ -71,7 +71,7 @@ mod tests {
 
     fn named(command: Command) -> BatchCommand {
         let mut request = BatchCommand { command, idempotency_key: None };
-        name(&mut request);
+        make_idempotent(&mut request);
         request
     }
 
@@ -116,7 +116,7 @@ mod tests {
     fn the_caller_s_own_key_stays() {
         let command = Command::RetireSku { store: line().store, item: line().item, remove: true };
         let mut request = BatchCommand { command, idempotency_key: Some("mine".to_owned()) };
-        name(&mut request);
+        make_idempotent(&mut request);
         assert_eq!(request.idempotency_key.as_deref(), Some("mine"));
     }
 }

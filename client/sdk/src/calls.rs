@@ -21,21 +21,21 @@ use crate::client::{parse, payload};
 use crate::{Client, Error, fast_path};
 
 /// What makes a write safe to retry.
-enum Repeat {
+enum Idempotency {
     /// The write is idempotent by itself: it identifies a hold, a transfer, an order or a store event, or it sets an absolute
     /// value.
-    Named,
+    Inherent,
     /// The write needs an idempotency key, which is generated unless the caller supplied one.
     Keyed,
     /// The write is not idempotent, so it is not retried once it may have been applied.
     Never,
 }
 
-impl Repeat {
+impl Idempotency {
     /// Requires a key unless an ID identifies the write. A hold's or transfer's ID identifies a write to all of it, but not a
     /// write to a part.
-    const fn whole(is_whole: bool) -> Self {
-        if is_whole { Self::Named } else { Self::Keyed }
+    const fn keyed_unless(is_whole: bool) -> Self {
+        if is_whole { Self::Inherent } else { Self::Keyed }
     }
 }
 
@@ -50,7 +50,7 @@ fn row_path(store: &StoreId, item: &ItemId, action: &str) -> String {
 impl Client {
     /// Creates a stock row.
     pub async fn create_sku(&self, body: &NewSku) -> Result<Row, Error> {
-        self.change(Method::POST, "/admin/newSKU", Repeat::Keyed, body).await
+        self.change(Method::POST, "/admin/newSKU", Idempotency::Keyed, body).await
     }
 
     /// Returns a stock row.
@@ -65,45 +65,45 @@ impl Client {
 
     /// Adjusts a row's available quantity.
     pub async fn adjust(&self, store: &StoreId, item: &ItemId, body: &Adjust) -> Result<Row, Error> {
-        self.change(Method::POST, &row_path(store, item, "/adjust"), Repeat::Keyed, body).await
+        self.change(Method::POST, &row_path(store, item, "/adjust"), Idempotency::Keyed, body).await
     }
 
     /// Records a physical stock count.
     pub async fn count(&self, store: &StoreId, item: &ItemId, body: &Count) -> Result<Row, Error> {
-        let repeat = Repeat::whole(body.event_id.is_some());
+        let repeat = Idempotency::keyed_unless(body.event_id.is_some());
         self.change(Method::POST, &row_path(store, item, "/count"), repeat, body).await
     }
 
     /// Records a sale that has already happened.
     pub async fn sale(&self, store: &StoreId, item: &ItemId, body: &Sale) -> Result<Row, Error> {
-        let repeat = Repeat::whole(body.event_id.is_some());
+        let repeat = Idempotency::keyed_unless(body.event_id.is_some());
         self.change(Method::POST, &row_path(store, item, "/sale"), repeat, body).await
     }
 
     /// Records goods that have arrived.
     pub async fn receive(&self, store: &StoreId, item: &ItemId, body: &Receive) -> Result<Row, Error> {
-        let repeat = Repeat::whole(body.event_id.is_some());
+        let repeat = Idempotency::keyed_unless(body.event_id.is_some());
         self.change(Method::POST, &row_path(store, item, "/receive"), repeat, body).await
     }
 
     /// Sets a row's policy, which determines how much of it is sellable.
     pub async fn set_policy(&self, store: &StoreId, item: &ItemId, body: &Policy) -> Result<Row, Error> {
-        self.change(Method::PUT, &row_path(store, item, "/policy"), Repeat::Keyed, body).await
+        self.change(Method::PUT, &row_path(store, item, "/policy"), Idempotency::Keyed, body).await
     }
 
     /// Retires a row, so that it accepts no new holds.
     pub async fn retire(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        self.change(Method::POST, &row_path(store, item, "/retire"), Repeat::Keyed, &Retire {}).await
+        self.change(Method::POST, &row_path(store, item, "/retire"), Idempotency::Keyed, &Retire {}).await
     }
 
     /// Reactivates a retired row, so that it accepts holds again.
     pub async fn reactivate(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        self.change(Method::POST, &row_path(store, item, "/reactivate"), Repeat::Keyed, &Retire {}).await
+        self.change(Method::POST, &row_path(store, item, "/reactivate"), Idempotency::Keyed, &Retire {}).await
     }
 
     /// Removes an empty row.
     pub async fn remove_sku(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
-        self.change(Method::DELETE, &row_path(store, item, ""), Repeat::Keyed, &Retire {}).await
+        self.change(Method::DELETE, &row_path(store, item, ""), Idempotency::Keyed, &Retire {}).await
     }
 }
 
@@ -121,13 +121,13 @@ impl Client {
 
     /// Confirms all or part of a single-line hold, which sells its units.
     pub async fn confirm_line(&self, store: &StoreId, item: &ItemId, body: &Confirm) -> Result<Hold, Error> {
-        let repeat = Repeat::whole(body.qty.is_none());
+        let repeat = Idempotency::keyed_unless(body.qty.is_none());
         self.change(Method::POST, &row_path(store, item, "/confirm"), repeat, body).await
     }
 
     /// Releases all or part of a single-line hold.
     pub async fn release_line(&self, store: &StoreId, item: &ItemId, body: &Release) -> Result<Hold, Error> {
-        let repeat = Repeat::whole(body.qty.is_none());
+        let repeat = Idempotency::keyed_unless(body.qty.is_none());
         self.change(Method::POST, &row_path(store, item, "/release"), repeat, body).await
     }
 
@@ -135,7 +135,7 @@ impl Client {
     pub async fn hold(&self, mut body: NewHold) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         if body.lines.len() > fast_path::MAX_LINES {
-            return self.change(Method::POST, "/holds", Repeat::Named, &body).await;
+            return self.change(Method::POST, "/holds", Idempotency::Inherent, &body).await;
         }
         self.change_hold("/holds", &body, || body.clone().into_command()).await
     }
@@ -149,7 +149,7 @@ impl Client {
     pub async fn confirm(&self, hold: HoldId, body: &ConfirmHold) -> Result<Hold, Error> {
         let path = format!("/holds/{hold}/confirm");
         if body.lines.is_some() {
-            return self.change(Method::POST, &path, Repeat::Keyed, body).await;
+            return self.change(Method::POST, &path, Idempotency::Keyed, body).await;
         }
         let command = || Command::Confirm { hold, lines: None, reacquire: body.reacquire };
         self.change_hold(&path, body, command).await
@@ -159,7 +159,7 @@ impl Client {
     pub async fn release(&self, hold: HoldId, body: &ReleaseHold) -> Result<Hold, Error> {
         let path = format!("/holds/{hold}/release");
         if body.lines.is_some() {
-            return self.change(Method::POST, &path, Repeat::Keyed, body).await;
+            return self.change(Method::POST, &path, Idempotency::Keyed, body).await;
         }
         let command = || Command::Release { hold, lines: None, reason: body.reason.clone() };
         self.change_hold(&path, body, command).await
@@ -168,7 +168,7 @@ impl Client {
     /// Sets a hold to expire `ttl_seconds` from now.
     pub async fn extend(&self, hold: HoldId, ttl_seconds: u64) -> Result<Hold, Error> {
         let path = format!("/holds/{hold}/extend");
-        self.change(Method::POST, &path, Repeat::Keyed, &Extend { ttl_seconds }).await
+        self.change(Method::POST, &path, Idempotency::Keyed, &Extend { ttl_seconds }).await
     }
 }
 
@@ -180,7 +180,7 @@ impl Client {
     /// Starts a transfer to another store. Generates a transfer ID if the body has none.
     pub async fn transfer(&self, mut body: NewTransfer) -> Result<Transfer, Error> {
         body.transfer_id.get_or_insert_with(new_transfer_id);
-        self.change(Method::POST, "/transfers", Repeat::Named, &body).await
+        self.change(Method::POST, "/transfers", Idempotency::Inherent, &body).await
     }
 
     /// Returns a transfer.
@@ -194,18 +194,18 @@ impl Client {
         transfer: TransferId,
         body: &ReceiveTransfer,
     ) -> Result<Transfer, Error> {
-        let repeat = Repeat::whole(body.qty.is_none());
+        let repeat = Idempotency::keyed_unless(body.qty.is_none());
         self.change(Method::POST, &format!("/transfers/{transfer}/receive"), repeat, body).await
     }
 
     /// Closes a transfer whose remaining units will not arrive.
     pub async fn close_transfer(&self, transfer: TransferId, body: &Close) -> Result<Transfer, Error> {
-        self.change(Method::POST, &format!("/transfers/{transfer}/close"), Repeat::Named, body).await
+        self.change(Method::POST, &format!("/transfers/{transfer}/close"), Idempotency::Inherent, body).await
     }
 
     /// Cancels a transfer.
     pub async fn cancel_transfer(&self, transfer: TransferId, body: &Cancel) -> Result<Transfer, Error> {
-        self.change(Method::POST, &format!("/transfers/{transfer}/cancel"), Repeat::Named, body).await
+        self.change(Method::POST, &format!("/transfers/{transfer}/cancel"), Idempotency::Inherent, body).await
     }
 }
 
@@ -218,7 +218,7 @@ impl Client {
     pub async fn place_order(&self, mut body: PlaceOrder) -> Result<Order, Error> {
         body.order_id.get_or_insert_with(new_order_id);
         body.hold_id.get_or_insert_with(new_hold_id);
-        self.change(Method::POST, "/orders", Repeat::Named, &body).await
+        self.change(Method::POST, "/orders", Idempotency::Inherent, &body).await
     }
 
     /// Returns an order.
@@ -233,22 +233,22 @@ impl Client {
         mut body: ReplaceOrderLines,
     ) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        self.change(Method::PUT, &format!("/orders/{order}/lines"), Repeat::Named, &body).await
+        self.change(Method::PUT, &format!("/orders/{order}/lines"), Idempotency::Inherent, &body).await
     }
 
     /// Records the result of a payment for an order.
     pub async fn pay_order(&self, order: OrderId, body: &PayOrder) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/payment"), Repeat::Named, body).await
+        self.change(Method::POST, &format!("/orders/{order}/payment"), Idempotency::Inherent, body).await
     }
 
     /// Cancels an unpaid order.
     pub async fn cancel_order(&self, order: OrderId, body: &Cancel) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/cancel"), Repeat::Named, body).await
+        self.change(Method::POST, &format!("/orders/{order}/cancel"), Idempotency::Inherent, body).await
     }
 
     /// Records that a refund that was due has been paid.
     pub async fn refund_order(&self, order: OrderId, body: &RefundOrder) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/refund"), Repeat::Named, body).await
+        self.change(Method::POST, &format!("/orders/{order}/refund"), Idempotency::Inherent, body).await
     }
 }
 
@@ -262,7 +262,7 @@ impl Client {
     /// has none.
     pub async fn add_subscription(&self, mut body: NewSubscription) -> Result<SubscriptionId, Error> {
         let id = *body.subscription_id.get_or_insert_with(new_subscription_id);
-        let _: Value = self.change(Method::POST, "/subscriptions", Repeat::Named, &body).await?;
+        let _: Value = self.change(Method::POST, "/subscriptions", Idempotency::Inherent, &body).await?;
         Ok(id)
     }
 
@@ -279,13 +279,13 @@ impl Client {
     /// Removes a subscription and its secrets.
     pub async fn remove_subscription(&self, subscription: SubscriptionId) -> Result<Value, Error> {
         let path = format!("/subscriptions/{subscription}");
-        self.change(Method::DELETE, &path, Repeat::Keyed, &Retire {}).await
+        self.change(Method::DELETE, &path, Idempotency::Keyed, &Retire {}).await
     }
 
     /// Stores a dead letter and returns its ID. Generates the ID if the body has none.
     pub async fn keep_dead_letter(&self, mut body: NewDeadLetter) -> Result<DeadLetterId, Error> {
         let id = *body.dead_letter_id.get_or_insert_with(new_dead_letter_id);
-        let _: Value = self.change(Method::POST, "/dead-letters", Repeat::Named, &body).await?;
+        let _: Value = self.change(Method::POST, "/dead-letters", Idempotency::Inherent, &body).await?;
         Ok(id)
     }
 
@@ -297,12 +297,12 @@ impl Client {
     /// Marks a dead letter to be retried.
     pub async fn requeue_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
         let path = format!("/dead-letters/{letter}/requeue");
-        self.change(Method::POST, &path, Repeat::Named, &Retire {}).await
+        self.change(Method::POST, &path, Idempotency::Inherent, &Retire {}).await
     }
 
     /// Removes a dead letter.
     pub async fn remove_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
-        self.change(Method::DELETE, &format!("/dead-letters/{letter}"), Repeat::Keyed, &Retire {}).await
+        self.change(Method::DELETE, &format!("/dead-letters/{letter}"), Idempotency::Keyed, &Retire {}).await
     }
 }
 
@@ -318,18 +318,18 @@ impl Client {
 
     /// Atomically changes the replicated settings that are present in `settings`, and returns all settings.
     pub async fn configure(&self, settings: &Settings) -> Result<Settings, Error> {
-        self.change(Method::PUT, "/config", Repeat::Keyed, settings).await
+        self.change(Method::PUT, "/config", Idempotency::Keyed, settings).await
     }
 
     /// Deletes ledger records older than `before`, and returns the oldest sequence number that remains.
     pub async fn trim_ledger(&self, before: u64) -> Result<Value, Error> {
-        self.change(Method::POST, "/ledger/trim", Repeat::Keyed, &TrimLedger { before }).await
+        self.change(Method::POST, "/ledger/trim", Idempotency::Keyed, &TrimLedger { before }).await
     }
 
     /// Creates an API key. The caller should generate and keep the secret and send only its hash, which makes the request
     /// idempotent. Without a hash, the request is not retried once it may have been applied.
     pub async fn create_api_key(&self, key: &NewApiKey) -> Result<MadeApiKey, Error> {
-        let repeat = if key.secret_hash.is_some() { Repeat::Named } else { Repeat::Never };
+        let repeat = if key.secret_hash.is_some() { Idempotency::Inherent } else { Idempotency::Never };
         self.change(Method::POST, "/keys", repeat, key).await
     }
 
@@ -340,7 +340,7 @@ impl Client {
 
     /// Revokes an API key.
     pub async fn revoke_api_key(&self, name: &Actor) -> Result<MadeApiKey, Error> {
-        self.change(Method::DELETE, &format!("/keys/{name}"), Repeat::Keyed, &json!({})).await
+        self.change(Method::DELETE, &format!("/keys/{name}"), Idempotency::Keyed, &json!({})).await
     }
 
     /// Returns the principal that the cluster authenticates this client as.
@@ -350,12 +350,12 @@ impl Client {
 
     /// Returns one node's status, without retries.
     pub async fn status_of(&self, endpoint: &str) -> Result<Status, Error> {
-        self.ask(endpoint, &Call::get("/cluster")).await
+        self.call_once(endpoint, &Call::get("/cluster")).await
     }
 
     /// Checks the invariants on one node, without retries.
     pub async fn audit_of(&self, endpoint: &str) -> Result<Audit, Error> {
-        self.ask(endpoint, &Call::get("/audit")).await
+        self.call_once(endpoint, &Call::get("/audit")).await
     }
 
     /// Takes a snapshot on one node and returns its log index.
@@ -363,34 +363,41 @@ impl Client {
         let payload = payload(&json!({}))?;
         let call =
             Call { method: Method::POST, path: "/cluster/snapshot", key: None, payload, is_repeatable: true };
-        self.ask(endpoint, &call).await
+        self.call_once(endpoint, &call).await
     }
 
     /// Adds a node that is waiting to join the cluster.
     pub async fn add_member(&self, body: &AddMember) -> Result<Status, Error> {
-        self.change(Method::POST, "/cluster/members", Repeat::Named, body).await
+        self.change(Method::POST, "/cluster/members", Idempotency::Inherent, body).await
     }
 
     /// Promotes a learner to a voter.
     pub async fn promote(&self, id: u64) -> Result<Status, Error> {
-        self.change(Method::POST, &format!("/cluster/members/{id}/promote"), Repeat::Named, &json!({})).await
+        self.change(
+            Method::POST,
+            &format!("/cluster/members/{id}/promote"),
+            Idempotency::Inherent,
+            &json!({}),
+        )
+        .await
     }
 
     /// Removes a member permanently. The request is not retried once it may have been applied, because the retry would report an
     /// unknown member.
     pub async fn remove_member(&self, id: u64) -> Result<Status, Error> {
-        self.change(Method::DELETE, &format!("/cluster/members/{id}"), Repeat::Never, &json!({})).await
+        self.change(Method::DELETE, &format!("/cluster/members/{id}"), Idempotency::Never, &json!({})).await
     }
 
     /// Transfers leadership. The request is not retried once it may have been applied, because the retry could transfer
     /// leadership again.
     pub async fn transfer_leadership(&self, to: Option<u64>) -> Result<Status, Error> {
-        self.change(Method::POST, "/cluster/leader", Repeat::Never, &TransferLeadership { to }).await
+        self.change(Method::POST, "/cluster/leader", Idempotency::Never, &TransferLeadership { to }).await
     }
 
     /// Raises the model version to `to`, or to the highest version that the leader supports.
     pub async fn raise_model_version(&self, to: Option<u32>) -> Result<Status, Error> {
-        self.change(Method::POST, "/cluster/model-version", Repeat::Named, &RaiseModelVersion { to }).await
+        self.change(Method::POST, "/cluster/model-version", Idempotency::Inherent, &RaiseModelVersion { to })
+            .await
     }
 }
 
@@ -406,7 +413,8 @@ impl Client {
             .map_err(|error| Error::Invalid(format!("invalid batch: {error}")))?;
         let is_safe =
             |one: &BatchCommand| one.idempotency_key.is_some() || one.command.properties().idempotent;
-        let repeat = if body.commands.iter().all(is_safe) { Repeat::Named } else { Repeat::Never };
+        let repeat =
+            if body.commands.iter().all(is_safe) { Idempotency::Inherent } else { Idempotency::Never };
         self.change(Method::POST, "/batch", repeat, batch).await
     }
 
@@ -414,12 +422,12 @@ impl Client {
         &self,
         method: Method,
         path: &str,
-        repeat: Repeat,
+        repeat: Idempotency,
         body: &B,
     ) -> Result<T, Error> {
-        let made = (matches!(repeat, Repeat::Keyed) && self.key().is_none()).then(new_key);
+        let made = (matches!(repeat, Idempotency::Keyed) && self.key().is_none()).then(new_key);
         let key = self.key().or(made.as_deref());
-        let is_repeatable = !matches!(repeat, Repeat::Never);
+        let is_repeatable = !matches!(repeat, Idempotency::Never);
         let call = Call { method, path, key, payload: payload(body)?, is_repeatable };
         let done = self.call(&call).await.and_then(|answer| parse(&answer));
         done.map_err(|error| match &made {

@@ -16,9 +16,9 @@ use tokio::time::{Instant, sleep};
 
 use crate::Error;
 use crate::attempt::{Answer, Attempt, Call, Payload, attempt};
-use crate::fast_path::{FastPath, Tried, hold_of};
+use crate::fast_path::{FastPath, FastPathResult, hold_result};
 use crate::nodes::Nodes;
-use crate::wire::Wire;
+use crate::transport::Transport;
 
 /// The upper bound of the random delay before the first retry. It doubles with each retry.
 const FIRST_BACKOFF: Duration = Duration::from_millis(10);
@@ -89,7 +89,7 @@ const MAX_KEY_BYTES: usize = 255;
 #[derive(Debug, Clone)]
 pub struct Client {
     inner: Arc<Inner>,
-    wire: Wire,
+    transport: Transport,
     key: Option<Arc<str>>,
     fast_path: Option<Arc<FastPath>>,
 }
@@ -110,8 +110,8 @@ impl Client {
         options: Options,
     ) -> Result<Self, Error> {
         let nodes = Nodes::new(endpoints)?;
-        let wire = Wire::new(&options)?;
-        Ok(Self { inner: Arc::new(Inner { nodes, options }), wire, key: None, fast_path: None })
+        let transport = Transport::new(&options)?;
+        Ok(Self { inner: Arc::new(Inner { nodes, options }), transport, key: None, fast_path: None })
     }
 
     /// Returns a client that sends `key` as the idempotency key of every write. Use it for one write only: a second write to the
@@ -139,13 +139,13 @@ impl Client {
     /// never sends its own API key.
     #[must_use]
     pub fn on_behalf(&self, authorization: Option<&HeaderValue>) -> Self {
-        Self { wire: self.wire.on_behalf(authorization), ..self.clone() }
+        Self { transport: self.transport.on_behalf(authorization), ..self.clone() }
     }
 
     /// Returns a client that sends `traceparent` (W3C Trace Context) with its requests.
     #[must_use]
     pub fn within(&self, traceparent: Option<HeaderValue>) -> Self {
-        Self { wire: self.wire.within(traceparent), ..self.clone() }
+        Self { transport: self.transport.within(traceparent), ..self.clone() }
     }
 
     /// Returns a client that coalesces small concurrent writes into one request, for a process that serves many callers. This
@@ -154,7 +154,7 @@ impl Client {
     /// finished.
     #[must_use]
     pub fn with_coalescing(&self) -> Self {
-        Self { wire: self.wire.with_coalescing(), fast_path: Some(Arc::default()), ..self.clone() }
+        Self { transport: self.transport.with_coalescing(), fast_path: Some(Arc::default()), ..self.clone() }
     }
 
     /// An alias of `with_coalescing`, kept for compatibility.
@@ -171,7 +171,7 @@ impl Client {
         let (nodes, options) = (Nodes::new(endpoints)?, self.inner.options.clone());
         Ok(Self {
             inner: Arc::new(Inner { nodes, options }),
-            wire: self.wire.clone(),
+            transport: self.transport.clone(),
             key: None,
             fast_path: None,
         })
@@ -194,14 +194,14 @@ impl Client {
     }
 
     /// Remembers the leader that a response named. An invalid address is ignored.
-    pub(crate) fn learn(&self, leader: Option<&str>) {
+    pub(crate) fn record_leader(&self, leader: Option<&str>) {
         if let Some(leader) = leader.and_then(|leader| crate::nodes::address(leader).ok()) {
-            self.inner.nodes.heard_of(&leader);
+            self.inner.nodes.set_leader(&leader);
         }
     }
 
-    pub(crate) fn wire(&self) -> &Wire {
-        &self.wire
+    pub(crate) fn transport(&self) -> &Transport {
+        &self.transport
     }
 
     pub(crate) fn options(&self) -> &Options {
@@ -214,19 +214,23 @@ impl Client {
     }
 
     /// Makes a single attempt against one node. The attempt may use the whole call timeout.
-    pub(crate) async fn ask<T: DeserializeOwned>(&self, node: &str, call: &Call<'_>) -> Result<T, Error> {
-        match attempt(&self.wire, node, call, self.inner.options.call_timeout).await {
+    pub(crate) async fn call_once<T: DeserializeOwned>(
+        &self,
+        node: &str,
+        call: &Call<'_>,
+    ) -> Result<T, Error> {
+        match attempt(&self.transport, node, call, self.inner.options.call_timeout).await {
             Attempt::Done { answer, .. } => parse(&answer.body),
             Attempt::Refused { problem, .. } => Err(Error::Refused(problem)),
-            Attempt::NotTaken { detail, problem, .. } => Err(Error::Unavailable { detail, problem }),
+            Attempt::NotAccepted { detail, problem, .. } => Err(Error::Unavailable { detail, problem }),
             Attempt::Unknown(detail) if call.method == Method::GET => {
                 Err(Error::Unavailable { detail, problem: None })
             }
             Attempt::Unknown(detail) => Err(Error::OutcomeUnknown(detail)),
-            Attempt::Elsewhere(leader) => {
+            Attempt::Redirect(leader) => {
                 Err(Error::Protocol(format!("{node} unexpectedly redirected to {leader}")))
             }
-            Attempt::Senseless(detail) => Err(Error::Protocol(detail)),
+            Attempt::InvalidResponse(detail) => Err(Error::Protocol(detail)),
         }
     }
 
@@ -234,8 +238,8 @@ impl Client {
     /// been applied.
     pub(crate) async fn call(&self, call: &Call<'_>) -> Result<Bytes, Error> {
         match self.call_within(call, self.inner.options.call_timeout).await? {
-            Answered::Done(answer) => Ok(answer.body),
-            Answered::Refused(problem, _) => Err(Error::Refused(problem)),
+            FinalResponse::Done(answer) => Ok(answer.body),
+            FinalResponse::Refused(problem, _) => Err(Error::Refused(problem)),
         }
     }
 
@@ -249,20 +253,20 @@ impl Client {
     ) -> Result<Hold, Error> {
         let Options { call_timeout, attempt_timeout, .. } = self.inner.options;
         let deadline = Instant::now() + call_timeout;
-        let mut seen = Seen::default();
+        let mut seen = AttemptHistory::default();
         if let Some(fast_path) = &self.fast_path
             && self.key.is_none()
-            && self.wire.traceparent().is_none()
+            && self.transport.traceparent().is_none()
         {
             match fast_path.send(self, command(), attempt_timeout.min(call_timeout)).await {
-                Tried::Done(reply) => {
-                    if let Some(done) = hold_of(reply) {
+                FastPathResult::Done(reply) => {
+                    if let Some(done) = hold_result(reply) {
                         return done;
                     }
                 }
-                Tried::NotDone => {}
-                Tried::NodeIsFull(wait) => seen.asked_wait = Some(wait),
-                Tried::Unknown(detail) => seen.unknown = Some(detail),
+                FastPathResult::NotDone => {}
+                FastPathResult::Overloaded(wait) => seen.asked_wait = Some(wait),
+                FastPathResult::Unknown(detail) => seen.unknown = Some(detail),
             }
         }
         let call = Call {
@@ -273,14 +277,14 @@ impl Client {
             is_repeatable: true,
         };
         match self.call_until(&call, deadline, seen).await? {
-            Answered::Done(answer) => parse(&answer.body),
-            Answered::Refused(problem, _) => Err(Error::Refused(problem)),
+            FinalResponse::Done(answer) => parse(&answer.body),
+            FinalResponse::Refused(problem, _) => Err(Error::Refused(problem)),
         }
     }
 
     /// Runs the retry loop with the given time limit in place of the call timeout.
-    pub(crate) async fn call_within(&self, call: &Call<'_>, time: Duration) -> Result<Answered, Error> {
-        self.call_until(call, Instant::now() + time, Seen::default()).await
+    pub(crate) async fn call_within(&self, call: &Call<'_>, time: Duration) -> Result<FinalResponse, Error> {
+        self.call_until(call, Instant::now() + time, AttemptHistory::default()).await
     }
 
     /// Runs the retry loop until `deadline`. `seen` holds the results of earlier attempts at the same call.
@@ -288,10 +292,10 @@ impl Client {
         &self,
         call: &Call<'_>,
         deadline: Instant,
-        mut seen: Seen,
-    ) -> Result<Answered, Error> {
+        mut seen: AttemptHistory,
+    ) -> Result<FinalResponse, Error> {
         let Inner { nodes, options } = &*self.inner;
-        let mut pace = Pace::new(deadline);
+        let mut pace = Backoff::new(deadline);
         if let Some(wait) = seen.asked_wait.take()
             && !pace.wait(Some(wait)).await
         {
@@ -301,32 +305,32 @@ impl Client {
         loop {
             let node = nodes.target();
             let left = deadline.saturating_duration_since(Instant::now());
-            match attempt(&self.wire, &node, call, left.min(options.attempt_timeout)).await {
+            match attempt(&self.transport, &node, call, left.min(options.attempt_timeout)).await {
                 Attempt::Done { answer, leader } => {
-                    self.learn(leader.as_deref());
-                    return Ok(Answered::Done(answer));
+                    self.record_leader(leader.as_deref());
+                    return Ok(FinalResponse::Done(answer));
                 }
                 Attempt::Refused { problem, answer } => {
                     return match seen.unknown {
                         Some(detail) if !call.method.is_safe() && problem.code.is_about_caller() => {
                             Err(Error::OutcomeUnknown(detail))
                         }
-                        _ => Ok(Answered::Refused(problem, answer)),
+                        _ => Ok(FinalResponse::Refused(problem, answer)),
                     };
                 }
-                Attempt::Senseless(detail) => return Err(Error::Protocol(detail)),
-                Attempt::Elsewhere(leader) => {
+                Attempt::InvalidResponse(detail) => return Err(Error::Protocol(detail)),
+                Attempt::Redirect(leader) => {
                     seen.detail = format!("{node}: redirected to the leader {leader}");
                     if leader == node {
                         nodes.failed(&node);
                     } else {
-                        nodes.heard_of(&leader);
+                        nodes.set_leader(&leader);
                         if pace.follow() {
                             continue;
                         }
                     }
                 }
-                Attempt::NotTaken { detail, problem, wait } => {
+                Attempt::NotAccepted { detail, problem, wait } => {
                     nodes.failed(&node);
                     seen.detail = detail;
                     seen.problem = problem.or(seen.problem);
@@ -349,7 +353,7 @@ impl Client {
 }
 
 /// The response that ends a call.
-pub(crate) enum Answered {
+pub(crate) enum FinalResponse {
     /// The request succeeded.
     Done(Answer),
     /// The request was refused, and a retry would not help.
@@ -358,7 +362,7 @@ pub(crate) enum Answered {
 
 /// What the failed attempts of a call have returned so far.
 #[derive(Default)]
-struct Seen {
+struct AttemptHistory {
     /// A description of the latest failure.
     detail: String,
     problem: Option<Box<Problem>>,
@@ -368,23 +372,23 @@ struct Seen {
     asked_wait: Option<Duration>,
 }
 
-impl Seen {
-    fn into_error(self, is_look: bool) -> Error {
+impl AttemptHistory {
+    fn into_error(self, is_read: bool) -> Error {
         match self.unknown {
-            Some(detail) if !is_look => Error::OutcomeUnknown(detail),
+            Some(detail) if !is_read => Error::OutcomeUnknown(detail),
             _ => Error::Unavailable { detail: self.detail, problem: self.problem },
         }
     }
 }
 
 /// Exponential backoff with full jitter, so that clients that failed together do not retry together.
-pub(crate) struct Pace {
+pub(crate) struct Backoff {
     deadline: Instant,
     backoff: Duration,
     redirects: u32,
 }
 
-impl Pace {
+impl Backoff {
     /// Creates a backoff whose deadline is `time` from now.
     pub(crate) fn within(time: Duration) -> Self {
         Self::new(Instant::now() + time)

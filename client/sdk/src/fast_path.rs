@@ -11,7 +11,7 @@ use reqwest::Method;
 use tokio::time::Instant;
 
 use crate::attempt::{Attempt, Call, Payload, attempt};
-use crate::lanes::{Lane, Lanes, answers, hand_out};
+use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::{Client, Error};
 
 /// A hold of more lines goes by itself: it would hold up the others.
@@ -19,69 +19,74 @@ pub const MAX_LINES: usize = 100;
 
 /// Commands that wait until those before them are answered.
 #[derive(Debug, Default)]
-pub struct FastPath(Lanes<(Command, Instant), Tried>);
+pub struct FastPath(CoalescingQueue<(Command, Instant), FastPathResult>);
 
 /// What came of it.
 #[derive(Debug, Clone)]
-pub enum Tried {
+pub enum FastPathResult {
     /// The cluster decided.
     Done(Reply),
     /// Nothing was changed.
     NotDone,
     /// Nothing was changed, and the node wants to be left alone for so long.
-    NodeIsFull(Duration),
+    Overloaded(Duration),
     /// It was sent, and no telling.
     Unknown(String),
 }
 
 impl FastPath {
     /// Sends a command that names its hold along with others, and waits for what comes of it.
-    pub async fn send(self: &Arc<Self>, client: &Client, command: Command, timeout: Duration) -> Tried {
-        let lane = (client.nodes().target(), client.wire().credential().cloned());
+    pub async fn send(
+        self: &Arc<Self>,
+        client: &Client,
+        command: Command,
+        timeout: Duration,
+    ) -> FastPathResult {
+        let lane = (client.nodes().target(), client.transport().credential().cloned());
         let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
         if is_first {
             let (path, client) = (self.clone(), client.within(None));
-            tokio::spawn(async move { path.carry(&client, &lane).await });
+            tokio::spawn(async move { path.drain(&client, &lane).await });
         }
         match tokio::time::timeout(timeout, answered).await {
-            Ok(tried) => tried.unwrap_or(Tried::NotDone),
-            Err(_) => Tried::Unknown("the request timed out".to_owned()),
+            Ok(tried) => tried.unwrap_or(FastPathResult::NotDone),
+            Err(_) => FastPathResult::Unknown("the request timed out".to_owned()),
         }
     }
 
     /// Carries what waits in a lane, until nothing does.
-    async fn carry(&self, client: &Client, lane: &Lane) {
+    async fn drain(&self, client: &Client, lane: &Lane) {
         while let Some((commands, callers)) = self.0.next(lane).await {
             // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
             let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
             let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
             if timeout.is_zero() {
-                hand_out(callers, [], || Tried::NotDone);
+                distribute(callers, [], || FastPathResult::NotDone);
                 continue;
             }
             let request = |(command, _)| BatchCommand { command, idempotency_key: None };
             let commands: Vec<_> = commands.into_iter().map(request).collect();
             let payload = Payload::Octets(codec::encode_fast(&commands).into());
             let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable: true };
-            match attempt(client.wire(), &lane.0, &call, timeout).await {
+            match attempt(client.transport(), &lane.0, &call, timeout).await {
                 Attempt::Done { answer, leader } => {
-                    client.learn(leader.as_deref());
+                    client.record_leader(leader.as_deref());
                     let read = codec::decode_fast(&answer.body).map(|read: WireReplies| read.0);
-                    let (replies, missing) = answers(read);
-                    hand_out(callers, replies.into_iter().map(Tried::Done), || {
-                        Tried::Unknown(missing.clone())
+                    let (replies, missing) = decoded_responses(read);
+                    distribute(callers, replies.into_iter().map(FastPathResult::Done), || {
+                        FastPathResult::Unknown(missing.clone())
                     });
                 }
-                Attempt::Unknown(detail) | Attempt::Senseless(detail) => {
+                Attempt::Unknown(detail) | Attempt::InvalidResponse(detail) => {
                     client.nodes().failed(&lane.0);
-                    hand_out(callers, [], || Tried::Unknown(detail.clone()));
+                    distribute(callers, [], || FastPathResult::Unknown(detail.clone()));
                 }
-                Attempt::NotTaken { wait: Some(wait), .. } => {
-                    hand_out(callers, [], || Tried::NodeIsFull(wait));
+                Attempt::NotAccepted { wait: Some(wait), .. } => {
+                    distribute(callers, [], || FastPathResult::Overloaded(wait));
                 }
                 // What is refused of all may be the fault of one.
-                Attempt::Elsewhere(_) | Attempt::NotTaken { .. } | Attempt::Refused { .. } => {
-                    hand_out(callers, [], || Tried::NotDone);
+                Attempt::Redirect(_) | Attempt::NotAccepted { .. } | Attempt::Refused { .. } => {
+                    distribute(callers, [], || FastPathResult::NotDone);
                 }
             }
         }
@@ -90,7 +95,7 @@ impl FastPath {
 
 /// What a reply says to who asked, as the hold's own route would; none if the caller must use that route: the refusal is
 /// retryable, or only the node can fill in its details.
-pub fn hold_of(reply: Reply) -> Option<Result<Hold, Error>> {
+pub fn hold_result(reply: Reply) -> Option<Result<Hold, Error>> {
     match reply.result {
         Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),
         Ok(other) => Some(Err(Error::Protocol(format!("expected a hold in the reply, got {other:?}")))),

@@ -6,8 +6,8 @@ use holdfast_api::{Cursor, ErrorCode, FeedLine, Problem, Record};
 use holdfast_model::{ItemId, StoreId};
 use serde_json::Value;
 
-use crate::client::Pace;
-use crate::lines::{Lines, Opened};
+use crate::client::Backoff;
+use crate::lines::{LineStream, OpenResult};
 use crate::pages::parameter;
 use crate::{Client, Error};
 
@@ -95,14 +95,14 @@ impl FeedError {
                 let epoch = problem.more.get("epoch").and_then(Value::as_str).unwrap_or_default();
                 Some(Self::OtherEpoch { epoch: epoch.to_owned() })
             }
-            code if is_for_good(code) => Some(Self::Client(Error::Refused(Box::new(problem.clone())))),
+            code if is_permanent(code) => Some(Self::Client(Error::Refused(Box::new(problem.clone())))),
             _ => None,
         }
     }
 }
 
 /// Whether every node would return the same error, so that failing over is pointless.
-pub(crate) const fn is_for_good(code: ErrorCode) -> bool {
+pub(crate) const fn is_permanent(code: ErrorCode) -> bool {
     !code.retryable() && code.status() < 500
 }
 
@@ -149,27 +149,27 @@ struct Subscription {
     /// position.
     after: Option<Cursor>,
     turn: usize,
-    open: Option<Open>,
+    open: Option<OpenStream>,
     /// The backoff for the current outage, or `None` while the feed is being served.
-    pace: Option<Pace>,
+    pace: Option<Backoff>,
     is_over: bool,
 }
 
-struct Open {
-    lines: Lines,
+struct OpenStream {
+    lines: LineStream,
     /// Whether the opening bookmark has arrived. That line does not reset the backoff, because a node that fails right after it
     /// is not serving the feed.
     is_greeted: bool,
 }
 
 /// What to do with a line of the feed.
-enum Said {
+enum LineOutcome {
     Event(FeedEvent),
     /// The line has already been delivered.
-    Known,
+    Duplicate,
     /// The stream from this node is unusable, for the given reason. The subscription fails over.
     Broken(String),
-    Over(FeedError),
+    Fatal(FeedError),
 }
 
 impl Subscription {
@@ -191,21 +191,21 @@ impl Subscription {
         let Some(open) = &mut self.open else { return self.connect().await.map(|()| None) };
         let line = open.lines.next().await;
         let is_greeting = !std::mem::replace(&mut open.is_greeted, true);
-        let said = match line {
-            Ok(Some(line)) => self.hear(line),
-            Ok(None) => Said::Broken("the stream has ended".to_owned()),
-            Err(detail) => Said::Broken(detail),
+        let outcome = match line {
+            Ok(Some(line)) => self.handle_line(line),
+            Ok(None) => LineOutcome::Broken("the stream has ended".to_owned()),
+            Err(detail) => LineOutcome::Broken(detail),
         };
-        match said {
-            Said::Event(event) => {
+        match outcome {
+            LineOutcome::Event(event) => {
                 if !is_greeting {
                     self.pace = None;
                 }
                 Ok(Some(event))
             }
-            Said::Known => Ok(None),
-            Said::Broken(detail) => self.failed(detail, None).await.map(|()| None),
-            Said::Over(error) => Err(error),
+            LineOutcome::Duplicate => Ok(None),
+            LineOutcome::Broken(detail) => self.failed(detail, None).await.map(|()| None),
+            LineOutcome::Fatal(error) => Err(error),
         }
     }
 
@@ -214,17 +214,17 @@ impl Subscription {
         let node = endpoints[self.turn % endpoints.len()].clone();
         let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
         let path = format!("/feed{after}{}", self.query).replacen('&', "?", 1);
-        let patience = self.client.options().attempt_timeout;
-        match Lines::open(self.client.wire(), &node, &path, patience).await {
-            Opened::Open(lines) => {
-                self.open = Some(Open { lines, is_greeted: false });
+        let time_limit = self.client.options().attempt_timeout;
+        match LineStream::open(self.client.transport(), &node, &path, time_limit).await {
+            OpenResult::Open(lines) => {
+                self.open = Some(OpenStream { lines, is_greeted: false });
                 Ok(())
             }
-            Opened::Refused(problem) => match FeedError::of(&problem) {
+            OpenResult::Refused(problem) => match FeedError::of(&problem) {
                 Some(error) => Err(error),
                 None => self.failed(format!("{node}: {}", problem.detail), Some(problem)).await,
             },
-            Opened::Failed(detail) => self.failed(detail, None).await,
+            OpenResult::Failed(detail) => self.failed(detail, None).await,
         }
     }
 
@@ -233,7 +233,7 @@ impl Subscription {
         self.open = None;
         self.turn += 1;
         let client = &self.client;
-        let pace = self.pace.get_or_insert_with(|| Pace::within(client.options().call_timeout));
+        let pace = self.pace.get_or_insert_with(|| Backoff::within(client.options().call_timeout));
         if pace.wait(None).await {
             return Ok(());
         }
@@ -241,33 +241,36 @@ impl Subscription {
         Err(Error::Unavailable { detail, problem }.into())
     }
 
-    fn hear(&mut self, line: FeedLine) -> Said {
+    fn handle_line(&mut self, line: FeedLine) -> LineOutcome {
         let (cursor, record) = match line {
             FeedLine { error: Some(problem), .. } => {
-                return FeedError::of(&problem).map_or_else(|| Said::Broken(problem.detail), Said::Over);
+                return FeedError::of(&problem)
+                    .map_or_else(|| LineOutcome::Broken(problem.detail), LineOutcome::Fatal);
             }
-            FeedLine { cursor: None, .. } => return Said::Broken("a feed line has no cursor".to_owned()),
+            FeedLine { cursor: None, .. } => {
+                return LineOutcome::Broken("a feed line has no cursor".to_owned());
+            }
             FeedLine { cursor: Some(cursor), record, .. } => (cursor, record),
         };
         if record.as_ref().is_some_and(|record| record.seq() != cursor.seq) {
-            return Said::Broken(format!("the record at {cursor} has a different sequence number"));
+            return LineOutcome::Broken(format!("the record at {cursor} has a different sequence number"));
         }
         if let Some(after) = &self.after {
             if after.epoch.is_some() && after.epoch != cursor.epoch {
-                return Said::Broken(format!("{cursor} is from another epoch than {after}"));
+                return LineOutcome::Broken(format!("{cursor} is from another epoch than {after}"));
             }
             let next = after.seq + u64::from(record.is_some());
             if cursor.seq < next {
                 // Keep the position but adopt the epoch, so that a later change of epoch is detected.
                 self.after = Some(Cursor { epoch: cursor.epoch, seq: after.seq });
-                return Said::Known;
+                return LineOutcome::Duplicate;
             }
             if cursor.seq > next && !self.is_filtered {
-                return Said::Broken(format!("the records between {after} and {cursor} are missing"));
+                return LineOutcome::Broken(format!("the records between {after} and {cursor} are missing"));
             }
         }
         self.after = Some(cursor.clone());
-        Said::Event(match record {
+        LineOutcome::Event(match record {
             Some(record) => FeedEvent::Record { cursor, record: Box::new(record) },
             None => FeedEvent::Bookmark { cursor },
         })

@@ -10,18 +10,18 @@ use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use crate::attempt::cause;
-use crate::wire::Wire;
+use crate::transport::Transport;
 
 /// No line is longer, in bytes: a record has a few short texts.
 const MAX_LINE_BYTES: usize = 1 << 20;
 
 /// A node gives a bookmark when it has nothing else for three seconds. One that is silent for so long is gone.
-const SILENCE: Duration = Duration::from_secs(15);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// What came of opening a stream.
-pub enum Opened {
+pub enum OpenResult {
     /// It is open.
-    Open(Lines),
+    Open(LineStream),
     /// The node said no.
     Refused(Box<Problem>),
     /// No stream, in words.
@@ -29,7 +29,7 @@ pub enum Opened {
 }
 
 /// A stream that is open.
-pub struct Lines {
+pub struct LineStream {
     node: String,
     response: Response,
     buffer: BytesMut,
@@ -37,26 +37,26 @@ pub struct Lines {
     searched: usize,
 }
 
-impl Lines {
+impl LineStream {
     /// Asks `node` for a stream; it must begin within `patience`.
-    pub async fn open(wire: &Wire, node: &str, path: &str, patience: Duration) -> Opened {
-        let request = wire.request(Method::GET, node, path).header(ACCEPT, NDJSON).send();
-        let response = match timeout(patience, request).await {
+    pub async fn open(transport: &Transport, node: &str, path: &str, time_limit: Duration) -> OpenResult {
+        let request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON).send();
+        let response = match timeout(time_limit, request).await {
             Ok(Ok(response)) => response,
-            Ok(Err(error)) => return Opened::Failed(format!("{node}: {}", cause(&error))),
-            Err(_) => return Opened::Failed(format!("{node}: the request timed out")),
+            Ok(Err(error)) => return OpenResult::Failed(format!("{node}: {}", cause(&error))),
+            Err(_) => return OpenResult::Failed(format!("{node}: the request timed out")),
         };
         let status = response.status();
         if status.is_success() {
             let node = node.to_owned();
-            return Opened::Open(Self { node, response, buffer: BytesMut::new(), searched: 0 });
+            return OpenResult::Open(Self { node, response, buffer: BytesMut::new(), searched: 0 });
         }
-        match timeout(patience, response.bytes()).await {
+        match timeout(time_limit, response.bytes()).await {
             Ok(Ok(body)) => match serde_json::from_slice(&body) {
-                Ok(problem) => Opened::Refused(Box::new(problem)),
-                Err(_) => Opened::Failed(format!("{node}: status {status} without problem details")),
+                Ok(problem) => OpenResult::Refused(Box::new(problem)),
+                Err(_) => OpenResult::Failed(format!("{node}: status {status} without problem details")),
             },
-            Ok(Err(_)) | Err(_) => Opened::Failed(format!("{node}: the response was interrupted")),
+            Ok(Err(_)) | Err(_) => OpenResult::Failed(format!("{node}: the response was interrupted")),
         }
     }
 
@@ -77,7 +77,7 @@ impl Lines {
             if self.searched > MAX_LINE_BYTES {
                 return Err(self.failed("a line of the stream is too long"));
             }
-            match timeout(SILENCE, self.response.chunk()).await {
+            match timeout(IDLE_TIMEOUT, self.response.chunk()).await {
                 Ok(Ok(Some(bytes))) => self.buffer.extend_from_slice(&bytes),
                 Ok(Ok(None)) if self.buffer.is_empty() => return Ok(None),
                 Ok(Ok(None)) => return Err(self.failed("the stream ended within a line")),

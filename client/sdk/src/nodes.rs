@@ -43,7 +43,7 @@ impl Nodes {
     }
 
     /// A node said that `leader` leads.
-    pub fn heard_of(&self, leader: &str) {
+    pub fn set_leader(&self, leader: &str) {
         let mut known = self.leader.lock().unwrap_or_else(PoisonError::into_inner);
         if known.as_deref() != Some(leader) {
             *known = Some(leader.to_owned());
@@ -102,7 +102,7 @@ mod tests {
     fn the_leader_is_asked_while_it_is_known_and_each_in_turn_otherwise() {
         let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
         assert_eq!([nodes.target(), nodes.target(), nodes.target()], ["a:1", "b:2", "a:1"]);
-        nodes.heard_of("c:3");
+        nodes.set_leader("c:3");
         nodes.failed("a:1");
         assert_eq!([nodes.target(), nodes.target()], ["c:3", "c:3"]);
         nodes.failed("c:3");

@@ -12,13 +12,13 @@ use serde::de::DeserializeOwned;
 
 use crate::{Client, Error};
 
-const PAGE: usize = 1000;
+const PAGE_SIZE: usize = 1000;
 
 /// The page size for dead letters, which may be large.
-const FEW: usize = 20;
+const SMALL_PAGE_SIZE: usize = 20;
 
 /// The unread records of the current page, and the position of the next page.
-struct Cursor<T> {
+struct PageState<T> {
     ready: VecDeque<T>,
     /// Where the next page starts: `Some(None)` for the beginning, and `None` after the last page.
     next: Option<Option<u64>>,
@@ -82,18 +82,18 @@ pub(crate) fn parameter(name: &str, value: &str) -> String {
 impl Client {
     /// Streams a store's rows, in creation order.
     pub fn rows_of_store(&self, store: &StoreId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.pages::<RowPage>(format!("/inventory/{store}/items?limit={PAGE}"), "after", None)
+        self.pages::<RowPage>(format!("/inventory/{store}/items?limit={PAGE_SIZE}"), "after", None)
     }
 
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.pages::<RowPage>(format!("/items/{item}?limit={PAGE}"), "after", None)
+        self.pages::<RowPage>(format!("/items/{item}?limit={PAGE_SIZE}"), "after", None)
     }
 
     /// Streams orders in the order they were placed. `status` optionally filters by an order status or by `REFUND_DUE`.
     pub fn orders(&self, status: Option<&str>) -> impl Stream<Item = Result<Order, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<OrderPage>(format!("/orders?limit={PAGE}{status}"), "after", None)
+        self.pages::<OrderPage>(format!("/orders?limit={PAGE_SIZE}{status}"), "after", None)
     }
 
     /// Streams webhook subscriptions, optionally of one store. `with_secrets` includes their signing secrets.
@@ -104,7 +104,7 @@ impl Client {
     ) -> impl Stream<Item = Result<Subscription, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let secrets = if with_secrets { "&secrets=1" } else { "" };
-        let path = format!("/subscriptions?limit={PAGE}{store}{secrets}");
+        let path = format!("/subscriptions?limit={PAGE_SIZE}{store}{secrets}");
         self.pages::<SubscriptionPage>(path, "after", None)
     }
 
@@ -129,7 +129,7 @@ impl Client {
         status: Option<&str>,
     ) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<DeadLetterPage>(format!("/dead-letters?limit={FEW}{status}"), "after", None)
+        self.pages::<DeadLetterPage>(format!("/dead-letters?limit={SMALL_PAGE_SIZE}{status}"), "after", None)
     }
 
     /// Streams the ledger records after the sequence number `after`, oldest first, and stops at the end of the ledger. `store`
@@ -142,7 +142,7 @@ impl Client {
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let item = item.map(|item| parameter("itemId", item.as_str())).unwrap_or_default();
-        self.pages::<MovementPage>(format!("/movements?limit={PAGE}{store}{item}"), "after", Some(after))
+        self.pages::<MovementPage>(format!("/movements?limit={PAGE_SIZE}{store}{item}"), "after", Some(after))
     }
 
     /// Streams a row's movements, newest first.
@@ -151,7 +151,7 @@ impl Client {
         store: &StoreId,
         item: &ItemId,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
-        let path = format!("/inventory/{store}/items/{item}/movements?limit={PAGE}");
+        let path = format!("/inventory/{store}/items/{item}/movements?limit={PAGE_SIZE}");
         self.pages::<MovementPage>(path, "before", None)
     }
 
@@ -162,13 +162,13 @@ impl Client {
         start: Option<u64>,
     ) -> impl Stream<Item = Result<P::Record, Error>> + Unpin + use<P> {
         let client = self.clone();
-        let cursor = Cursor { ready: VecDeque::new(), next: Some(start) };
+        let cursor = PageState { ready: VecDeque::new(), next: Some(start) };
         Box::pin(stream::try_unfold((client, path, cursor), move |(client, path, mut cursor)| async move {
             while cursor.ready.is_empty() {
                 let Some(place) = cursor.next else { return Ok(None) };
                 let place = place.map(|place| format!("&{parameter}={place}")).unwrap_or_default();
                 let (records, next) = client.get::<P>(&format!("{path}{place}")).await?.split();
-                cursor = Cursor { ready: records.into(), next: next.map(Some) };
+                cursor = PageState { ready: records.into(), next: next.map(Some) };
             }
             let record = cursor.ready.pop_front();
             Ok(record.map(|record| (record, (client, path, cursor))))

@@ -7,7 +7,7 @@ use reqwest::Method;
 use serde::Serialize;
 
 use crate::attempt::{Answer, Call, Payload};
-use crate::client::{Answered, payload};
+use crate::client::{FinalResponse, payload};
 use crate::{Client, Error};
 
 /// A request to forward to the cluster.
@@ -56,7 +56,7 @@ impl Client {
             is_repeatable: true,
         };
         match self.call_within(&call, *time).await? {
-            Answered::Done(answer) | Answered::Refused(_, answer) => Ok(answer),
+            FinalResponse::Done(answer) | FinalResponse::Refused(_, answer) => Ok(answer),
         }
     }
 }

@@ -5,9 +5,9 @@ use futures_util::stream::{self, Stream};
 use holdfast_api::{Hold, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
 use holdfast_model::StoreId;
 
-use crate::client::Pace;
-use crate::feed::is_for_good;
-use crate::lines::{Lines, Opened};
+use crate::client::Backoff;
+use crate::feed::is_permanent;
+use crate::lines::{LineStream, OpenResult};
 use crate::pages::parameter;
 use crate::{Client, Error};
 
@@ -15,7 +15,7 @@ use crate::{Client, Error};
 pub struct Snapshot {
     /// The snapshot's header. Subscribe to the feed from its cursor.
     pub head: SnapshotHead,
-    lines: Lines,
+    lines: LineStream,
 }
 
 impl Client {
@@ -44,20 +44,22 @@ impl Client {
     }
 
     async fn snapshot_at(&self, path: &str) -> Result<Snapshot, Error> {
-        let mut pace = Pace::within(self.options().call_timeout);
+        let mut pace = Backoff::within(self.options().call_timeout);
         let mut turn = fastrand::usize(..self.endpoints().len());
         loop {
             let node = &self.endpoints()[turn % self.endpoints().len()];
-            let opened = Lines::open(self.wire(), node, path, self.options().attempt_timeout).await;
+            let opened = LineStream::open(self.transport(), node, path, self.options().attempt_timeout).await;
             let (detail, problem) = match opened {
-                Opened::Open(mut lines) => match lines.next().await {
+                OpenResult::Open(mut lines) => match lines.next().await {
                     Ok(Some(SnapshotLine::Snapshot(head))) => return Ok(Snapshot { head, lines }),
                     Ok(_) => (lines.failed("the snapshot has no header line"), None),
                     Err(detail) => (detail, None),
                 },
-                Opened::Refused(problem) if is_for_good(problem.code) => return Err(Error::Refused(problem)),
-                Opened::Refused(problem) => (format!("{node}: {}", problem.detail), Some(problem)),
-                Opened::Failed(detail) => (detail, None),
+                OpenResult::Refused(problem) if is_permanent(problem.code) => {
+                    return Err(Error::Refused(problem));
+                }
+                OpenResult::Refused(problem) => (format!("{node}: {}", problem.detail), Some(problem)),
+                OpenResult::Failed(detail) => (detail, None),
             };
             if !pace.wait(None).await {
                 return Err(Error::Unavailable { detail, problem });

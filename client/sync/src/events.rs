@@ -132,7 +132,8 @@ pub async fn apply(
     let letters: Vec<Letter> =
         events.iter().zip(&outcomes).filter_map(|(event, outcome)| letter(store, event, outcome)).collect();
     // Those that cannot be kept now are not done with: the store is to send them again.
-    let kept = bury(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
+    let kept =
+        store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
     let mut kept = kept.into_iter();
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }
@@ -178,12 +179,15 @@ pub async fn bury_whole(
     body: Vec<u8>,
     reason: &str,
 ) -> Result<DeadLetterId, Problem> {
-    let kept = bury(app, &[Letter::refused(store, body, reason)]).await?.pop();
+    let kept = store_dead_letters(app, &[Letter::refused(store, body, reason)]).await?.pop();
     kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result")))
 }
 
 /// Keeps letters; for each, in order, its id, or why it is not kept.
-async fn bury(app: &App, letters: &[Letter]) -> Result<Vec<Result<DeadLetterId, Problem>>, Problem> {
+async fn store_dead_letters(
+    app: &App,
+    letters: &[Letter],
+) -> Result<Vec<Result<DeadLetterId, Problem>>, Problem> {
     let kept = app.registry.keep(letters).await.map_err(of_cluster)?;
     let kept = letters.iter().zip(kept).map(|(letter, kept)| {
         let Letter { id, store, reason, .. } = letter;

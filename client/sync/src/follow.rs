@@ -13,18 +13,18 @@ use crate::config::Outbox;
 use crate::metrics::Counters;
 use crate::progress::Progress;
 use crate::push::Delivered;
-use crate::source::{self, Ended, Item};
-use crate::view::{Fed, Generation, ViewError, Views};
+use crate::source::{self, FeedItem, SourceError};
+use crate::view::{FeedRecord, Generation, ViewError, Views};
 use crate::wakers::Wakers;
 
 /// Rows of a snapshot in one transaction.
 const LOAD_ROWS: usize = 2000;
 /// The first wait after the cluster could not be asked; it doubles from time to time.
-const FIRST_WAIT: Duration = Duration::from_millis(50);
+const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 /// No wait is longer.
-const MAX_WAIT: Duration = Duration::from_secs(2);
+const MAX_BACKOFF: Duration = Duration::from_secs(2);
 /// How long the cluster may take to say whether the view has everything; it is asked again at the next bookmark.
-const ASK: Duration = Duration::from_secs(1);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The one who keeps the view.
 pub struct Follower {
@@ -47,28 +47,28 @@ pub struct Follower {
 }
 
 /// Why a view is not moved on any more.
-enum Stop {
+enum FollowError {
     /// Another is to be built.
     Rebuild(String),
     /// The feed can be asked again.
-    Later(String),
+    Retry(String),
     /// Nothing can be written.
     Blocked(String),
 }
 
-impl From<Ended> for Stop {
-    fn from(ended: Ended) -> Self {
+impl From<SourceError> for FollowError {
+    fn from(ended: SourceError) -> Self {
         match ended {
-            Ended::Rebuild(reason) => Self::Rebuild(reason),
-            Ended::Later(reason) => Self::Later(reason),
+            SourceError::Rebuild(reason) => Self::Rebuild(reason),
+            SourceError::Retry(reason) => Self::Retry(reason),
         }
     }
 }
 
-impl From<ViewError> for Stop {
+impl From<ViewError> for FollowError {
     fn from(error: ViewError) -> Self {
         match error {
-            ViewError::Damaged(_) | ViewError::Unfit(_) => Self::Rebuild(error.to_string()),
+            ViewError::Damaged(_) | ViewError::Inconsistent(_) => Self::Rebuild(error.to_string()),
             ViewError::Blocked(_) => Self::Blocked(error.to_string()),
         }
     }
@@ -81,15 +81,15 @@ impl Follower {
     /// When nothing can be written any more, in words.
     pub async fn run(self, mut stop: watch::Receiver<bool>) -> Result<(), String> {
         tokio::select! {
-            reason = self.keep() => Err(reason),
+            reason = self.maintain() => Err(reason),
             _ = stop.wait_for(|stop| *stop) => Ok(()),
         }
     }
 
     /// Keeps the view; returns why it can't any more.
-    async fn keep(&self) -> String {
+    async fn maintain(&self) -> String {
         let mut rebuild = self.views.current().is_none().then(|| "there is no view".to_owned());
-        let mut wait = FIRST_WAIT;
+        let mut wait = FIRST_BACKOFF;
         loop {
             let (seq, stopped) = match (rebuild.take(), self.views.current()) {
                 (None, Some(view)) => {
@@ -101,28 +101,28 @@ impl Follower {
                     let reason = reason.unwrap_or_else(|| "there is no view".to_owned());
                     match self.rebuild(&reason).await {
                         Ok(()) => continue,
-                        Err(Stop::Rebuild(error) | Stop::Later(error)) => {
+                        Err(FollowError::Rebuild(error) | FollowError::Retry(error)) => {
                             rebuild = Some(reason);
-                            (None, Stop::Later(error))
+                            (None, FollowError::Retry(error))
                         }
-                        Err(Stop::Blocked(error)) => return error,
+                        Err(FollowError::Blocked(error)) => return error,
                     }
                 }
             };
-            self.progress.lost();
+            self.progress.feed_lost();
             match stopped {
-                Stop::Rebuild(reason) => rebuild = Some(reason),
-                Stop::Later(error) => tracing::warn!(error, "cannot read from the cluster; retrying"),
-                Stop::Blocked(error) => return error,
+                FollowError::Rebuild(reason) => rebuild = Some(reason),
+                FollowError::Retry(error) => tracing::warn!(error, "cannot read from the cluster; retrying"),
+                FollowError::Blocked(error) => return error,
             }
             let has_moved = seq.is_some_and(|seq| self.views.current().is_some_and(|view| view.seq() > seq));
-            wait = if has_moved { FIRST_WAIT } else { (wait * 2).min(MAX_WAIT) };
+            wait = if has_moved { FIRST_BACKOFF } else { (wait * 2).min(MAX_BACKOFF) };
             tokio::time::sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
         }
     }
 
     /// Moves a view on, until something stands in the way.
-    async fn follow(&self, view: &Arc<Generation>) -> Stop {
+    async fn follow(&self, view: &Arc<Generation>) -> FollowError {
         let mark = view.mark();
         tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = mark.rows, "following the feed");
         let mut damaged = self.views.damaged();
@@ -132,26 +132,30 @@ impl Follower {
             let chunk = tokio::select! {
                 chunk = feed.next() => chunk,
                 _ = damaged.wait_for(|number| *number == view.number) => {
-                    return Stop::Rebuild("the view is corrupt".to_owned());
+                    return FollowError::Rebuild("the view is corrupt".to_owned());
                 }
             };
-            let Some(chunk) = chunk else { return Stop::Later("the feed ended".to_owned()) };
-            if let Err(stop) = self.take(view, chunk).await {
+            let Some(chunk) = chunk else { return FollowError::Retry("the feed ended".to_owned()) };
+            if let Err(stop) = self.apply_chunk(view, chunk).await {
                 return stop;
             }
         }
     }
 
     /// Takes what has come of the feed.
-    async fn take(&self, view: &Arc<Generation>, chunk: Vec<Result<Item, Ended>>) -> Result<(), Stop> {
+    async fn apply_chunk(
+        &self,
+        view: &Arc<Generation>,
+        chunk: Vec<Result<FeedItem, SourceError>>,
+    ) -> Result<(), FollowError> {
         let (mut records, mut bookmark, mut end) = (Vec::new(), None, None);
         for item in chunk {
             match item {
-                Ok(Item::Record(fed)) => {
+                Ok(FeedItem::Record(fed)) => {
                     records.push(fed);
                     bookmark = None;
                 }
-                Ok(Item::Bookmark(seq)) => bookmark = Some(seq),
+                Ok(FeedItem::Bookmark(seq)) => bookmark = Some(seq),
                 Err(ended) => end = Some(ended),
             }
         }
@@ -159,22 +163,22 @@ impl Follower {
             self.write(view, records).await?;
         }
         if bookmark.is_some_and(|seq| seq >= view.seq()) {
-            self.ask_whether_all(view).await;
+            self.check_caught_up(view).await;
         }
         end.map_or(Ok(()), |ended| Err(ended.into()))
     }
 
     /// Finds out whether the view has everything. A bookmark alone does not say so: a node greets with one, and may be
     /// behind the others.
-    async fn ask_whether_all(&self, view: &Generation) {
+    async fn check_caught_up(&self, view: &Generation) {
         let seq = view.seq();
-        self.progress.heard();
-        if matches!(timeout(ASK, source::is_all(&self.client, seq)).await, Ok(Ok(true))) {
-            self.progress.has_everything();
+        self.progress.feed_active();
+        if matches!(timeout(CATCH_UP_TIMEOUT, source::is_caught_up(&self.client, seq)).await, Ok(Ok(true))) {
+            self.progress.caught_up();
         }
     }
 
-    async fn write(&self, view: &Arc<Generation>, records: Vec<Fed>) -> Result<(), Stop> {
+    async fn write(&self, view: &Arc<Generation>, records: Vec<FeedRecord>) -> Result<(), FollowError> {
         let (writer, delivered, outbox) = (view.clone(), self.delivered.clone(), self.outbox);
         let (count, at_ms) = (records.len(), records.last().map_or(0, |fed| fed.at_ms));
         let needed = move |store: &StoreId| delivered.upto(store);
@@ -184,13 +188,13 @@ impl Follower {
             })?;
         holdfast_metrics::add(&self.counters.records, count as u64);
         holdfast_metrics::one(&self.counters.batches);
-        self.progress.took(at_ms);
+        self.progress.records_applied(at_ms);
         self.wakers.wake(&written.stores);
         Ok(())
     }
 
     /// Builds a view from a snapshot and puts it into use.
-    async fn rebuild(&self, reason: &str) -> Result<(), Stop> {
+    async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
         let started = std::time::Instant::now();
         let snapshot = source::snapshot(&self.client).await?;
@@ -214,11 +218,11 @@ impl Follower {
 
 async fn load(
     view: &Arc<Generation>,
-    rows: impl futures_util::Stream<Item = Result<source::Loaded, Ended>> + Unpin,
-) -> Result<(), Stop> {
+    rows: impl futures_util::Stream<Item = Result<source::SnapshotRow, SourceError>> + Unpin,
+) -> Result<(), FollowError> {
     let mut chunks = rows.ready_chunks(LOAD_ROWS);
     while let Some(chunk) = chunks.next().await {
-        let rows: Vec<source::Loaded> = chunk.into_iter().collect::<Result<_, Ended>>()?;
+        let rows: Vec<source::SnapshotRow> = chunk.into_iter().collect::<Result<_, SourceError>>()?;
         let writer = view.clone();
         blocking(move || writer.load(&rows)).await?;
     }

@@ -31,7 +31,7 @@ counters! {
 
 /// The current metrics of one sink.
 #[derive(Debug)]
-pub struct SinkNumbers {
+pub struct SinkMetrics {
     /// The sink's URL, without credentials.
     pub name: String,
     /// Records that the broker has acknowledged.
@@ -66,7 +66,7 @@ pub struct Gauges {
     /// The lag of the slowest webhook receiver, in feed records.
     pub delivery_lag: u64,
     /// The metrics of each sink.
-    pub sinks: Vec<SinkNumbers>,
+    pub sinks: Vec<SinkMetrics>,
 }
 
 /// Renders all metrics.
@@ -109,8 +109,8 @@ pub fn text(counters: &Counters, gauges: &Gauges) -> String {
     out.into_string()
 }
 
-fn write_sinks(out: &mut Text, sinks: &[SinkNumbers]) {
-    let write = |mut family: Family<'_>, number: fn(&SinkNumbers) -> u64| {
+fn write_sinks(out: &mut Text, sinks: &[SinkMetrics]) {
+    let write = |mut family: Family<'_>, number: fn(&SinkMetrics) -> u64| {
         for sink in sinks {
             family.value(&[("sink", &sink.name)], number(sink));
         }

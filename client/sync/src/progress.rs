@@ -12,14 +12,14 @@ use crate::clock;
 /// A view whose last record was younger than this when it was taken in has everything that had happened till then.
 const CURRENT_MS: u64 = 1000;
 /// A stream is silent when nothing has come for so long: a node says something every 3 seconds.
-const SILENT: Duration = Duration::from_secs(5);
+const FEED_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What is known of the lag.
 #[derive(Debug)]
-pub struct Progress(Mutex<Known>);
+pub struct Progress(Mutex<LagState>);
 
 #[derive(Debug)]
-struct Known {
+struct LagState {
     /// When the stream said something last; none while there is no stream.
     heard: Option<Instant>,
     /// When the view was known to have everything.
@@ -33,16 +33,16 @@ struct Known {
 impl Progress {
     /// Nothing is known but the last record of the view.
     pub const fn new(at_ms: i64) -> Self {
-        Self(Mutex::new(Known { heard: None, current: None, delay_ms: None, at_ms }))
+        Self(Mutex::new(LagState { heard: None, current: None, delay_ms: None, at_ms }))
     }
 
     /// Another view is in use, whose last record was made then.
     pub fn restart(&self, at_ms: i64) {
-        *self.0.lock() = Known { heard: None, current: None, delay_ms: None, at_ms };
+        *self.0.lock() = LagState { heard: None, current: None, delay_ms: None, at_ms };
     }
 
     /// Records were taken into the view.
-    pub fn took(&self, at_ms: i64) {
+    pub fn records_applied(&self, at_ms: i64) {
         let age_ms = age_ms(at_ms);
         let (mut known, now) = (self.0.lock(), Instant::now());
         known.at_ms = at_ms;
@@ -54,19 +54,19 @@ impl Progress {
     }
 
     /// The stream said something.
-    pub fn heard(&self) {
+    pub fn feed_active(&self) {
         let mut known = self.0.lock();
         known.heard = Some(Instant::now());
     }
 
     /// The cluster said that there is nothing beyond what is in the view.
-    pub fn has_everything(&self) {
+    pub fn caught_up(&self) {
         let (mut known, now) = (self.0.lock(), Instant::now());
         (known.heard, known.current, known.delay_ms) = (Some(now), Some(now), Some(0));
     }
 
     /// The stream has ended.
-    pub fn lost(&self) {
+    pub fn feed_lost(&self) {
         let mut known = self.0.lock();
         if known.delay_ms.take().is_some() {
             // It had everything until it was last heard of.
@@ -79,7 +79,7 @@ impl Progress {
     pub fn lag_ms(&self) -> u64 {
         let known = self.0.lock();
         match (known.heard, known.delay_ms) {
-            (Some(heard), Some(delay_ms)) if heard.elapsed() < SILENT => delay_ms,
+            (Some(heard), Some(delay_ms)) if heard.elapsed() < FEED_IDLE_TIMEOUT => delay_ms,
             (Some(heard), Some(_)) => millis(heard.elapsed()),
             _ => {
                 let by_record = age_ms(known.at_ms);
@@ -106,19 +106,19 @@ mod tests {
         let hour_ago = clock::now_ms() - 3_600_000;
         let progress = Progress::new(hour_ago);
         assert!(progress.lag_ms() >= 3_600_000);
-        progress.took(hour_ago + 60_000);
+        progress.records_applied(hour_ago + 60_000);
         assert!((3_500_000..3_600_000).contains(&progress.lag_ms()), "{}", progress.lag_ms());
-        progress.has_everything();
+        progress.caught_up();
         assert_eq!(progress.lag_ms(), 0);
-        progress.took(clock::now_ms() - 7);
+        progress.records_applied(clock::now_ms() - 7);
         assert!((7..1000).contains(&progress.lag_ms()));
     }
 
     #[test]
     fn without_a_stream_the_lag_grows_from_when_it_was_last_heard_of() {
         let progress = Progress::new(clock::now_ms() - 3_600_000);
-        progress.has_everything();
-        progress.lost();
+        progress.caught_up();
+        progress.feed_lost();
         assert!(progress.lag_ms() < 60_000, "it had everything a moment ago");
         progress.restart(clock::now_ms() - 3_600_000);
         assert!(progress.lag_ms() >= 3_600_000, "nothing is known of another view");

@@ -95,12 +95,12 @@ impl Letter {
     ///
     /// # Errors
     /// When it makes no sense.
-    pub fn in_vain(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
+    pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
         let direction =
             if letter.direction == "FROM_STORE" { Direction::FromStore } else { Direction::ToStore };
         Ok(Self {
-            id: letter.dead_letter_id.parse().map_err(senseless)?,
-            store: StoreId::new(&letter.store_id).map_err(senseless)?,
+            id: letter.dead_letter_id.parse().map_err(invalid_id)?,
+            store: StoreId::new(&letter.store_id).map_err(invalid_id)?,
             direction,
             reason: reason(why),
             body: letter.body().map_err(Error::Protocol)?,
@@ -215,16 +215,16 @@ impl Registry {
     }
 }
 
-fn senseless(error: model::IdError) -> Error {
+fn invalid_id(error: model::IdError) -> Error {
     Error::Protocol(error.to_string())
 }
 
 fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error> {
     let secrets = body.secrets.unwrap_or_default();
-    let secrets = secrets.iter().map(|secret| Secret::kept(secret.reveal()).map_err(Error::Protocol));
+    let secrets = secrets.iter().map(|secret| Secret::from_stored(secret.reveal()).map_err(Error::Protocol));
     Ok(Subscription {
-        id: body.subscription_id.parse().map_err(senseless)?,
-        store: StoreId::new(body.store_id).map_err(senseless)?,
+        id: body.subscription_id.parse().map_err(invalid_id)?,
+        store: StoreId::new(body.store_id).map_err(invalid_id)?,
         url: body.url,
         secrets: secrets.collect::<Result<_, _>>()?,
         description: body.description,

@@ -40,7 +40,7 @@ async fn try_marked(app: &App, letter: &DeadLetter) {
         code => {
             tracing::warn!(letter = id, error = problem.detail, "a requeued dead letter failed again");
             let reason = format!("{}: {}", code.as_str(), problem.detail);
-            if let Ok(letter) = Letter::in_vain(letter, &reason) {
+            if let Ok(letter) = Letter::failed_again(letter, &reason) {
                 // One that is not kept stays marked, too.
                 let _ = app.registry.keep(&[letter]).await;
             }

@@ -28,7 +28,7 @@ use crate::wakers::Wakers;
 const CLOSE_AFTER_STALLS: u32 = 3;
 
 /// How long the collector of traces may take for the last ones.
-const LAST_SPANS: Duration = Duration::from_secs(1);
+const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs the service until it is asked to stop or cannot go on.
 pub async fn run(config: Config) -> Outcome {
@@ -71,7 +71,7 @@ pub async fn run(config: Config) -> Outcome {
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
-    let reason = until_asked(shutdown, following).await;
+    let reason = wait_for_shutdown(shutdown, following).await;
     tracing::info!("stopping: draining in-flight work");
     app.is_draining.store(true, Ordering::Release);
     stop.send_replace(true);
@@ -79,7 +79,7 @@ pub async fn run(config: Config) -> Outcome {
     if timeout(config.drain_timeout, draining).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");
     }
-    app.tracer.flush(LAST_SPANS).await;
+    app.tracer.flush(TRACE_FLUSH_TIMEOUT).await;
     close(&app).await;
     match reason {
         None => {
@@ -91,7 +91,7 @@ pub async fn run(config: Config) -> Outcome {
 }
 
 /// Waits until somebody asks this process to stop, or the view cannot be kept; says why in the latter case.
-async fn until_asked(
+async fn wait_for_shutdown(
     mut shutdown: ShutdownSignal,
     following: tokio::task::JoinHandle<Result<(), String>>,
 ) -> Option<String> {

@@ -5,45 +5,45 @@ use holdfast_api::{Cursor, Epoch, Record, Row as ClusterRow, time};
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 
-use crate::view::{Fed, Row};
+use crate::view::{FeedRecord, Row};
 
 /// What the feed says.
 #[derive(Debug)]
-pub enum Item {
+pub enum FeedItem {
     /// Something happened.
-    Record(Fed),
+    Record(FeedRecord),
     /// The stream is at this sequence, and lives.
     Bookmark(u64),
 }
 
 /// Why the feed does not go on.
 #[derive(Debug)]
-pub enum Ended {
+pub enum SourceError {
     /// It cannot go on from there: a snapshot is needed.
     Rebuild(String),
     /// It may go on later.
-    Later(String),
+    Retry(String),
 }
 
-impl From<FeedError> for Ended {
+impl From<FeedError> for SourceError {
     fn from(error: FeedError) -> Self {
         match error {
             FeedError::Compacted { .. } | FeedError::Ahead { .. } | FeedError::OtherEpoch { .. } => {
                 Self::Rebuild(error.to_string())
             }
-            FeedError::Client(error) => Self::Later(error.to_string()),
+            FeedError::Client(error) => Self::Retry(error.to_string()),
         }
     }
 }
 
-impl From<Error> for Ended {
+impl From<Error> for SourceError {
     fn from(error: Error) -> Self {
-        Self::Later(error.to_string())
+        Self::Retry(error.to_string())
     }
 }
 
 /// A row of a snapshot.
-pub type Loaded = (StoreId, ItemId, Row);
+pub type SnapshotRow = (StoreId, ItemId, Row);
 
 /// A consistent view of the stock.
 pub struct Snapshot<S> {
@@ -62,11 +62,11 @@ pub fn follow(
     client: &Client,
     epoch: &Epoch,
     after: u64,
-) -> impl Stream<Item = Result<Item, Ended>> + Unpin + use<> {
+) -> impl Stream<Item = Result<FeedItem, SourceError>> + Unpin + use<> {
     let after = Cursor::new(epoch.clone(), after);
     client.subscribe(Some(after), &FeedFilter::default()).map(|event| match event? {
-        FeedEvent::Record { record, .. } => Ok(Item::Record(fed(*record)?)),
-        FeedEvent::Bookmark { cursor } => Ok(Item::Bookmark(cursor.seq)),
+        FeedEvent::Record { record, .. } => Ok(FeedItem::Record(feed_record(*record)?)),
+        FeedEvent::Bookmark { cursor } => Ok(FeedItem::Bookmark(cursor.seq)),
     })
 }
 
@@ -74,7 +74,7 @@ pub fn follow(
 ///
 /// # Errors
 /// When the cluster cannot be asked.
-pub async fn is_all(client: &Client, seq: u64) -> Result<bool, Ended> {
+pub async fn is_caught_up(client: &Client, seq: u64) -> Result<bool, SourceError> {
     let next = client.movements(seq, None, None).next().await;
     Ok(next.transpose()?.is_none())
 }
@@ -85,33 +85,37 @@ pub async fn is_all(client: &Client, seq: u64) -> Result<bool, Ended> {
 /// When the cluster cannot be asked.
 pub async fn snapshot(
     client: &Client,
-) -> Result<Snapshot<impl Stream<Item = Result<Loaded, Ended>> + Unpin + use<>>, Ended> {
+) -> Result<Snapshot<impl Stream<Item = Result<SnapshotRow, SourceError>> + Unpin + use<>>, SourceError> {
     let snapshot = client.snapshot(None).await?;
     let head = &snapshot.head;
-    let (epoch, seq, at_ms) = (head.epoch.clone(), head.seq, moment(&head.at)?);
-    Ok(Snapshot { epoch, seq, at_ms, rows: snapshot.into_rows().map(|row| loaded(&row?)) })
+    let (epoch, seq, at_ms) = (head.epoch.clone(), head.seq, parse_time_ms(&head.at)?);
+    Ok(Snapshot { epoch, seq, at_ms, rows: snapshot.into_rows().map(|row| snapshot_row(&row?)) })
 }
 
-fn fed(record: Record) -> Result<Fed, Ended> {
+fn feed_record(record: Record) -> Result<FeedRecord, SourceError> {
     match record {
-        Record::Movement(movement) => {
-            Ok(Fed { seq: movement.seq, at_ms: moment(&movement.at)?, movement: Some(Box::new(movement)) })
-        }
+        Record::Movement(movement) => Ok(FeedRecord {
+            seq: movement.seq,
+            at_ms: parse_time_ms(&movement.at)?,
+            movement: Some(Box::new(movement)),
+        }),
         // An order is told of by the movements that it makes.
-        Record::Order(event) => Ok(Fed { seq: event.seq, at_ms: moment(&event.at)?, movement: None }),
+        Record::Order(event) => {
+            Ok(FeedRecord { seq: event.seq, at_ms: parse_time_ms(&event.at)?, movement: None })
+        }
     }
 }
 
-fn moment(text: &str) -> Result<i64, Ended> {
+fn parse_time_ms(text: &str) -> Result<i64, SourceError> {
     let at = time::parse(text)
-        .ok_or_else(|| Ended::Later(format!("the cluster sent an invalid timestamp: {text:?}")))?;
+        .ok_or_else(|| SourceError::Retry(format!("the cluster sent an invalid timestamp: {text:?}")))?;
     Ok(at.0)
 }
 
-fn loaded(row: &ClusterRow) -> Result<Loaded, Ended> {
-    let senseless = |error: holdfast_sdk::model::IdError| Ended::Later(error.to_string());
-    let store = StoreId::new(&row.store_id).map_err(senseless)?;
-    let item = ItemId::new(&row.item_id).map_err(senseless)?;
+fn snapshot_row(row: &ClusterRow) -> Result<SnapshotRow, SourceError> {
+    let invalid_id = |error: holdfast_sdk::model::IdError| SourceError::Retry(error.to_string());
+    let store = StoreId::new(&row.store_id).map_err(invalid_id)?;
+    let item = ItemId::new(&row.item_id).map_err(invalid_id)?;
     let row = Row {
         available: row.available,
         reserved: row.reserved,

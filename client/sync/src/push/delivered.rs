@@ -34,7 +34,7 @@ struct Inner {
 
 impl Delivered {
     /// From now on what is not noted here does not exist.
-    pub fn known(&self) {
+    pub fn mark_loaded(&self) {
         self.inner.lock().is_known = true;
     }
 
@@ -101,7 +101,7 @@ mod tests {
         let (delivered, store) = (Delivered::default(), StoreId::new("S1").unwrap());
         let [a, b, c] = [1, 2, 3].map(|n| SubscriptionId::from_uuid(uuid::Uuid::from_u128(n)));
         assert_eq!(delivered.upto(&store), 0, "nothing is known yet");
-        delivered.known();
+        delivered.mark_loaded();
         assert_eq!(delivered.upto(&store), u64::MAX);
         delivered.note(&store, a, |standing| standing.delivered_seq = Some(9));
         delivered.note(&store, b, |standing| standing.delivered_seq = Some(4));

@@ -44,7 +44,7 @@ struct Movements<'a> {
 }
 
 /// Whom a message is for.
-pub struct Address<'a> {
+pub struct Recipient<'a> {
     /// The subscription.
     pub subscription: SubscriptionId,
     /// Its store.
@@ -53,7 +53,7 @@ pub struct Address<'a> {
     pub epoch: &'a Epoch,
 }
 
-impl Address<'_> {
+impl Recipient<'_> {
     fn id(&self, what: &str) -> String {
         format!("{}-{}-{what}", self.subscription, self.epoch)
     }
@@ -63,7 +63,7 @@ impl Address<'_> {
 ///
 /// # Errors
 /// When one is not JSON.
-pub fn movements(to: &Address<'_>, after: u64, entries: &[Entry]) -> serde_json::Result<Message> {
+pub fn movements(to: &Recipient<'_>, after: u64, entries: &[Entry]) -> serde_json::Result<Message> {
     let upto = entries.last().map_or(after, |entry| entry.seq);
     let data = Movements {
         store_id: to.store,
@@ -81,7 +81,7 @@ pub fn movements(to: &Address<'_>, after: u64, entries: &[Entry]) -> serde_json:
 /// # Errors
 /// When it cannot be written as JSON.
 pub fn reset(
-    to: &Address<'_>,
+    to: &Recipient<'_>,
     seq: u64,
     reason: ResetReason,
     part: u32,
@@ -108,7 +108,7 @@ mod tests {
         let store = StoreId::new("S1").unwrap();
         let epoch: Epoch = "e".parse().unwrap();
         let id = SubscriptionId::from_uuid(uuid::Uuid::from_u128(1));
-        let to = Address { subscription: id, store: &store, epoch: &epoch };
+        let to = Recipient { subscription: id, store: &store, epoch: &epoch };
         let entry = |seq: u64, prev| Entry { seq, prev, json: format!("{{\"seq\":{seq}}}") };
         let message = movements(&to, 3, &[entry(5, 2), entry(9, 5)]).unwrap();
         assert_eq!(

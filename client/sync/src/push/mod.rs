@@ -51,14 +51,14 @@ pub struct Shared {
 }
 
 /// A worker that runs, and what it was started for.
-struct Running {
+struct RunningWorker {
     subscription: Subscription,
     task: JoinHandle<()>,
 }
 
 /// Keeps a worker for each subscription until the service stops; then waits until the messages under way have ended.
 pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, stop: watch::Receiver<bool>) {
-    let mut running: BTreeMap<SubscriptionId, Running> = BTreeMap::new();
+    let mut running: BTreeMap<SubscriptionId, RunningWorker> = BTreeMap::new();
     let mut was_reached = true;
     let mut stopping = stop.clone();
     while !*stop.borrow() {
@@ -66,7 +66,7 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
             Ok(subscriptions) => {
                 was_reached = true;
                 reconcile(&shared, &mut running, subscriptions, &stop);
-                shared.delivered.known();
+                shared.delivered.mark_loaded();
             }
             Err(error) => {
                 if was_reached {
@@ -90,7 +90,7 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
 /// Ends the workers of subscriptions that are gone or were changed, and starts those that are missing.
 fn reconcile(
     shared: &Arc<Shared>,
-    running: &mut BTreeMap<SubscriptionId, Running>,
+    running: &mut BTreeMap<SubscriptionId, RunningWorker>,
     subscriptions: Vec<Subscription>,
     stop: &watch::Receiver<bool>,
 ) {
@@ -124,7 +124,7 @@ fn reconcile(
                 pause: None,
                 stop: stop.clone(),
             };
-            Running { subscription, task: tokio::spawn(worker.run()) }
+            RunningWorker { subscription, task: tokio::spawn(worker.run()) }
         });
     }
 }
@@ -193,7 +193,7 @@ mod tests {
         let (_stopping, stop) = watch::channel(true);
         let mut running = BTreeMap::new();
         reconcile(&shared, &mut running, vec![subscription.clone()], &stop);
-        shared.delivered.known();
+        shared.delivered.mark_loaded();
         assert_eq!(shared.delivered.upto(&subscription.store), 7);
         for worker in running.into_values() {
             worker.task.await.unwrap();

@@ -12,7 +12,7 @@ use crate::clock;
 use crate::config::Webhooks;
 
 /// So much of an answer is read, in bytes: what it says does not matter, but that it comes to its end does.
-const MAX_ANSWER_BYTES: usize = 64 << 10;
+const MAX_RESPONSE_BYTES: usize = 64 << 10;
 /// How long a connection to a receiver may take.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -22,7 +22,7 @@ pub struct Sender(reqwest::Client);
 
 /// Why a receiver did not take a message.
 #[derive(Debug)]
-pub struct Failure {
+pub struct DeliveryFailure {
     /// What happened.
     pub detail: String,
     /// How long it asked to be left alone.
@@ -53,7 +53,12 @@ impl Sender {
     ///
     /// # Errors
     /// When it was not taken, as far as can be told: it may have been.
-    pub async fn send(&self, url: &str, secrets: &[Secret], message: &Message) -> Result<(), Failure> {
+    pub async fn send(
+        &self,
+        url: &str,
+        secrets: &[Secret],
+        message: &Message,
+    ) -> Result<(), DeliveryFailure> {
         let timestamp = u64::try_from(clock::now_ms() / 1000).unwrap_or_default();
         let body = message.body.clone().into_bytes();
         let request = self
@@ -75,12 +80,12 @@ impl Sender {
             let wait =
                 response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
             let detail = format!("it answered {}", status.as_u16());
-            return Err(Failure { detail, wait: wait.map(Duration::from_secs) });
+            return Err(DeliveryFailure { detail, wait: wait.map(Duration::from_secs) });
         }
         let mut read = 0;
         while let Some(chunk) = response.chunk().await.map_err(|error| failure(&error))? {
             read += chunk.len();
-            if read > MAX_ANSWER_BYTES {
+            if read > MAX_RESPONSE_BYTES {
                 break;
             }
         }
@@ -88,7 +93,7 @@ impl Sender {
     }
 }
 
-fn failure(error: &reqwest::Error) -> Failure {
+fn failure(error: &reqwest::Error) -> DeliveryFailure {
     let innermost =
         std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();
     let detail = if error.is_timeout() {
@@ -98,5 +103,5 @@ fn failure(error: &reqwest::Error) -> Failure {
     } else {
         format!("it broke off: {}", innermost.map_or_else(String::new, ToString::to_string))
     };
-    Failure { detail, wait: None }
+    DeliveryFailure { detail, wait: None }
 }

@@ -35,7 +35,7 @@ impl Secret {
     ///
     /// # Errors
     /// When it is none, in words that do not tell it.
-    pub fn kept(text: &str) -> Result<Self, String> {
+    pub fn from_stored(text: &str) -> Result<Self, String> {
         let bytes = text.strip_prefix(PREFIX).and_then(|rest| LENIENT.decode(rest).ok());
         bytes.map(Self).ok_or_else(|| "cannot decode a webhook secret stored in the cluster".to_owned())
     }
@@ -105,8 +105,8 @@ mod tests {
         let secret = Secret::random();
         assert_eq!(secret.text().parse::<Secret>().unwrap(), secret);
         assert!(!format!("{secret:?}").contains(&secret.text()[6..]));
-        assert_eq!(Secret::kept(&secret.text()).unwrap(), secret);
-        assert!(Secret::kept("whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB=").is_ok());
+        assert_eq!(Secret::from_stored(&secret.text()).unwrap(), secret);
+        assert!(Secret::from_stored("whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAB=").is_ok());
         for bad in ["", "whsec_", "whsec_AAAA", "aG9sZGZhc3Qgc2lnbnMgd2hhdCBpdCBzZW5kcyE=", "whsec_*"] {
             assert!(bad.parse::<Secret>().is_err(), "{bad:?}");
         }

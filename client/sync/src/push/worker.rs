@@ -11,7 +11,7 @@ use tokio::sync::watch;
 
 use super::Shared;
 use super::circuit::Circuit;
-use super::message::{Address, Message, movements, reset};
+use super::message::{Message, Recipient, movements, reset};
 use super::traces::spans;
 use crate::registry::{Letter, Subscription};
 use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
@@ -35,11 +35,11 @@ pub struct Worker {
 }
 
 /// Why a message is not being delivered any more.
-enum Undelivered {
+enum DeliveryAborted {
     /// It lies among the dead letters, or its attempts are over.
     GivenUp,
     /// The service stops, or another view is in use.
-    Void,
+    Cancelled,
 }
 
 impl Worker {
@@ -108,8 +108,8 @@ impl Worker {
         Ok(true)
     }
 
-    fn address<'a>(&'a self, epoch: &'a Epoch) -> Address<'a> {
-        Address { subscription: self.subscription.id, store: &self.subscription.store, epoch }
+    fn address<'a>(&'a self, epoch: &'a Epoch) -> Recipient<'a> {
+        Recipient { subscription: self.subscription.id, store: &self.subscription.store, epoch }
     }
 
     /// Delivers movements; the spans last as long as that does.
@@ -126,11 +126,11 @@ impl Worker {
                 holdfast_metrics::add(&self.shared.counters.movements_delivered, message.movements);
                 self.move_to(view, Position::At(message.upto))
             }
-            Err(Undelivered::GivenUp) => {
+            Err(DeliveryAborted::GivenUp) => {
                 spans.iter_mut().for_each(|span| span.fail("it became a dead letter"));
                 self.move_to(view, Position::Reset(ResetReason::DeadLetter))
             }
-            Err(Undelivered::Void) => Ok(()),
+            Err(DeliveryAborted::Cancelled) => Ok(()),
         }
     }
 
@@ -186,7 +186,7 @@ impl Worker {
         view: &Generation,
         message: &Message,
         must_not_get_lost: bool,
-    ) -> Result<(), Undelivered> {
+    ) -> Result<(), DeliveryAborted> {
         let mut attempts = 0;
         loop {
             let Subscription { url, secrets, .. } = &self.subscription;
@@ -208,15 +208,15 @@ impl Worker {
             }
             self.note_failure(Some(&failure.detail));
             if attempts >= self.shared.settings.attempts
-                && (!must_not_get_lost || self.is_dead_letter(message, &failure.detail, attempts).await)
+                && (!must_not_get_lost || self.store_dead_letter(message, &failure.detail, attempts).await)
             {
                 self.pause = Some(wait);
-                return Err(Undelivered::GivenUp);
+                return Err(DeliveryAborted::GivenUp);
             }
             self.wait_for(tokio::time::sleep(wait)).await;
             let is_current = self.shared.views.current().is_some_and(|current| current.number == view.number);
             if *self.stop.borrow() || !is_current {
-                return Err(Undelivered::Void);
+                return Err(DeliveryAborted::Cancelled);
             }
         }
     }
@@ -230,7 +230,7 @@ impl Worker {
     }
 
     /// Puts a message among the dead letters; false when they do not take it now.
-    async fn is_dead_letter(&self, message: &Message, error: &str, attempts: u32) -> bool {
+    async fn store_dead_letter(&self, message: &Message, error: &str, attempts: u32) -> bool {
         let letter = Letter::undelivered(&self.subscription, message, attempts, error);
         let kept = self.shared.registry.keep(std::slice::from_ref(&letter)).await;
         let kept = match kept.map(|mut kept| kept.pop()) {

@@ -16,7 +16,7 @@ use rskafka::client::partition::{Compression, OffsetAt, PartitionClient, Unknown
 use rskafka::client::{Client, ClientBuilder, Credentials, SaslConfig};
 use rskafka::record::Record;
 
-use super::{Message, Sink, Target, deepest};
+use super::{Message, Sink, Target, root_cause};
 use crate::clock;
 
 /// Up to here everything was safe when the message was sent.
@@ -24,9 +24,9 @@ const AFTER: &str = "holdfast-after";
 /// Right after the message's record.
 const CURSOR: &str = "holdfast-cursor";
 /// The client tries by itself for as long.
-const TRIES: Duration = Duration::from_secs(10);
+const RETRY_DEADLINE: Duration = Duration::from_secs(10);
 /// Most messages that are sent as one piece. A broker refuses a piece of more than 1 MB, unless it was told otherwise.
-const PIECE: usize = super::BATCH / 2;
+const MAX_PRODUCE_RECORDS: usize = super::BATCH / 2;
 /// The last message of a partition is read with up to so many bytes of those before it.
 const MAX_FETCH_BYTES: i32 = 1 << 20;
 /// How long a broker may wait for a message that is there, in milliseconds.
@@ -38,13 +38,13 @@ pub struct Kafka(Vec<PartitionClient>);
 impl Sink for Kafka {
     async fn open(to: &Target) -> Result<(Self, Option<Cursor>), String> {
         let client = connect(to).await?;
-        let topics = client.list_topics().await.map_err(|error| deepest(&error))?;
+        let topics = client.list_topics().await.map_err(|error| root_cause(&error))?;
         let topic = topics.into_iter().find(|topic| topic.name == to.name);
         let topic = topic.ok_or_else(|| format!("there is no topic {}", to.name))?;
         let partitions = topic.partitions.into_iter().map(|partition| {
             client.partition_client(topic.name.as_str(), partition, UnknownTopicHandling::Error)
         });
-        let partitions = try_join_all(partitions).await.map_err(|error| deepest(&error))?;
+        let partitions = try_join_all(partitions).await.map_err(|error| root_cause(&error))?;
         let last = try_join_all(partitions.iter().map(last)).await?;
         let newest = last.into_iter().flatten().max_by_key(|message| message.timestamp);
         let cursor = newest.map(|message| after(&message)).transpose()?;
@@ -63,17 +63,17 @@ impl Sink for Kafka {
             parts[part].push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
         }
         let sent = self.0.iter().zip(parts).map(async |(partition, part)| {
-            for piece in part.chunks(PIECE) {
+            for piece in part.chunks(MAX_PRODUCE_RECORDS) {
                 partition.produce(piece.to_vec(), Compression::NoCompression).await?;
             }
             Ok(())
         });
-        try_join_all(sent).await.map(drop).map_err(|error: rskafka::client::error::Error| deepest(&error))
+        try_join_all(sent).await.map(drop).map_err(|error: rskafka::client::error::Error| root_cause(&error))
     }
 }
 
 async fn connect(to: &Target) -> Result<Client, String> {
-    let backoff = BackoffConfig { deadline: Some(TRIES), ..BackoffConfig::default() };
+    let backoff = BackoffConfig { deadline: Some(RETRY_DEADLINE), ..BackoffConfig::default() };
     let mut builder =
         ClientBuilder::new(to.servers.clone()).client_id("holdfast-sync").backoff_config(backoff);
     if let Some((username, password)) = to.credentials.clone() {
@@ -83,18 +83,18 @@ async fn connect(to: &Target) -> Result<Client, String> {
         let trusted = trusting_strangers(to.ca.as_deref()).map_err(|error| error.to_string())?;
         builder = builder.tls_config(Arc::new(trusted));
     }
-    builder.build().await.map_err(|error| deepest(&error))
+    builder.build().await.map_err(|error| root_cause(&error))
 }
 
 /// The last message of a partition; none when it has none any more.
 async fn last(partition: &PartitionClient) -> Result<Option<Record>, String> {
-    let end = partition.get_offset(OffsetAt::Latest).await.map_err(|error| deepest(&error))?;
-    let start = partition.get_offset(OffsetAt::Earliest).await.map_err(|error| deepest(&error))?;
+    let end = partition.get_offset(OffsetAt::Latest).await.map_err(|error| root_cause(&error))?;
+    let start = partition.get_offset(OffsetAt::Earliest).await.map_err(|error| root_cause(&error))?;
     if start >= end {
         return Ok(None);
     }
     let found = partition.fetch_records(end - 1, 1..MAX_FETCH_BYTES, FETCH_MS).await;
-    let (mut found, _) = found.map_err(|error| deepest(&error))?;
+    let (mut found, _) = found.map_err(|error| root_cause(&error))?;
     Ok(found.pop().map(|found| found.record))
 }
 

@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 pub use target::Target;
 
-use crate::metrics::SinkNumbers;
+use crate::metrics::SinkMetrics;
 
 use kafka::Kafka;
 use nats::Nats;
@@ -33,11 +33,11 @@ use target::Broker;
 /// a record has less than 2 KiB.
 const BATCH: usize = 500;
 /// How long a broker may take to be connected, or to have some records safe.
-const PATIENCE: Duration = Duration::from_secs(30);
+const BROKER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The first wait after a failure; it doubles from time to time.
-const FIRST_WAIT: Duration = Duration::from_millis(100);
+const FIRST_BACKOFF: Duration = Duration::from_millis(100);
 /// No wait is longer.
-const MAX_WAIT: Duration = Duration::from_secs(10);
+const MAX_BACKOFF: Duration = Duration::from_secs(10);
 
 /// A broker that keeps records.
 trait Sink: Sized + Send {
@@ -97,8 +97,8 @@ impl Standing {
     }
 
     /// The same as numbers, when the feed has come to `last`.
-    pub fn numbers(&self, last: u64) -> SinkNumbers {
-        SinkNumbers {
+    pub fn numbers(&self, last: u64) -> SinkMetrics {
+        SinkMetrics {
             name: self.name.clone(),
             records: self.records.load(Ordering::Relaxed),
             failures: self.failures.load(Ordering::Relaxed),
@@ -117,17 +117,17 @@ pub async fn run(client: Client, to: Target, standing: Arc<Standing>) -> Infalli
 }
 
 async fn feed<S: Sink>(client: &Client, to: &Target, standing: &Standing) -> Infallible {
-    let mut wait = FIRST_WAIT;
+    let mut wait = FIRST_BACKOFF;
     loop {
         let before = standing.records.load(Ordering::Relaxed);
         let Err(error) = feed_until_it_fails::<S>(client, to, standing).await;
         holdfast_metrics::one(&standing.failures);
         let has_moved = standing.records.load(Ordering::Relaxed) > before;
         // One line for each time that it begins to fail.
-        if has_moved || wait == FIRST_WAIT {
+        if has_moved || wait == FIRST_BACKOFF {
             tracing::warn!(sink = standing.name, error, "cannot publish the feed to a sink; retrying");
         }
-        wait = if has_moved { FIRST_WAIT } else { (wait * 2).min(MAX_WAIT) };
+        wait = if has_moved { FIRST_BACKOFF } else { (wait * 2).min(MAX_BACKOFF) };
         tokio::time::sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
     }
 }
@@ -137,7 +137,7 @@ async fn feed_until_it_fails<S: Sink>(
     to: &Target,
     standing: &Standing,
 ) -> Result<Infallible, String> {
-    let opened = timeout(PATIENCE, S::open(to)).await;
+    let opened = timeout(BROKER_TIMEOUT, S::open(to)).await;
     let (mut sink, last) = opened.map_err(|_| "connecting to the broker timed out".to_owned())??;
     tracing::info!(sink = standing.name, after = last.as_ref().map(Cursor::to_string), "a sink is connected");
     let mut after = last.unwrap_or(Cursor::bare(0));
@@ -149,12 +149,12 @@ async fn feed_until_it_fails<S: Sink>(
             if feed.recv_many(&mut events, BATCH).await == 0 {
                 return Err("the feed ended".to_owned());
             }
-            let (messages, error) = sort(events);
+            let (messages, error) = split_events(events);
             if let Some(Message { cursor, .. }) = messages.last() {
                 let (cursor, count) = (cursor.clone(), messages.len() as u64);
                 // One that began with a bare sequence is of the history that the feed turned out to be of.
                 after.epoch.clone_from(&cursor.epoch);
-                let published = timeout(PATIENCE, sink.publish(&after, messages)).await;
+                let published = timeout(BROKER_TIMEOUT, sink.publish(&after, messages)).await;
                 published.map_err(|_| "publishing to the broker timed out".to_owned())??;
                 standing.seq.store(cursor.seq, Ordering::Relaxed);
                 holdfast_metrics::add(&standing.records, count);
@@ -195,7 +195,7 @@ fn read_ahead(
 }
 
 /// The records among what has come, and what ends the feed.
-fn sort(events: Vec<Result<FeedEvent, FeedError>>) -> (Vec<Message>, Option<FeedError>) {
+fn split_events(events: Vec<Result<FeedEvent, FeedError>>) -> (Vec<Message>, Option<FeedError>) {
     let (mut messages, mut end) = (Vec::with_capacity(events.len()), None);
     for event in events {
         match event {
@@ -218,6 +218,6 @@ fn oldest(error: &FeedError) -> Option<Cursor> {
 }
 
 /// Why something failed: what lies deepest says most.
-fn deepest(error: &(dyn std::error::Error + 'static)) -> String {
+fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
     std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string()
 }

@@ -10,7 +10,7 @@ use async_nats::{ConnectOptions, ServerAddr, header};
 use holdfast_api::Cursor;
 use holdfast_tls::trusting_strangers;
 
-use super::{Message, Sink, Target, deepest};
+use super::{Message, Sink, Target, root_cause};
 
 /// A stream.
 pub struct Nats {
@@ -31,11 +31,11 @@ impl Sink for Nats {
             options = options.require_tls(true).tls_client_config(trusted);
         }
         let servers = to.servers.iter().map(|server| server.parse::<ServerAddr>());
-        let servers = servers.collect::<Result<Vec<_>, _>>().map_err(|error| deepest(&error))?;
-        let context = jetstream::new(options.connect(servers).await.map_err(|error| deepest(&error))?);
+        let servers = servers.collect::<Result<Vec<_>, _>>().map_err(|error| root_cause(&error))?;
+        let context = jetstream::new(options.connect(servers).await.map_err(|error| root_cause(&error))?);
         let subjects = vec![format!("{}.>", to.name)];
         let config = Config { name: to.name.clone(), subjects, ..Config::default() };
-        let stream = context.get_or_create_stream(config).await.map_err(|error| deepest(&error))?;
+        let stream = context.get_or_create_stream(config).await.map_err(|error| root_cause(&error))?;
         let cursor = match stream.get_last_raw_message_by_subject(&format!("{}.>", to.name)).await {
             Ok(message) => {
                 let id = message
@@ -49,7 +49,7 @@ impl Sink for Nats {
                 )
             }
             Err(error) if error.kind() == LastRawMessageErrorKind::NoMessageFound => None,
-            Err(error) => return Err(deepest(&error)),
+            Err(error) => return Err(root_cause(&error)),
         };
         let last = stream.cached_info().state.last_sequence;
         Ok((Self { context, stream: to.name.clone(), last }, cursor))
@@ -63,11 +63,11 @@ impl Sink for Nats {
                 .expected_last_sequence(self.last)
                 .payload(body.into());
             let sent = self.context.send_publish(format!("{}.{key}", self.stream), message).await;
-            taken.push(sent.map_err(|error| deepest(&error))?);
+            taken.push(sent.map_err(|error| root_cause(&error))?);
             self.last += 1;
         }
         for taken in taken {
-            taken.await.map_err(|error| deepest(&error))?;
+            taken.await.map_err(|error| root_cause(&error))?;
         }
         Ok(())
     }

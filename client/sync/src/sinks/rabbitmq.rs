@@ -22,18 +22,18 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::{Message, Sink, Target, deepest};
+use super::{Message, Sink, Target, root_cause};
 
 /// Who asks when the address does not say: RabbitMQ lets this one in from its own machine.
 const GUEST: &str = "guest";
 /// How long the broker may say nothing of messages before it is sent something more. Over TLS the library keeps the end of
 /// what a full connection did not take at once, and sends it only with what comes next.
-const SILENCE: Duration = Duration::from_millis(50);
+const FLUSH_AFTER: Duration = Duration::from_millis(50);
 
 /// An exchange.
 pub struct RabbitMq {
     channel: Channel,
-    said: mpsc::UnboundedReceiver<Said>,
+    said: mpsc::UnboundedReceiver<PublishConfirm>,
     /// The number of the last message that was sent.
     sent: u64,
     /// Those of which nothing has been said yet.
@@ -43,9 +43,9 @@ pub struct RabbitMq {
 }
 
 /// What the broker says of messages.
-enum Said {
+enum PublishConfirm {
     /// This one is safe, or all up to this one.
-    Safe { number: u64, is_all: bool },
+    Acked { number: u64, is_all: bool },
     /// One was not taken, or nothing more will be, in words.
     Refused(String),
 }
@@ -53,10 +53,10 @@ enum Said {
 impl Sink for RabbitMq {
     async fn open(to: &Target) -> Result<(Self, Option<Cursor>), String> {
         let connection = connect(to).await?;
-        let fails = |error: amqprs::error::Error| deepest(&error);
+        let fails = |error: amqprs::error::Error| root_cause(&error);
         let channel = connection.open_channel(None).await.map_err(fails)?;
         let (tell, said) = mpsc::unbounded_channel();
-        channel.register_callback(Listener(tell)).await.map_err(fails)?;
+        channel.register_callback(ConfirmListener(tell)).await.map_err(fails)?;
         let exchange = ExchangeDeclareArguments::new(&to.name, "topic").durable(true).finish();
         channel.exchange_declare(exchange).await.map_err(fails)?;
         let mut one = FieldTable::new();
@@ -77,16 +77,16 @@ impl Sink for RabbitMq {
             self.send(to, &cursor, body).await?;
         }
         while !self.waiting.is_empty() {
-            let Ok(said) = timeout(SILENCE, self.said.recv()).await else {
-                self.push().await?;
+            let Ok(said) = timeout(FLUSH_AFTER, self.said.recv()).await else {
+                self.flush().await?;
                 continue;
             };
             match said {
-                Some(Said::Safe { number, is_all: true }) => {
+                Some(PublishConfirm::Acked { number, is_all: true }) => {
                     self.waiting = self.waiting.split_off(&(number + 1));
                 }
-                Some(Said::Safe { number, is_all: false }) => drop(self.waiting.remove(&number)),
-                Some(Said::Refused(reason)) => return Err(reason),
+                Some(PublishConfirm::Acked { number, is_all: false }) => drop(self.waiting.remove(&number)),
+                Some(PublishConfirm::Refused(reason)) => return Err(reason),
                 None => return Err("the connection was lost".to_owned()),
             }
         }
@@ -106,16 +106,16 @@ impl RabbitMq {
             .with_persistence(true)
             .with_content_type("application/json")
             .with_message_id(&id.to_string());
-        self.channel.basic_publish(properties, body, to).await.map_err(|error| deepest(&error))?;
+        self.channel.basic_publish(properties, body, to).await.map_err(|error| root_cause(&error))?;
         self.sent += 1;
         self.waiting.insert(self.sent);
         Ok(())
     }
 
     /// Sends what was kept back, with a request for what is so already and needs no answer.
-    async fn push(&self) -> Result<(), String> {
+    async fn flush(&self) -> Result<(), String> {
         let again = ConfirmSelectArguments::new(true);
-        self.channel.confirm_select(again).await.map_err(|error| deepest(&error))
+        self.channel.confirm_select(again).await.map_err(|error| root_cause(&error))
     }
 }
 
@@ -142,7 +142,7 @@ async fn connect(to: &Target) -> Result<Connection, String> {
         }
         match Connection::open(&options).await {
             Ok(connection) => return Ok(connection),
-            Err(error) => failed = deepest(&error),
+            Err(error) => failed = root_cause(&error),
         }
     }
     Err(failed)
@@ -151,27 +151,27 @@ async fn connect(to: &Target) -> Result<Connection, String> {
 /// The cursor, which stays where it is.
 async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, String> {
     let found = channel.basic_get(BasicGetArguments::new(&cursor_queue(exchange))).await;
-    let Some((taken, _, text)) = found.map_err(|error| deepest(&error))? else { return Ok(None) };
+    let Some((taken, _, text)) = found.map_err(|error| root_cause(&error))? else { return Ok(None) };
     let back = BasicRejectArguments::new(taken.delivery_tag(), true);
-    channel.basic_reject(back).await.map_err(|error| deepest(&error))?;
+    channel.basic_reject(back).await.map_err(|error| root_cause(&error))?;
     let cursor = str::from_utf8(&text).ok().and_then(|text| text.parse().ok());
     cursor.map(Some).ok_or_else(|| "the message in the cursor queue is not a valid cursor".to_owned())
 }
 
 /// Passes on what the broker says. When the connection is lost it is dropped, and so heard no more.
-struct Listener(mpsc::UnboundedSender<Said>);
+struct ConfirmListener(mpsc::UnboundedSender<PublishConfirm>);
 
-impl Listener {
-    fn tell(&self, said: Said) {
+impl ConfirmListener {
+    fn forward(&self, said: PublishConfirm) {
         // Nobody listens any more when the sink was given up.
         let _ = self.0.send(said);
     }
 }
 
 #[async_trait]
-impl ChannelCallback for Listener {
+impl ChannelCallback for ConfirmListener {
     async fn close(&mut self, _: &Channel, close: CloseChannel) -> Result<(), amqprs::error::Error> {
-        self.tell(Said::Refused(close.reply_text().clone()));
+        self.forward(PublishConfirm::Refused(close.reply_text().clone()));
         Ok(())
     }
 
@@ -184,15 +184,15 @@ impl ChannelCallback for Listener {
     }
 
     async fn publish_ack(&mut self, _: &Channel, ack: Ack) {
-        self.tell(Said::Safe { number: ack.delivery_tag(), is_all: ack.mutiple() });
+        self.forward(PublishConfirm::Acked { number: ack.delivery_tag(), is_all: ack.mutiple() });
     }
 
     async fn publish_nack(&mut self, _: &Channel, _: Nack) {
-        self.tell(Said::Refused("the broker rejected a record (nack)".to_owned()));
+        self.forward(PublishConfirm::Refused("the broker rejected a record (nack)".to_owned()));
     }
 
     async fn publish_return(&mut self, _: &Channel, back: Return, _: BasicProperties, _: Vec<u8>) {
-        self.tell(Said::Refused(format!(
+        self.forward(PublishConfirm::Refused(format!(
             "no queue takes the records; bind one to the exchange: {}",
             back.reply_text()
         )));

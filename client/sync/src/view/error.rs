@@ -15,7 +15,7 @@ pub enum ViewError {
     Blocked(String),
     /// What came does not follow from what is there: it is to be built again.
     #[error("the view is inconsistent with the feed: {0}")]
-    Unfit(String),
+    Inconsistent(String),
 }
 
 impl ViewError {
@@ -33,12 +33,12 @@ impl From<CodecError> for ViewError {
 impl From<sled::Error> for ViewError {
     fn from(error: sled::Error) -> Self {
         let text = format!("sled: {error}");
-        if is_damage(&error) { Self::Damaged(text) } else { Self::Blocked(text) }
+        if is_corruption(&error) { Self::Damaged(text) } else { Self::Blocked(text) }
     }
 }
 
 /// Whether an error says that the files are not as they were written, and not that they cannot be reached.
-fn is_damage(error: &sled::Error) -> bool {
+fn is_corruption(error: &sled::Error) -> bool {
     use io::ErrorKind::{InvalidData, InvalidInput, IsADirectory, NotADirectory, NotFound, UnexpectedEof};
     match error {
         sled::Error::Io(error) => matches!(
@@ -50,7 +50,7 @@ fn is_damage(error: &sled::Error) -> bool {
 }
 
 /// Why a database did not open as a view.
-pub(super) enum Unopened {
+pub(super) enum OpenError {
     /// It is damaged, and can be built again.
     Broken(String),
     /// It may be whole: another process uses it, the disk is full, or its files may not be read.
@@ -59,10 +59,10 @@ pub(super) enum Unopened {
     Unfinished,
 }
 
-impl Unopened {
+impl OpenError {
     pub fn of(error: ViewError) -> Self {
         match error {
-            ViewError::Damaged(text) | ViewError::Unfit(text) => Self::Broken(text),
+            ViewError::Damaged(text) | ViewError::Inconsistent(text) => Self::Broken(text),
             ViewError::Blocked(text) => Self::Blocked(text),
         }
     }

@@ -12,7 +12,7 @@ use std::time::Duration;
 use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
 use parking_lot::{Mutex, RwLock};
 
-use super::error::{Unopened, ViewError};
+use super::error::{OpenError, ViewError};
 use super::record::{self, Entry, Head, MARK, Mark, Position, Row};
 
 /// Memory that sled may keep pages in, in bytes.
@@ -34,12 +34,12 @@ pub struct Generation {
     db: Option<sled::Db>,
     /// Taken by the one who writes, so that readers see whole batches.
     pub(super) gate: RwLock<()>,
-    pub(super) state: Mutex<State>,
+    pub(super) state: Mutex<WriterState>,
     is_replaced: AtomicBool,
 }
 
 /// What the writer knows without reading.
-pub(super) struct State {
+pub(super) struct WriterState {
     pub mark: Mark,
     pub heads: BTreeMap<StoreId, Head>,
 }
@@ -64,23 +64,23 @@ pub struct Page {
 
 impl Generation {
     /// Opens a view that is there.
-    pub(super) fn open(dir: &Path, number: u64) -> Result<Self, Unopened> {
+    pub(super) fn open(dir: &Path, number: u64) -> Result<Self, OpenError> {
         let db = open_database(dir)?;
-        let read = guarded(|| Ok((db.get(MARK)?, load_heads(&db)?))).map_err(Unopened::of)?;
-        let (Some(bytes), heads) = read else { return Err(Unopened::Unfinished) };
-        let mark: Mark = record::decode(&bytes).map_err(|error| Unopened::Broken(error.to_string()))?;
-        let view = Self::new(db, dir, number, State { mark, heads });
-        view.verify().map_err(|error| Unopened::Broken(error.to_string()))?;
+        let read = catch_sled_panic(|| Ok((db.get(MARK)?, load_heads(&db)?))).map_err(OpenError::of)?;
+        let (Some(bytes), heads) = read else { return Err(OpenError::Unfinished) };
+        let mark: Mark = record::decode(&bytes).map_err(|error| OpenError::Broken(error.to_string()))?;
+        let view = Self::new(db, dir, number, WriterState { mark, heads });
+        view.verify().map_err(|error| OpenError::Broken(error.to_string()))?;
         Ok(view)
     }
 
     /// Makes a new database, which can be opened only once the mark is in it.
-    pub(super) fn create(dir: &Path, number: u64, mark: Mark) -> Result<Self, Unopened> {
+    pub(super) fn create(dir: &Path, number: u64, mark: Mark) -> Result<Self, OpenError> {
         let db = open_database(dir)?;
-        Ok(Self::new(db, dir, number, State { mark, heads: BTreeMap::new() }))
+        Ok(Self::new(db, dir, number, WriterState { mark, heads: BTreeMap::new() }))
     }
 
-    fn new(db: sled::Db, dir: &Path, number: u64, state: State) -> Self {
+    fn new(db: sled::Db, dir: &Path, number: u64, state: WriterState) -> Self {
         Self {
             number,
             dir: dir.to_owned(),
@@ -99,7 +99,7 @@ impl Generation {
     fn verify(&self) -> Result<(), ViewError> {
         let mark = self.mark();
         let (mut sum, mut rows) = (0_u128, 0);
-        guarded(|| {
+        catch_sled_panic(|| {
             for kind in [record::ROWS, record::HEADS] {
                 for pair in self.tree().scan_prefix([kind]) {
                     let (key, value) = pair?;
@@ -137,7 +137,7 @@ impl Generation {
     /// When it cannot be read.
     pub fn row(&self, store: &StoreId, item: &ItemId) -> Result<(Option<Row>, Mark), ViewError> {
         let _gate = self.gate.read();
-        let found = guarded(|| self.tree().get(record::row_key(store, item)))?;
+        let found = catch_sled_panic(|| self.tree().get(record::row_key(store, item)))?;
         Ok((found.map(|bytes| record::decode(&bytes)).transpose()?, self.mark()))
     }
 
@@ -155,7 +155,7 @@ impl Generation {
         }
         let mut rows = Vec::new();
         let mut has_more = false;
-        guarded(|| {
+        catch_sled_panic(|| {
             for pair in self.tree().range(start..) {
                 let (key, value) = pair?;
                 if !key.starts_with(&prefix) {
@@ -203,7 +203,7 @@ impl Generation {
         let (first, end) =
             (record::entry_key(store, after.saturating_add(1)), record::entry_key(store, u64::MAX));
         let (mut found, mut size, mut upto) = (Vec::new(), 0, after);
-        for pair in guarded(|| Ok(self.tree().range(first..=end).take(limit).collect::<Vec<_>>()))? {
+        for pair in catch_sled_panic(|| Ok(self.tree().range(first..=end).take(limit).collect::<Vec<_>>()))? {
             let (key, value) = pair?;
             if size + value.len() > max_bytes && !found.is_empty() {
                 break;
@@ -226,7 +226,7 @@ impl Generation {
     /// # Errors
     /// When it cannot be read.
     pub fn position(&self, subscription: SubscriptionId) -> Result<Option<Position>, ViewError> {
-        let found = guarded(|| self.tree().get(record::position_key(subscription)))?;
+        let found = catch_sled_panic(|| self.tree().get(record::position_key(subscription)))?;
         Ok(found.map(|bytes| record::decode(&bytes)).transpose()?)
     }
 
@@ -236,7 +236,7 @@ impl Generation {
     /// When it cannot be written.
     pub fn set_position(&self, subscription: SubscriptionId, position: Position) -> Result<(), ViewError> {
         let value = record::encode(&position);
-        guarded(|| self.tree().insert(record::position_key(subscription), value))?;
+        catch_sled_panic(|| self.tree().insert(record::position_key(subscription), value))?;
         Ok(())
     }
 
@@ -245,7 +245,7 @@ impl Generation {
     /// # Errors
     /// When it cannot be written.
     pub fn forget_position(&self, subscription: SubscriptionId) -> Result<(), ViewError> {
-        guarded(|| self.tree().remove(record::position_key(subscription)))?;
+        catch_sled_panic(|| self.tree().remove(record::position_key(subscription)))?;
         Ok(())
     }
 
@@ -254,7 +254,7 @@ impl Generation {
     /// # Errors
     /// When it cannot be written.
     pub fn flush(&self) -> Result<(), ViewError> {
-        guarded(|| self.tree().flush())?;
+        catch_sled_panic(|| self.tree().flush())?;
         Ok(())
     }
 
@@ -284,27 +284,27 @@ impl Drop for Generation {
 ///
 /// # Errors
 /// When it fails or panics.
-pub(super) fn guarded<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, ViewError> {
+pub(super) fn catch_sled_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, ViewError> {
     std::panic::catch_unwind(AssertUnwindSafe(work))
         .map_err(|_| ViewError::damaged("sled panicked"))?
         .map_err(ViewError::from)
 }
 
 /// Opens a database, once nobody else has it.
-fn open_database(dir: &Path) -> Result<sled::Db, Unopened> {
+fn open_database(dir: &Path) -> Result<sled::Db, OpenError> {
     let config =
         sled::Config::new().path(dir).cache_capacity(CACHE_BYTES).flush_every_ms(Some(FLUSH_EVERY_MS));
-    let mut opened = guarded(|| config.open());
+    let mut opened = catch_sled_panic(|| config.open());
     for _ in 1..LOCK_TRIES {
         match &opened {
             Err(error) if error.to_string().contains("could not acquire lock") => {
                 std::thread::sleep(LOCK_PAUSE);
-                opened = guarded(|| config.open());
+                opened = catch_sled_panic(|| config.open());
             }
             _ => break,
         }
     }
-    opened.map_err(Unopened::of)
+    opened.map_err(OpenError::of)
 }
 
 fn load_heads(tree: &sled::Tree) -> sled::Result<BTreeMap<StoreId, Head>> {

@@ -23,9 +23,9 @@ use tokio::sync::watch;
 pub use error::ViewError;
 pub use generation::{Entries, Generation, Page};
 pub use record::{Entry, Head, Mark, Position, ResetReason, Row};
-pub use write::Fed;
+pub use write::FeedRecord;
 
-use error::Unopened;
+use error::OpenError;
 
 /// What the directory of a view is called, before its number.
 const PREFIX: &str = "view-";
@@ -62,16 +62,16 @@ impl Views {
             }
             match Generation::open(&path, number) {
                 Ok(view) => current = Some(Arc::new(view)),
-                Err(Unopened::Unfinished) => {
+                Err(OpenError::Unfinished) => {
                     notes.push(format!("the build of {} was interrupted; removing it", path.display()));
                     remove(&path)?;
                 }
-                Err(Unopened::Broken(error)) => {
+                Err(OpenError::Broken(error)) => {
                     let aside = set_aside(&path)?;
                     notes
                         .push(format!("the view did not open and was moved to {}: {error}", aside.display()));
                 }
-                Err(Unopened::Blocked(error)) => {
+                Err(OpenError::Blocked(error)) => {
                     return Err(format!("the view at {} cannot be opened: {error}", path.display()));
                 }
             }
@@ -120,8 +120,8 @@ impl Views {
         let number = newest.into_iter().max().unwrap_or(0) + 1;
         match Generation::create(&path_of(&self.0.dir, number), number, mark) {
             Ok(view) => Ok(view),
-            Err(Unopened::Broken(error) | Unopened::Blocked(error)) => Err(blocked(error)),
-            Err(Unopened::Unfinished) => Err(blocked("a new view is unfinished".to_owned())),
+            Err(OpenError::Broken(error) | OpenError::Blocked(error)) => Err(blocked(error)),
+            Err(OpenError::Unfinished) => Err(blocked("a new view is unfinished".to_owned())),
         }
     }
 

@@ -46,7 +46,7 @@ fn build(views: &Views, seq: u64) {
     views.switch(view);
 }
 
-fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> Fed {
+fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
     let movement = Movement {
         seq,
         at: "2026-11-24T13:05:00.250Z".to_owned(),
@@ -71,11 +71,11 @@ fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> Fed {
         occurred_at: None,
         receipt_kind: None,
     };
-    Fed { seq, at_ms: 7, movement: Some(Box::new(movement)) }
+    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)) }
 }
 
 /// Movements 2 to `last`, each of one unit sold.
-fn sales(last: u64) -> Vec<Fed> {
+fn sales(last: u64) -> Vec<FeedRecord> {
     (2..=last).map(|seq| movement(seq, seq - 1, "SOLD", 11 - i64::try_from(seq).unwrap())).collect()
 }
 
@@ -127,7 +127,7 @@ fn a_record_that_does_not_follow_changes_nothing() {
         vec![movement(2, 0, "SOLD", 9)],
         vec![movement(2, 1, "SOLD", 9), movement(3, 1, "SOLD", 8)],
     ] {
-        assert!(matches!(view.write(&unfit, OUTBOX, all), Err(ViewError::Unfit(_))), "{unfit:?}");
+        assert!(matches!(view.write(&unfit, OUTBOX, all), Err(ViewError::Inconsistent(_))), "{unfit:?}");
         assert_eq!((view.seq(), row(&view).unwrap().available, entries(&view, 1)), (1, 10, Some(vec![])));
     }
 }
@@ -172,7 +172,8 @@ fn delivered_movements_are_cut_and_those_that_wait_only_beyond_the_limit() {
     let view = views.current().unwrap();
     let mut upto = 1;
     let mut write = |count: u64, delivered: u64| {
-        let next: Vec<Fed> = (upto + 1..=upto + count).map(|seq| movement(seq, seq - 1, "SOLD", 0)).collect();
+        let next: Vec<FeedRecord> =
+            (upto + 1..=upto + count).map(|seq| movement(seq, seq - 1, "SOLD", 0)).collect();
         upto += count;
         view.write(&next, outbox, |_| delivered).unwrap();
     };

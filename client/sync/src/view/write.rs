@@ -7,7 +7,7 @@ use holdfast_api::Movement;
 use holdfast_sdk::model::{ItemId, StoreId};
 
 use super::error::ViewError;
-use super::generation::{Generation, State, guarded};
+use super::generation::{Generation, WriterState, catch_sled_panic};
 use super::record::{self, Entry, Head, MARK, Mark, Row};
 use crate::config::Outbox;
 
@@ -16,7 +16,7 @@ const TRIM_SLACK: u64 = 256;
 
 /// A record of the feed.
 #[derive(Debug, Clone)]
-pub struct Fed {
+pub struct FeedRecord {
     /// Its number in the feed.
     pub seq: u64,
     /// When it was made, as milliseconds of UTC.
@@ -27,13 +27,13 @@ pub struct Fed {
 
 /// What a batch did.
 #[derive(Debug, Default)]
-pub struct Written {
+pub struct WriteResult {
     /// The stores that have new movements, and the last of each.
     pub stores: Vec<(StoreId, u64)>,
 }
 
 /// The rows that a batch has touched: what was there, and what is to be.
-type Touched = BTreeMap<Vec<u8>, (Option<sled::IVec>, Option<Row>)>;
+type TouchedRows = BTreeMap<Vec<u8>, (Option<sled::IVec>, Option<Row>)>;
 
 impl Generation {
     /// Takes the next records of the feed; those that are in the view already are passed over. Blocks.
@@ -44,17 +44,20 @@ impl Generation {
     /// When a record does not follow from what is there, or the database cannot be written. Nothing was changed then.
     pub fn write(
         &self,
-        records: &[Fed],
+        records: &[FeedRecord],
         outbox: Outbox,
         needed: impl Fn(&StoreId) -> u64,
-    ) -> Result<Written, ViewError> {
+    ) -> Result<WriteResult, ViewError> {
         let mut state = self.state.lock().clone_for_write();
         let mut batch = sled::Batch::default();
-        let mut touched = Touched::new();
+        let mut touched = TouchedRows::new();
         let mut stores: BTreeMap<StoreId, Head> = BTreeMap::new();
         for fed in records.iter().filter(|fed| fed.seq > self.seq()) {
             if fed.seq != state.mark.seq + 1 {
-                return Err(ViewError::Unfit(format!("record {} follows {}", fed.seq, state.mark.seq)));
+                return Err(ViewError::Inconsistent(format!(
+                    "record {} follows {}",
+                    fed.seq, state.mark.seq
+                )));
             }
             if let Some(movement) = &fed.movement {
                 let (store, item) = names(movement)?;
@@ -72,18 +75,23 @@ impl Generation {
             self.trim(&mut batch, store, head, outbox, needed(store))?;
         }
         self.commit(batch, state.mark, touched, &stores)?;
-        Ok(Written { stores: stores.into_iter().map(|(store, head)| (store, head.last)).collect() })
+        Ok(WriteResult { stores: stores.into_iter().map(|(store, head)| (store, head.last)).collect() })
     }
 
     fn head(&self, store: &StoreId, base: u64) -> Head {
         self.state.lock().heads.get(store).copied().unwrap_or(Head { last: base, count: 0 })
     }
 
-    fn change_row(&self, touched: &mut Touched, key: Vec<u8>, movement: &Movement) -> Result<(), ViewError> {
+    fn change_row(
+        &self,
+        touched: &mut TouchedRows,
+        key: Vec<u8>,
+        movement: &Movement,
+    ) -> Result<(), ViewError> {
         let slot = match touched.entry(key) {
             Slot::Occupied(slot) => slot.into_mut(),
             Slot::Vacant(place) => {
-                let found = guarded(|| self.tree().get(place.key()))?;
+                let found = catch_sled_panic(|| self.tree().get(place.key()))?;
                 let row = found.as_ref().map(|bytes| record::decode(bytes)).transpose()?;
                 place.insert((found, row))
             }
@@ -110,7 +118,7 @@ impl Generation {
         let goes = |key: &sled::IVec, place: u64| {
             place < excess || record::seq_of(key).is_none_or(|seq| seq <= delivered)
         };
-        let cut = guarded(|| {
+        let cut = catch_sled_panic(|| {
             let keys = self.tree().scan_prefix(record::entries_of(store)).keys().take(surplus).zip(0_u64..);
             keys.take_while(|(key, place)| key.as_ref().map_or(true, |key| goes(key, *place)))
                 .map(|(key, _)| key)
@@ -129,7 +137,7 @@ impl Generation {
         &self,
         mut batch: sled::Batch,
         mut mark: Mark,
-        touched: Touched,
+        touched: TouchedRows,
         stores: &BTreeMap<StoreId, Head>,
     ) -> Result<(), ViewError> {
         let mut change = |key: Vec<u8>, old: Option<&[u8]>, new: Option<Vec<u8>>| {
@@ -157,7 +165,7 @@ impl Generation {
         mark.rows = mark.rows + made - gone;
         batch.insert(MARK, record::encode(&mark));
         let _gate = self.gate.write();
-        guarded(|| self.tree().apply_batch(batch))?;
+        catch_sled_panic(|| self.tree().apply_batch(batch))?;
         let mut state = self.state.lock();
         state.mark = mark;
         state.heads.extend(stores.iter().map(|(store, head)| (store.clone(), *head)));
@@ -176,7 +184,7 @@ impl Generation {
             sum = sum.wrapping_add(record::checksum(&key, &value));
             batch.insert(key, value);
         }
-        guarded(|| self.tree().apply_batch(batch))?;
+        catch_sled_panic(|| self.tree().apply_batch(batch))?;
         let mut state = self.state.lock();
         state.mark.checksum = state.mark.checksum.wrapping_add(sum);
         state.mark.rows += rows.len() as u64;
@@ -191,12 +199,12 @@ impl Generation {
         // The rows first: the mark says that they are there.
         self.flush()?;
         let mark = record::encode(&self.mark());
-        guarded(|| self.tree().insert(MARK, mark))?;
+        catch_sled_panic(|| self.tree().insert(MARK, mark))?;
         self.flush()
     }
 }
 
-impl State {
+impl WriterState {
     /// What a batch starts from; heads are read as they are needed.
     fn clone_for_write(&self) -> Self {
         Self { mark: self.mark.clone(), heads: BTreeMap::new() }
@@ -204,7 +212,8 @@ impl State {
 }
 
 fn names(movement: &Movement) -> Result<(StoreId, ItemId), ViewError> {
-    let unfit = |error: holdfast_sdk::model::IdError| ViewError::Unfit(format!("{}: {error}", movement.seq));
+    let unfit =
+        |error: holdfast_sdk::model::IdError| ViewError::Inconsistent(format!("{}: {error}", movement.seq));
     let store = StoreId::new(&movement.store_id).map_err(unfit)?;
     Ok((store, ItemId::new(&movement.item_id).map_err(unfit)?))
 }
@@ -216,7 +225,7 @@ fn names(movement: &Movement) -> Result<(StoreId, ItemId), ViewError> {
 fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError> {
     let stands_at = row.as_ref().map_or(0, |row| row.last_seq);
     if movement.prev_seq != stands_at {
-        return Err(ViewError::Unfit(format!(
+        return Err(ViewError::Inconsistent(format!(
             "{} of {}/{} follows {}, but the row is at {stands_at}",
             movement.seq, movement.store_id, movement.item_id, movement.prev_seq
         )));
@@ -245,8 +254,9 @@ fn push(
     head: &mut Head,
     movement: &Movement,
 ) -> Result<(), ViewError> {
-    let json = serde_json::to_string(movement)
-        .map_err(|error| ViewError::Unfit(format!("cannot serialize movement {}: {error}", movement.seq)))?;
+    let json = serde_json::to_string(movement).map_err(|error| {
+        ViewError::Inconsistent(format!("cannot serialize movement {}: {error}", movement.seq))
+    })?;
     let entry = Entry { seq: movement.seq, prev: head.last, json };
     batch.insert(record::entry_key(store, entry.seq), entry.encode());
     (head.last, head.count) = (entry.seq, head.count + 1);

@@ -15,27 +15,27 @@ pub type Lane = (String, Option<HeaderValue>);
 
 /// Lanes of `T`, each of which is answered with an `A`.
 #[derive(Debug)]
-pub struct Lanes<T, A>(Mutex<HashMap<Lane, Vec<Waiting<T, A>>>>);
+pub struct CoalescingQueue<T, A>(Mutex<HashMap<Lane, Vec<QueuedRequest<T, A>>>>);
 
 #[derive(Debug)]
-struct Waiting<T, A> {
+struct QueuedRequest<T, A> {
     what: T,
     answer: oneshot::Sender<A>,
 }
 
-impl<T, A> Default for Lanes<T, A> {
+impl<T, A> Default for CoalescingQueue<T, A> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<T, A> Lanes<T, A> {
+impl<T, A> CoalescingQueue<T, A> {
     /// Queues something in a lane. True when nobody carries what waits there: whoever queued it must see to that.
     pub fn queue(&self, lane: &Lane, what: T) -> (oneshot::Receiver<A>, bool) {
         let (answer, answered) = oneshot::channel();
         let mut lanes = self.0.lock();
         let is_first = !lanes.contains_key(lane);
-        lanes.entry(lane.clone()).or_default().push(Waiting { what, answer });
+        lanes.entry(lane.clone()).or_default().push(QueuedRequest { what, answer });
         (answered, is_first)
     }
 
@@ -57,7 +57,7 @@ impl<T, A> Lanes<T, A> {
 }
 
 /// The answers that were read, and what to tell those for whom there is none.
-pub fn answers<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
+pub fn decoded_responses<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
     match read {
         Ok(answers) => (answers, "the coalesced response has no entry for this request".to_owned()),
         Err(error) => (Vec::new(), format!("cannot decode the coalesced response: {error}")),
@@ -65,7 +65,7 @@ pub fn answers<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
 }
 
 /// Gives each caller its own answer, and `missing` to those for whom there is none.
-pub fn hand_out<A>(
+pub fn distribute<A>(
     callers: Vec<oneshot::Sender<A>>,
     answers: impl IntoIterator<Item = A>,
     missing: impl Fn() -> A,

@@ -9,12 +9,12 @@ use parking_lot::Mutex;
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 
-use crate::together::Together;
+use crate::coalescer::RequestCoalescer;
 use crate::{Error, Options};
 
 /// What requests are sent with.
 #[derive(Debug, Clone)]
-pub struct Wire {
+pub struct Transport {
     pool: Arc<Pool>,
     /// How the addresses of nodes begin.
     scheme: &'static str,
@@ -25,7 +25,7 @@ pub struct Wire {
     /// The span that requests are sent within.
     traceparent: Option<HeaderValue>,
     /// Small changes wait for each other here.
-    together: Option<Arc<Together>>,
+    coalescer: Option<Arc<RequestCoalescer>>,
 }
 
 /// Connections, made anew when other authorities are to be trusted.
@@ -61,7 +61,7 @@ fn client(config: &ClientConfig, connect_timeout: Duration) -> Result<reqwest::C
         .map_err(|error| Error::Invalid(format!("cannot create the HTTP client: {error}")))
 }
 
-impl Wire {
+impl Transport {
     /// What `options` say; nothing is sent yet.
     ///
     /// # Errors
@@ -77,7 +77,7 @@ impl Wire {
         let credential =
             options.api_key.as_deref().map(|key| bearer(&format!("Bearer {key}"))).transpose()?;
         let pool = Arc::new(pool);
-        Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None, together: None })
+        Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None, coalescer: None })
     }
 
     /// A request of `node`.
@@ -95,12 +95,12 @@ impl Wire {
 
     /// The same, whose small changes travel together.
     pub fn with_coalescing(&self) -> Self {
-        Self { together: Some(Arc::default()), ..self.clone() }
+        Self { coalescer: Some(Arc::default()), ..self.clone() }
     }
 
     /// Where small changes wait for each other, if they do.
-    pub const fn together(&self) -> Option<&Arc<Together>> {
-        self.together.as_ref()
+    pub const fn coalescer(&self) -> Option<&Arc<RequestCoalescer>> {
+        self.coalescer.as_ref()
     }
 
     /// What requests say of who asks.

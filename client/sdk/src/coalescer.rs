@@ -11,9 +11,9 @@ use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName};
 use reqwest::{Method, StatusCode};
 use tokio::time::Instant;
 
-use crate::attempt::{Lost, Reply, send};
-use crate::lanes::{Lane, Lanes, answers, hand_out};
-use crate::wire::Wire;
+use crate::attempt::{RawResponse, TransportError, send};
+use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
+use crate::transport::Transport;
 
 /// A change with a longer body goes alone, in bytes: it would hold up the others, and a node takes 4 KiB for each on average,
 /// headers included.
@@ -21,50 +21,52 @@ pub const MAX_BODY_BYTES: usize = 2 << 10;
 
 /// Changes that wait until those before them are answered, each with its deadline.
 #[derive(Debug, Default)]
-pub struct Together(Lanes<(WireCall, Instant), Result<Reply, Lost>>);
+pub struct RequestCoalescer(CoalescingQueue<(WireCall, Instant), Result<RawResponse, TransportError>>);
 
-impl Together {
+impl RequestCoalescer {
     /// Sends a change to a node along with others, and waits for its own answer; none when that node takes no changes
     /// together, so that it must go alone.
     pub async fn send(
         self: &Arc<Self>,
-        wire: &Wire,
+        transport: &Transport,
         node: &str,
         call: WireCall,
         timeout: Duration,
-    ) -> Option<Result<Reply, Lost>> {
-        let lane = (node.to_owned(), wire.credential().cloned());
+    ) -> Option<Result<RawResponse, TransportError>> {
+        let lane = (node.to_owned(), transport.credential().cloned());
         let (answered, is_first) = self.0.queue(&lane, (call, Instant::now() + timeout));
         if is_first {
-            let (together, wire) = (self.clone(), wire.within(None));
-            tokio::spawn(async move { together.carry(&wire, &lane).await });
+            let (coalescer, transport) = (self.clone(), transport.within(None));
+            tokio::spawn(async move { coalescer.drain(&transport, &lane).await });
         }
         match tokio::time::timeout(timeout, answered).await {
             Ok(Ok(answer)) => Some(answer),
             Ok(Err(_)) => None,
-            Err(_) => Some(Err(Lost::Unknown("the request timed out".to_owned()))),
+            Err(_) => Some(Err(TransportError::Unknown("the request timed out".to_owned()))),
         }
     }
 
     /// Carries what waits in a lane, until nothing does.
-    async fn carry(&self, wire: &Wire, lane: &Lane) {
+    async fn drain(&self, transport: &Transport, lane: &Lane) {
         while let Some((waiting, callers)) = self.0.next(lane).await {
             let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().map(with_time_left).unzip();
             let timeout = timeouts.into_iter().max().unwrap_or_default();
             let body = Bytes::from(codec::encode(&WireCalls(calls)));
-            let request =
-                wire.request(Method::POST, &lane.0, CALLS_PATH).header(CONTENT_TYPE, OCTET_STREAM).body(body);
+            let request = transport
+                .request(Method::POST, &lane.0, CALLS_PATH)
+                .header(CONTENT_TYPE, OCTET_STREAM)
+                .body(body);
             match send(request.timeout(timeout)).await {
                 // A node of an older release: without an answer each goes alone.
                 Ok(reply) if reply.status == StatusCode::NOT_FOUND => drop(callers),
                 Ok(reply) if reply.status == StatusCode::OK => {
-                    let (answers, missing) = answers::<WireAnswer>(codec::decode(&reply.body));
-                    hand_out(callers, answers.into_iter().map(|answer| Ok(read(answer))), || {
-                        Err(Lost::Unknown(missing.clone()))
+                    let (answers, missing) = decoded_responses::<WireAnswer>(codec::decode(&reply.body));
+                    distribute(callers, answers.into_iter().map(|answer| Ok(to_response(answer))), || {
+                        Err(TransportError::Unknown(missing.clone()))
                     });
                 }
                 // What is wrong with all of them is wrong with each.
-                whole => hand_out(callers, [], || whole.clone()),
+                whole => distribute(callers, [], || whole.clone()),
             }
         }
     }
@@ -79,10 +81,10 @@ fn with_time_left((mut call, deadline): (WireCall, Instant)) -> (WireCall, Durat
     (call, left)
 }
 
-fn read(answer: WireAnswer) -> Reply {
+fn to_response(answer: WireAnswer) -> RawResponse {
     let header =
         |(name, value): (String, String)| Some((name.parse::<HeaderName>().ok()?, value.parse().ok()?));
-    Reply {
+    RawResponse {
         status: StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
         headers: answer.headers.into_iter().filter_map(header).collect::<HeaderMap>(),
         body: answer.body.into(),
