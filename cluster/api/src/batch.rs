@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::fmt;
 
 use holdfast_model::{
     Command, DeadLetterId, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, StoreId,
@@ -13,16 +14,16 @@ use holdfast_model::{
 #[cfg(feature = "openapi")]
 use schemars::{Schema, SchemaGenerator};
 use serde::de::value::MapDeserializer;
-use serde::de::{DeserializeOwned, Error};
+use serde::de::{DeserializeOwned, DeserializeSeed, Error, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::body::{Hold, Row, Transfer, settings};
 use crate::{
-    Adjust, Cancel, Close, ConfirmHold, Count, Extend, NewDeadLetter, NewHold, NewSku, NewSubscription,
-    NewTransfer, Order, PayOrder, PlaceOrder, Policy, Problem, Receive, ReceiveTransfer, RefundOrder,
-    ReleaseHold, ReplaceOrderLines, Retire, Sale,
+    Adjust, Cancel, Close, ConfirmHold, Count, ErrorCode, Extend, NewDeadLetter, NewHold, NewSku,
+    NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder, Policy, Problem, Receive, ReceiveTransfer,
+    RefundOrder, ReleaseHold, ReplaceOrderLines, Retire, Sale, json_error_code,
 };
 
 /// The most commands in a batch.
@@ -41,6 +42,56 @@ pub struct BatchBody {
     pub commands: Vec<BatchCommand>,
 }
 
+impl BatchBody {
+    /// The error code for a body that failed to decode as a batch: [`ErrorCode::TooLarge`] for too many commands, and otherwise
+    /// what [`json_error_code`] returns for the first invalid command.
+    #[must_use]
+    pub fn error_code(json: &[u8]) -> ErrorCode {
+        let mut code = ErrorCode::Malformed;
+        // The visitor stops at the first error. If that is outside the commands, the body is malformed.
+        let _ = serde_json::Deserializer::from_slice(json).deserialize_map(FirstError(&mut code));
+        code
+    }
+}
+
+/// Walks a batch in the same order as its decoder and records the code of the first error, which a serde error cannot carry.
+struct FirstError<'a>(&'a mut ErrorCode);
+
+impl<'de> Visitor<'de> for FirstError<'_> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a batch")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut body: A) -> Result<(), A::Error> {
+        if body.next_key::<String>()?.as_deref() == Some("commands") {
+            body.next_value_seed(self)?;
+        }
+        Ok(())
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut commands: A) -> Result<(), A::Error> {
+        for _ in 0..=MAX_BATCH_COMMANDS {
+            let Some(text) = commands.next_element::<&RawValue>()? else { return Ok(()) };
+            if let Err(invalid) = BatchCommand::parse(text) {
+                *self.0 = invalid.code;
+                return Ok(());
+            }
+        }
+        *self.0 = ErrorCode::TooLarge;
+        Ok(())
+    }
+}
+
+impl<'de> DeserializeSeed<'de> for FirstError<'_> {
+    type Value = ();
+
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+        deserializer.deserialize_seq(self)
+    }
+}
+
 /// One command of a batch.
 #[derive(Debug, Clone, PartialEq, Eq, codec::Encode, codec::BorrowDecode)]
 #[bincode(crate = "codec::bincode")]
@@ -54,14 +105,33 @@ pub struct BatchCommand {
 impl<'de> Deserialize<'de> for BatchCommand {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Box::<RawValue>::deserialize(deserializer)?;
+        Self::parse(&text).map_err(|invalid| D::Error::custom(invalid.message))
+    }
+}
+
+impl BatchCommand {
+    fn parse(text: &RawValue) -> Result<Self, InvalidCommand> {
         if text.get().len() > MAX_COMMAND_BYTES {
-            return Err(D::Error::custom(format_args!("a command may have {MAX_COMMAND_BYTES} bytes")));
+            return Err(format!("a command may have {MAX_COMMAND_BYTES} bytes").into());
         }
-        let mut members: Members<'_> = serde_json::from_str(text.get()).map_err(D::Error::custom)?;
-        let op: String = members.take("op").map_err(D::Error::custom)?;
-        let idempotency_key = members.take_optional("idempotencyKey").map_err(D::Error::custom)?;
-        let command = members.command(&op).map_err(D::Error::custom)?;
+        let mut members =
+            serde_json::from_str::<Members<'_>>(text.get()).map_err(|error| error.to_string())?;
+        let op: String = members.take("op")?;
+        let idempotency_key = members.take_optional("idempotencyKey")?;
+        let command = members.command(&op)?;
         Ok(Self { command, idempotency_key })
+    }
+}
+
+/// Why a JSON value is not a command.
+struct InvalidCommand {
+    code: ErrorCode,
+    message: String,
+}
+
+impl From<String> for InvalidCommand {
+    fn from(message: String) -> Self {
+        Self { code: ErrorCode::Malformed, message }
     }
 }
 
@@ -71,7 +141,7 @@ impl<'de> Deserialize<'de> for BatchCommand {
 struct Members<'a>(#[serde(borrow)] BTreeMap<Name<'a>, &'a RawValue>);
 
 /// The name of a member: a part of the text, unless that has escapes.
-#[derive(PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
 
@@ -86,9 +156,21 @@ impl Members<'_> {
     }
 
     /// What is left, as the body of the command's own route, which knows all its fields.
-    fn rest<T: DeserializeOwned>(&mut self) -> Result<T, String> {
-        let members = std::mem::take(&mut self.0).into_iter().map(|(Name(name), value)| (name, value));
-        T::deserialize(MapDeserializer::new(members)).map_err(|error| without_place(&error))
+    fn rest<T: DeserializeOwned>(&self) -> Result<T, InvalidCommand> {
+        let members = self.0.iter().map(|(Name(name), value)| (&**name, *value));
+        T::deserialize(MapDeserializer::new(members)).map_err(|error: serde_json::Error| InvalidCommand {
+            code: self.error_code::<T>(),
+            message: without_place(&error),
+        })
+    }
+
+    /// The code that the command's own route would return for the remaining members.
+    fn error_code<T: DeserializeOwned>(&self) -> ErrorCode {
+        let json = serde_json::to_vec(&self.0).unwrap_or_default();
+        match serde_json::from_slice::<T>(&json) {
+            Ok(_) => ErrorCode::Malformed,
+            Err(error) => json_error_code::<T>(&json, &error),
+        }
     }
 }
 
@@ -117,14 +199,14 @@ macro_rules! operations {
         )*
     ) => {
         impl Members<'_> {
-            fn command(&mut self, op: &str) -> Result<Command, String> {
+            fn command(&mut self, op: &str) -> Result<Command, InvalidCommand> {
                 let command = match op {
                     $($op => {
                         $(let $id: $id_type = self.take($member)?;)*
                         let $body: $body_type = self.rest()?;
                         $command
                     })*
-                    _ => return Err(format!("there is no op {op:?}")),
+                    _ => return Err(format!("there is no op {op:?}").into()),
                 };
                 Ok(command)
             }
@@ -341,6 +423,78 @@ impl From<&Outcome> for AnswerBody {
             Outcome::Trimmed(start) => Self::Other(json!({"oldestSeq": start.0})),
             Outcome::ModelVersion(version) => Self::Other(json!({"modelVersion": version})),
             Outcome::ApiKeyCreated(name) | Outcome::ApiKeyRevoked(name) => Self::Other(json!({"name": name})),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const VALID: &str = r#"{"op":"retire","storeId":"S1","itemId":"A"}"#;
+
+    fn batch(commands: &[&str]) -> String {
+        format!("{{\"commands\":[{}]}}", commands.join(","))
+    }
+
+    fn status(json: &str) -> u16 {
+        assert!(serde_json::from_str::<BatchBody>(json).is_err(), "{json} is valid");
+        BatchBody::error_code(json.as_bytes()).status()
+    }
+
+    #[test]
+    fn an_integer_out_of_range_in_a_command_is_422() {
+        for command in [
+            r#"{"op":"sale","storeId":"S1","itemId":"A","qty":0}"#,
+            r#"{"op":"sale","storeId":"S1","itemId":"A","qty":-1}"#,
+            r#"{"op":"sale","storeId":"S1","itemId":"A","qty":9007199254740992}"#,
+            r#"{"op":"adjust","storeId":"S1","itemId":"A","delta":9223372036854775808,"reason":"found"}"#,
+            "{\"op\":\"reserve\",\"lines\":[{\n\"storeId\":\"S1\",\"itemId\":\"A\",\n\"qty\": 0\n}]}",
+        ] {
+            assert_eq!(status(&batch(&[VALID, command, "{}"])), 422, "{command}");
+        }
+    }
+
+    #[test]
+    fn every_other_invalid_command_is_400() {
+        for command in [
+            "0",
+            r#"{"op":0}"#,
+            r#"{"op":"nothing","qty":0}"#,
+            r#"{"op":"sale","storeId":0,"itemId":"A","qty":0}"#,
+            r#"{"op":"sale","storeId":"S1","itemId":"A","qty":"0"}"#,
+            r#"{"op":"sale","storeId":"S1","itemId":"A","qty":1,"reason":0}"#,
+            r#"{"op":"payOrder","orderId":"O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5","paymentId":"p-1",
+                "outcome":"SUCCEEDED","amountMinor":9007199254740992,"currency":"EUR"}"#,
+        ] {
+            assert_eq!(status(&batch(&[VALID, command])), 400, "{command}");
+        }
+        for json in ["{}", r#"{"commands":0}"#, r#"{"commands":{}}"#, r#"{"commands":[],"typo":0}"#] {
+            assert_eq!(status(json), 400, "{json}");
+        }
+    }
+
+    #[test]
+    fn too_many_commands_are_413_unless_an_invalid_one_comes_first() {
+        let mut commands = vec![VALID; MAX_BATCH_COMMANDS];
+        assert!(serde_json::from_str::<BatchBody>(&batch(&commands)).is_ok());
+        commands.push(VALID);
+        assert_eq!(status(&batch(&commands)), 413);
+        commands[0] = "{}";
+        assert_eq!(status(&batch(&commands)), 400);
+    }
+
+    #[test]
+    fn input_that_quotes_an_error_message_is_400() {
+        for text in ["a quantity must be", "invalid value: integer", codec::TOO_MANY] {
+            for template in [
+                r#"{"TEXT":0}"#,
+                r#"{"commands":[{"op":"TEXT"}]}"#,
+                r#"{"commands":[{"op":"reserve","TEXT":0}]}"#,
+            ] {
+                let json = template.replace("TEXT", text);
+                assert_eq!(status(&json), 400, "{json}");
+            }
         }
     }
 }

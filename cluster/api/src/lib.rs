@@ -11,6 +11,7 @@ mod feed;
 #[cfg(test)]
 mod fuzz;
 mod hold_json;
+mod json_error;
 mod keys;
 #[cfg(feature = "openapi")]
 pub mod openapi;
@@ -42,6 +43,7 @@ pub use code::ErrorCode;
 pub use cursor::{Cursor, CursorError, Epoch};
 pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
 pub use hold_json::hold_json;
+pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
 pub use order::*;
 pub use post_url::{PostUrlError, check_post_url, check_post_url_in, read_post_url};

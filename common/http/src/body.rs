@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::body::{Body, Bytes};
 use axum::http::HeaderMap;
 use axum::http::header::CONTENT_TYPE;
-use holdfast_api::{ErrorCode, Problem};
+use holdfast_api::{ErrorCode, Problem, json_error_code};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
@@ -66,19 +66,26 @@ pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
 /// # Errors
 /// When it is not what was expected.
 pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Problem> {
+    json_object_with(headers, body, json_error_code::<T>)
+}
+
+/// Chooses the error code for a body that failed to decode.
+pub type Classifier = fn(&[u8], &serde_json::Error) -> ErrorCode;
+
+/// Like [`json_object`], for a type that classifies its own decoding errors.
+///
+/// # Errors
+/// When the body is not a valid `T`.
+pub fn json_object_with<T: DeserializeOwned>(
+    headers: &HeaderMap,
+    body: &[u8],
+    classify: Classifier,
+) -> Result<T, Problem> {
     must_be_json(headers)?;
     // The decoder would take an array for an object's fields in order.
     if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
         return Err(malformed("the body must be a JSON object"));
     }
-    serde_json::from_slice(body).map_err(|error| unreadable(&error))
-}
-
-/// A body of the wrong form, or one of the right form with a number that no quantity reaches.
-fn unreadable(error: &serde_json::Error) -> Problem {
-    let text = error.to_string();
-    let is_out_of_range = text.contains("a quantity must be") || text.contains("invalid value: integer");
-    let code =
-        if error.is_data() && is_out_of_range { ErrorCode::QuantityOutOfRange } else { ErrorCode::Malformed };
-    Problem::new(code, format!("the body cannot be read: {text}"))
+    serde_json::from_slice(body)
+        .map_err(|error| Problem::new(classify(body, &error), format!("the body cannot be read: {error}")))
 }

@@ -9,8 +9,8 @@ use axum::http::header::LOCATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
-use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
-use holdfast_http::body::{has_content_type, json_object, read_body};
+use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header, json_error_code};
+use holdfast_http::body::{Classifier, has_content_type, json_object_with, read_body};
 use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Delayed, MemoryPermit};
 use holdfast_model::{Actor, Command, Effect, Inventory, Key, Request as ModelRequest, fingerprint};
@@ -70,11 +70,16 @@ impl BufferedRequest {
     /// # Errors
     /// When it is of another content type, or not what was expected.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
+        self.json_with(json_error_code::<T>)
+    }
+
+    /// Like [`Self::json`], for a type that classifies its own decoding errors.
+    pub fn json_with<T: DeserializeOwned>(&self, classify: Classifier) -> Result<T, Problem> {
         if self.body.is_empty() {
             return serde_json::from_slice(b"{}")
                 .map_err(|error| malformed(format!("the body is missing: {error}")));
         }
-        json_object(&self.parts.headers, &self.body)
+        json_object_with(&self.parts.headers, &self.body, classify)
     }
 
     /// The moment after which the request must not be proposed or forwarded: the end of the node's request timeout, or of the

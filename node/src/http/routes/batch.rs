@@ -25,6 +25,9 @@ const MAX_BATCH_BYTES: usize = 64 << 20;
 /// can stand for twenty times as many in memory.
 const MAX_COMPACT_BYTES: usize = 16 << 20;
 
+/// The format byte of the compact encoding, and the longest variable-length `u64`.
+const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
+
 /// The longest key of a whole batch, in bytes.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
@@ -62,21 +65,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
 }
 
 fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<ModelRequest>, Problem> {
-    let commands = if is_octets {
-        let codec::AtMost(commands): WireBatch =
-            codec::decode_fast(&buffered.body).map_err(|error| unreadable(&error.to_string()))?;
-        for (place, one) in commands.iter().enumerate() {
-            check_post_url_in(&one.command)
-                .map_err(|error| malformed(format!("command {place}: {error}")))?;
-        }
-        commands
-    } else {
-        let body: BatchBody = buffered.json().map_err(|problem| match problem.code {
-            ErrorCode::Malformed if problem.detail.contains(codec::TOO_MANY) => unreadable(&problem.detail),
-            _ => problem,
-        })?;
-        body.commands
-    };
+    let commands = if is_octets { decode_compact(&buffered.body)? } else { decode_json(buffered)? };
     if let Some(place) = commands.iter().position(|one| !one.command.properties().batchable) {
         return Err(malformed(format!("command {place} does not belong in a batch")));
     }
@@ -90,13 +79,36 @@ fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<Mode
     Ok(requests)
 }
 
-/// A body that holds no batch, or one with too many commands.
-fn unreadable(error: &str) -> Problem {
-    if error.contains(codec::TOO_MANY) {
-        let detail = format!("a batch may have {MAX_BATCH_COMMANDS} commands");
-        return Problem::new(ErrorCode::TooLarge, detail);
+fn decode_json(buffered: &BufferedRequest) -> Result<Vec<BatchCommand>, Problem> {
+    match buffered.json_with::<BatchBody>(|body, _| BatchBody::error_code(body)) {
+        Ok(body) => Ok(body.commands),
+        Err(problem) if problem.code == ErrorCode::TooLarge => Err(too_many_commands()),
+        Err(problem) => Err(problem),
     }
-    malformed(format!("the body cannot be read: {error}"))
+}
+
+fn decode_compact(body: &[u8]) -> Result<Vec<BatchCommand>, Problem> {
+    let codec::AtMost(commands): WireBatch = codec::decode_fast(body).map_err(|error| {
+        if declared_commands(body).is_some_and(|count| count > MAX_BATCH_COMMANDS) {
+            too_many_commands()
+        } else {
+            malformed(format!("the body cannot be read: {error}"))
+        }
+    })?;
+    for (place, one) in commands.iter().enumerate() {
+        check_post_url_in(&one.command).map_err(|error| malformed(format!("command {place}: {error}")))?;
+    }
+    Ok(commands)
+}
+
+/// The number of commands that a compact batch declares. A list starts with its length, so exactly one prefix of the body
+/// decodes as a number.
+fn declared_commands(body: &[u8]) -> Option<usize> {
+    (1..=MAX_LENGTH_PREFIX_BYTES).find_map(|end| codec::decode::<usize>(body.get(..end)?).ok())
+}
+
+fn too_many_commands() -> Problem {
+    Problem::new(ErrorCode::TooLarge, format!("a batch may have {MAX_BATCH_COMMANDS} commands"))
 }
 
 /// The key of the whole batch: short enough to have a command's place added.
@@ -123,4 +135,28 @@ fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -
         outcome
     });
     json(200, &BatchResult { outcomes: outcomes.collect() })
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_model::Command;
+
+    use super::*;
+
+    fn compact(count: usize) -> Vec<u8> {
+        let command = BatchCommand { command: Command::Tick, idempotency_key: None };
+        codec::encode_fast(&vec![command; count])
+    }
+
+    #[test]
+    fn a_compact_batch_is_413_only_if_it_declares_too_many_commands() {
+        let status = |body: &[u8]| decode_compact(body).err().map(|problem| problem.status);
+        let full = compact(MAX_BATCH_COMMANDS);
+        assert_eq!(status(&full), None);
+        assert_eq!(status(&compact(MAX_BATCH_COMMANDS + 1)), Some(413));
+        assert_eq!(status(&codec::encode(&usize::MAX)), Some(413));
+        assert_eq!(status(&full[..full.len() - 1]), Some(400));
+        assert_eq!(status(codec::TOO_MANY.as_bytes()), Some(400));
+        assert_eq!(status(&[]), Some(400));
+    }
 }
