@@ -1,4 +1,4 @@
-//! One attempt of one request at one node, and what its answer means. It repeats nothing; the client does.
+//! Sends one request to one node and classifies the response. It never retries; the retry loop in `client` does.
 
 use std::time::Duration;
 
@@ -10,10 +10,10 @@ use reqwest::{Method, RequestBuilder, StatusCode};
 use crate::coalescer;
 use crate::transport::Transport;
 
-/// A wait that a node asks for is cut to this: a client is not to be put to sleep for hours.
+/// The cap on a node's `Retry-After`, so that a response cannot put a client to sleep for hours.
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(5);
 
-/// What a request sends.
+/// A request body.
 #[derive(Debug, Clone)]
 pub enum Payload {
     None,
@@ -21,66 +21,66 @@ pub enum Payload {
     Octets(Bytes),
 }
 
-/// A request, the same in each attempt: its id or key is made once.
+/// A request. It is identical in every attempt, because its ID or idempotency key is generated only once.
 #[derive(Debug)]
 pub struct Call<'a> {
     pub method: Method,
     pub path: &'a str,
     pub key: Option<&'a str>,
     pub payload: Payload,
-    /// Whether carrying it out twice has one effect and one answer.
+    /// Whether the request is idempotent: sending it twice has the same effect and response as sending it once.
     pub is_repeatable: bool,
 }
 
 impl<'a> Call<'a> {
-    /// A look at something.
+    /// A `GET` request.
     pub fn get(path: &'a str) -> Self {
         Self { method: Method::GET, path, key: None, payload: Payload::None, is_repeatable: true }
     }
 }
 
-/// What a node answered, as it came.
+/// A node's response, with its body unparsed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
     /// The HTTP status.
     pub status: u16,
-    /// JSON; a problem when the status is none of success.
+    /// The JSON body. It is a problem document unless the status is 2xx.
     pub body: Bytes,
-    /// It is the answer to a repeat: nothing changed now.
+    /// Whether this is the stored response to an earlier request, so that this request changed nothing.
     pub is_replayed: bool,
-    /// The last movement that the node had applied.
+    /// The sequence number of the last movement that the node had applied.
     pub applied_seq: Option<u64>,
-    /// What is left to the caller, where it may ask only so often.
+    /// The caller's remaining quota, if it is rate limited.
     pub rate_limit: Option<RateLimit>,
 }
 
-/// How often a caller may ask, as headers say it.
+/// The rate limit headers of a response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RateLimit {
-    /// `RateLimit-Policy`.
+    /// The `RateLimit-Policy` header, which states the limit.
     pub policy: HeaderValue,
-    /// `RateLimit`.
+    /// The `RateLimit` header, which states the remaining quota.
     pub left: HeaderValue,
 }
 
-/// What came of one attempt.
+/// The result of one attempt.
 #[derive(Debug)]
 pub enum Attempt {
-    /// Carried out.
+    /// The request succeeded.
     Done { answer: Answer, leader: Option<String> },
-    /// The cluster said no, for good.
+    /// The request was refused, and a retry would not help.
     Refused { problem: Box<Problem>, answer: Answer },
-    /// Not carried out: that node leads.
+    /// The request was not applied, and must be sent to the leader at this address.
     Redirect(String),
-    /// Not carried out, and may be later, after the wait that the node asked for.
+    /// The request was not applied and may be retried, after `wait` if the node requested a delay.
     NotAccepted { detail: String, problem: Option<Box<Problem>>, wait: Option<Duration> },
-    /// Sent, and no telling.
+    /// The request was sent and may or may not have been applied.
     Unknown(String),
-    /// An answer outside the contract.
+    /// The response violates the API contract, or the request could not be built.
     InvalidResponse(String),
 }
 
-/// What a node sent back.
+/// An HTTP response before it is classified.
 #[derive(Debug, Clone)]
 pub struct RawResponse {
     pub status: StatusCode,
@@ -88,18 +88,18 @@ pub struct RawResponse {
     pub body: Bytes,
 }
 
-/// Why nothing was sent back.
+/// Why no response was received.
 #[derive(Debug, Clone)]
 pub enum TransportError {
-    /// It was not sent.
+    /// The connection failed, so the request was not sent.
     NotSent(String),
-    /// It cannot be sent.
+    /// The request could not be built.
     InvalidRequest(String),
-    /// It was sent, and no telling.
+    /// The request may have reached the node.
     Unknown(String),
 }
 
-/// Sends a call to a node and reads what it answers within `timeout`.
+/// Sends a request to one node and classifies the response, which must arrive within `timeout`.
 pub async fn attempt(transport: &Transport, node: &str, call: &Call<'_>, timeout: Duration) -> Attempt {
     let sent = match send_coalesced(transport, node, call, timeout).await {
         Some(sent) => sent,
@@ -115,7 +115,7 @@ pub async fn attempt(transport: &Transport, node: &str, call: &Call<'_>, timeout
     }
 }
 
-/// Headers that say how a call is to be carried out.
+/// The redirect, timeout and idempotency key headers of a request.
 fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
     let mut headers = Vec::with_capacity(4);
     if call.method != Method::GET {
@@ -128,7 +128,8 @@ fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, Str
     headers
 }
 
-/// Sends a small change along with others; none when it is no such, or the client sends each alone.
+/// Sends a small JSON write through the coalescer. Returns `None` if the request must be sent directly: it is not eligible,
+/// coalescing is off, or the node does not support it.
 async fn send_coalesced(
     transport: &Transport,
     node: &str,
@@ -168,7 +169,7 @@ async fn send_direct(
     .await
 }
 
-/// Sends a request and reads its answer.
+/// Sends a request and reads the whole response.
 pub async fn send(request: RequestBuilder) -> Result<RawResponse, TransportError> {
     let mut response = request.send().await.map_err(|error| match error {
         error if error.is_connect() => TransportError::NotSent(cause(&error)),
@@ -196,12 +197,12 @@ fn classify_response(node: &str, reply: RawResponse, is_on_behalf: bool) -> Atte
         return Attempt::Done { answer, leader };
     }
     match serde_json::from_slice::<Problem>(&answer.body) {
-        // Who asks too often is to hear it, and to wait: nobody is to wait in its place.
+        // A proxy passes a rate limit error on to its caller. The caller must back off; the proxy must not wait on its behalf.
         Ok(problem) if is_on_behalf && problem.code == ErrorCode::RateLimited => {
             Attempt::Refused { problem: Box::new(problem), answer }
         }
         Ok(problem) => classify_problem(node, problem, answer, wait.map(Duration::from_secs)),
-        // Something between here and the node, or a node that broke: it may have passed the request on.
+        // This may come from a proxy or from a failing node, either of which may already have forwarded the request.
         Err(_) if status.is_server_error() => {
             Attempt::Unknown(format!("{node}: status {status} without problem details"))
         }
@@ -230,7 +231,8 @@ fn classify_problem(node: &str, problem: Problem, answer: Answer, asked_wait: Op
     if problem.code.may_have_effect() {
         Attempt::Unknown(detail)
     } else if problem.code.retryable() {
-        // A node that has no leader now, or stops, says nothing of the others: only one that is full is left alone.
+        // Only an overloaded node's `Retry-After` is honoured. If a node has no leader or is shutting down, another node may
+        // accept the request at once.
         let is_full = matches!(
             problem.code,
             ErrorCode::Overloaded
@@ -249,7 +251,7 @@ fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name).and_then(|value| value.to_str().ok())
 }
 
-/// The innermost reason: what the library puts around it says only that a request was sent.
+/// Describes the root cause of an error. The outer reqwest error says only that sending a request failed.
 pub(crate) fn cause(error: &reqwest::Error) -> String {
     let innermost =
         std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();

@@ -1,5 +1,5 @@
-//! Changes that are asked for at the same time travel together, each as the request that it would be alone. It repeats
-//! nothing, and knows nothing of what they say.
+//! Sends concurrent writes to a node in one HTTP request, for a client made by `with_coalescing`. Each write is embedded exactly
+//! as it would be sent alone. The coalescer never retries and does not interpret the writes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,17 +15,17 @@ use crate::attempt::{RawResponse, TransportError, send};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::transport::Transport;
 
-/// A change with a longer body goes alone, in bytes: it would hold up the others, and a node takes 4 KiB for each on average,
-/// headers included.
+/// A write with a larger body is sent directly. It would delay the others, and a node accepts an average of 4 KiB per embedded
+/// request, including headers.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
-/// Changes that wait until those before them are answered, each with its deadline.
+/// Queues writes, each with its deadline, while the previous coalesced request is in flight.
 #[derive(Debug, Default)]
 pub struct RequestCoalescer(CoalescingQueue<(WireCall, Instant), Result<RawResponse, TransportError>>);
 
 impl RequestCoalescer {
-    /// Sends a change to a node along with others, and waits for its own answer; none when that node takes no changes
-    /// together, so that it must go alone.
+    /// Queues a write for `node` and waits for its response. Returns `None` if the node does not support coalesced requests, in
+    /// which case the caller must send the write directly.
     pub async fn send(
         self: &Arc<Self>,
         transport: &Transport,
@@ -46,7 +46,7 @@ impl RequestCoalescer {
         }
     }
 
-    /// Carries what waits in a lane, until nothing does.
+    /// Sends the writes queued in a lane until it is empty.
     async fn drain(&self, transport: &Transport, lane: &Lane) {
         while let Some((waiting, callers)) = self.0.next(lane).await {
             let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().map(with_time_left).unzip();
@@ -57,7 +57,7 @@ impl RequestCoalescer {
                 .header(CONTENT_TYPE, OCTET_STREAM)
                 .body(body);
             match send(request.timeout(timeout)).await {
-                // A node of an older release: without an answer each goes alone.
+                // An older release lacks this route. Dropping the senders makes each caller send its write directly.
                 Ok(reply) if reply.status == StatusCode::NOT_FOUND => drop(callers),
                 Ok(reply) if reply.status == StatusCode::OK => {
                     let (answers, missing) = decoded_responses::<WireAnswer>(codec::decode(&reply.body));
@@ -65,7 +65,7 @@ impl RequestCoalescer {
                         Err(TransportError::Unknown(missing.clone()))
                     });
                 }
-                // What is wrong with all of them is wrong with each.
+                // An error for the whole request is returned to every caller.
                 whole => distribute(callers, [], || whole.clone()),
             }
         }

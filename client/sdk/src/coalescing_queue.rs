@@ -1,5 +1,5 @@
-//! What is asked for at the same time gathers in lanes: while some of it is on its way to a node, what comes meanwhile waits,
-//! and goes as one when the answer is there.
+//! The queue behind `coalescer` and `fast_path`. It has one lane per node and credential. While a lane's request is in flight,
+//! new items wait, and they are sent together when its response arrives.
 
 use std::collections::HashMap;
 use std::mem;
@@ -10,10 +10,10 @@ use parking_lot::Mutex;
 use reqwest::header::HeaderValue;
 use tokio::sync::oneshot;
 
-/// A node, and who asks it: one request is of one caller.
+/// A node's address and a credential. Items with different credentials cannot share a request.
 pub type Lane = (String, Option<HeaderValue>);
 
-/// Lanes of `T`, each of which is answered with an `A`.
+/// Queues items of type `T` by lane. Each item receives a response of type `A`.
 #[derive(Debug)]
 pub struct CoalescingQueue<T, A>(Mutex<HashMap<Lane, Vec<QueuedRequest<T, A>>>>);
 
@@ -30,7 +30,8 @@ impl<T, A> Default for CoalescingQueue<T, A> {
 }
 
 impl<T, A> CoalescingQueue<T, A> {
-    /// Queues something in a lane. True when nobody carries what waits there: whoever queued it must see to that.
+    /// Queues an item and returns the receiver for its response. The flag is true if no task is draining the lane, in which case
+    /// the caller must start one.
     pub fn queue(&self, lane: &Lane, what: T) -> (oneshot::Receiver<A>, bool) {
         let (answer, answered) = oneshot::channel();
         let mut lanes = self.0.lock();
@@ -39,8 +40,8 @@ impl<T, A> CoalescingQueue<T, A> {
         (answered, is_first)
     }
 
-    /// What goes next, and who waits for its answers, without those who have given up; none when the lane is empty, which
-    /// it ends. Who was answered just now has his turn first: what he asks next goes along.
+    /// Takes the next batch and its response senders, skipping callers that have given up. Removes the lane and returns `None` if
+    /// it is empty. It yields first, so that callers that just got a response can add their next item to this batch.
     pub async fn next(&self, lane: &Lane) -> Option<(Vec<T>, Vec<oneshot::Sender<A>>)> {
         tokio::task::yield_now().await;
         let mut lanes = self.0.lock();
@@ -56,7 +57,7 @@ impl<T, A> CoalescingQueue<T, A> {
     }
 }
 
-/// The answers that were read, and what to tell those for whom there is none.
+/// Returns the decoded responses, and the error message for any caller that is left without one.
 pub fn decoded_responses<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
     match read {
         Ok(answers) => (answers, "the coalesced response has no entry for this request".to_owned()),
@@ -64,7 +65,7 @@ pub fn decoded_responses<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String
     }
 }
 
-/// Gives each caller its own answer, and `missing` to those for whom there is none.
+/// Sends each caller its response, or `missing()` once the responses run out.
 pub fn distribute<A>(
     callers: Vec<oneshot::Sender<A>>,
     answers: impl IntoIterator<Item = A>,
@@ -72,7 +73,7 @@ pub fn distribute<A>(
 ) {
     let mut answers = answers.into_iter();
     for caller in callers {
-        // One that has given up needs none.
+        // The send fails only if the caller has given up.
         drop(caller.send(answers.next().unwrap_or_else(&missing)));
     }
 }

@@ -1,6 +1,6 @@
-//! The fast path of what is done to holds: commands that are asked for at the same time travel as one batch in the compact
-//! encoding, and no JSON is made or read of them. It is tried once; whatever does not come of it is asked for as any other change
-//! is, which repeats and waits as the caller was promised.
+//! The fast path for creating, confirming and releasing whole holds, used by a client made by `with_coalescing`. Concurrent
+//! commands are sent as one binary `/batch` request, which avoids JSON entirely. The fast path is tried once. Without a final
+//! result, the client falls back to the ordinary route, with its usual retries and backoff.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,28 +14,28 @@ use crate::attempt::{Attempt, Call, Payload, attempt};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::{Client, Error};
 
-/// A hold of more lines goes by itself: it would hold up the others.
+/// A hold with more lines takes the ordinary route, because it would delay the rest of the batch.
 pub const MAX_LINES: usize = 100;
 
-/// Commands that wait until those before them are answered.
+/// Queues commands, each with its deadline, while the previous batch is in flight.
 #[derive(Debug, Default)]
 pub struct FastPath(CoalescingQueue<(Command, Instant), FastPathResult>);
 
-/// What came of it.
+/// The result of sending one command on the fast path.
 #[derive(Debug, Clone)]
 pub enum FastPathResult {
-    /// The cluster decided.
+    /// The cluster applied or refused the command.
     Done(Reply),
-    /// Nothing was changed.
+    /// The command was not applied.
     NotDone,
-    /// Nothing was changed, and the node wants to be left alone for so long.
+    /// The command was not applied, and the node asked the client to back off for this long.
     Overloaded(Duration),
-    /// It was sent, and no telling.
+    /// The command was sent and may or may not have been applied.
     Unknown(String),
 }
 
 impl FastPath {
-    /// Sends a command that names its hold along with others, and waits for what comes of it.
+    /// Queues a command and waits for its result. The command must already have its hold ID.
     pub async fn send(
         self: &Arc<Self>,
         client: &Client,
@@ -54,7 +54,7 @@ impl FastPath {
         }
     }
 
-    /// Carries what waits in a lane, until nothing does.
+    /// Sends the commands queued in a lane until it is empty.
     async fn drain(&self, client: &Client, lane: &Lane) {
         while let Some((commands, callers)) = self.0.next(lane).await {
             // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
@@ -84,7 +84,7 @@ impl FastPath {
                 Attempt::NotAccepted { wait: Some(wait), .. } => {
                     distribute(callers, [], || FastPathResult::Overloaded(wait));
                 }
-                // What is refused of all may be the fault of one.
+                // One command may have caused the refusal of the whole batch, so each caller retries on the ordinary route.
                 Attempt::Redirect(_) | Attempt::NotAccepted { .. } | Attempt::Refused { .. } => {
                     distribute(callers, [], || FastPathResult::NotDone);
                 }
@@ -93,8 +93,8 @@ impl FastPath {
     }
 }
 
-/// What a reply says to who asked, as the hold's own route would; none if the caller must use that route: the refusal is
-/// retryable, or only the node can fill in its details.
+/// Converts a reply into the result that the ordinary route would give. Returns `None` if the caller must use that route, because
+/// the refusal is retryable or only the node can fill in its details.
 pub fn hold_result(reply: Reply) -> Option<Result<Hold, Error>> {
     match reply.result {
         Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),

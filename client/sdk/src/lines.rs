@@ -1,4 +1,4 @@
-//! A stream of JSON lines from one node: opened once, read line by line. It repeats nothing.
+//! Reads a newline-delimited JSON stream from one node, for `feed` and `snapshot`. It never reconnects; they do.
 
 use std::time::Duration;
 
@@ -12,33 +12,32 @@ use tokio::time::timeout;
 use crate::attempt::cause;
 use crate::transport::Transport;
 
-/// No line is longer, in bytes: a record has a few short texts.
+/// The maximum length of a line. It is generous, since a record holds only a few short strings.
 const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// A node gives a bookmark when it has nothing else for three seconds. One that is silent for so long is gone.
+/// A node sends a bookmark after three idle seconds, so a node that sends nothing for this long is considered dead.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// What came of opening a stream.
+/// The result of opening a stream.
 pub enum OpenResult {
-    /// It is open.
     Open(LineStream),
-    /// The node said no.
+    /// The node responded with a problem.
     Refused(Box<Problem>),
-    /// No stream, in words.
+    /// The request failed for the given reason.
     Failed(String),
 }
 
-/// A stream that is open.
+/// An open stream of JSON lines.
 pub struct LineStream {
     node: String,
     response: Response,
     buffer: BytesMut,
-    /// Of `buffer`, so much has no end of a line.
+    /// The length of the prefix of `buffer` that is known to contain no newline.
     searched: usize,
 }
 
 impl LineStream {
-    /// Asks `node` for a stream; it must begin within `patience`.
+    /// Requests a stream from `node`. The response must start within `time_limit`.
     pub async fn open(transport: &Transport, node: &str, path: &str, time_limit: Duration) -> OpenResult {
         let request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON).send();
         let response = match timeout(time_limit, request).await {
@@ -60,10 +59,10 @@ impl LineStream {
         }
     }
 
-    /// The next line; none at the end.
+    /// Parses the next line. Returns `None` at the end of the stream.
     ///
     /// # Errors
-    /// When the stream breaks off, falls silent, or has a line that is none; in words.
+    /// Fails if the stream is interrupted or idle for too long, or a line is invalid.
     pub async fn next<T: DeserializeOwned>(&mut self) -> Result<Option<T>, String> {
         loop {
             if let Some(found) = self.buffer[self.searched..].iter().position(|&byte| byte == b'\n') {
@@ -87,7 +86,7 @@ impl LineStream {
         }
     }
 
-    /// What went wrong, with the node that it went wrong at.
+    /// Prefixes an error message with the node's address.
     pub fn failed(&self, what: &str) -> String {
         format!("{}: {what}", self.node)
     }

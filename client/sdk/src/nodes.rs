@@ -1,12 +1,11 @@
-//! Which node is asked next: the leader while one is known, otherwise each in turn. The client calls it; nothing here
-//! sends anything.
+//! Chooses the node for the client's next request: the leader if one is known, otherwise round robin. It does no I/O.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use crate::Error;
 
-/// The nodes of a cluster, and what is known of who leads.
+/// A cluster's endpoints and its last known leader.
 #[derive(Debug)]
 pub struct Nodes {
     endpoints: Vec<String>,
@@ -15,10 +14,10 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// Nodes at `endpoints`, each `host:port`; `http://` or `https://` before it is accepted, and says nothing.
+    /// Parses `endpoints`, each `host:port`. An `http://` or `https://` prefix is accepted and ignored.
     ///
     /// # Errors
-    /// When there is none, or one is not an address.
+    /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn new(endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
         let endpoints =
             endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
@@ -28,12 +27,12 @@ impl Nodes {
         Ok(Self { endpoints, leader: Mutex::default(), turn: AtomicUsize::default() })
     }
 
-    /// All of them.
+    /// The configured endpoints.
     pub fn all(&self) -> &[String] {
         &self.endpoints
     }
 
-    /// The one to ask now.
+    /// The node to send the next request to.
     pub fn target(&self) -> String {
         let leader = self.leader.lock().unwrap_or_else(PoisonError::into_inner).clone();
         leader.unwrap_or_else(|| {
@@ -42,7 +41,7 @@ impl Nodes {
         })
     }
 
-    /// A node said that `leader` leads.
+    /// Records the leader that a node reported.
     pub fn set_leader(&self, leader: &str) {
         let mut known = self.leader.lock().unwrap_or_else(PoisonError::into_inner);
         if known.as_deref() != Some(leader) {
@@ -50,7 +49,7 @@ impl Nodes {
         }
     }
 
-    /// `node` did not take a request. What a node other than the known leader fails at says nothing about the leader.
+    /// Records that `node` did not accept a request. The leader is forgotten only if it is that node.
     pub fn failed(&self, node: &str) {
         let mut known = self.leader.lock().unwrap_or_else(PoisonError::into_inner);
         if known.as_deref() == Some(node) {
@@ -59,10 +58,10 @@ impl Nodes {
     }
 }
 
-/// The address in a text.
+/// Normalizes an endpoint to `host:port`.
 ///
 /// # Errors
-/// When it is not `host:port`.
+/// Fails if the host or the port is missing or invalid.
 pub fn address(text: &str) -> Result<String, Error> {
     let plain = text.trim();
     let plain = plain.strip_prefix("https://").or_else(|| plain.strip_prefix("http://")).unwrap_or(plain);

@@ -1,4 +1,4 @@
-//! How requests leave: the HTTP client, whether they go over TLS, and who they say is asking.
+//! Builds the HTTP requests for the rest of the SDK. It owns the connection pool, the TLS configuration and the credential.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,23 +12,23 @@ use reqwest::{Method, RequestBuilder};
 use crate::coalescer::RequestCoalescer;
 use crate::{Error, Options};
 
-/// What requests are sent with.
+/// A shared connection pool, with the headers that one client adds to its requests.
 #[derive(Debug, Clone)]
 pub struct Transport {
     pool: Arc<Pool>,
-    /// How the addresses of nodes begin.
+    /// `http` or `https`.
     scheme: &'static str,
-    /// Who asks.
+    /// The value of the `Authorization` header.
     credential: Option<HeaderValue>,
-    /// That is somebody else.
+    /// Whether the credential belongs to another caller, whose requests this client forwards.
     is_on_behalf: bool,
-    /// The span that requests are sent within.
+    /// The value of the `traceparent` header.
     traceparent: Option<HeaderValue>,
-    /// Small changes wait for each other here.
+    /// Set if small writes are coalesced.
     coalescer: Option<Arc<RequestCoalescer>>,
 }
 
-/// Connections, made anew when other authorities are to be trusted.
+/// The HTTP client and its connections. It is rebuilt when the trusted CA certificates change.
 #[derive(Debug)]
 struct Pool {
     trust: Trust,
@@ -62,10 +62,10 @@ fn client(config: &ClientConfig, connect_timeout: Duration) -> Result<reqwest::C
 }
 
 impl Transport {
-    /// What `options` say; nothing is sent yet.
+    /// Creates a transport without connecting.
     ///
     /// # Errors
-    /// When the authority or the key cannot be used.
+    /// Fails if the CA file or the API key cannot be used.
     pub fn new(options: &Options) -> Result<Self, Error> {
         let trust = Trust::open(options.ca.as_deref());
         let trust = trust.map_err(|error| Error::Invalid(format!("ca: {error}")))?;
@@ -80,7 +80,7 @@ impl Transport {
         Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None, coalescer: None })
     }
 
-    /// A request of `node`.
+    /// Starts a request to `node`, with the credential and the trace context.
     pub fn request(&self, method: Method, node: &str, path: &str) -> RequestBuilder {
         let request = self.pool.client().request(method, format!("{}://{node}{path}", self.scheme));
         let request = match &self.credential {
@@ -93,46 +93,46 @@ impl Transport {
         }
     }
 
-    /// The same, whose small changes travel together.
+    /// Returns a copy that coalesces small writes.
     pub fn with_coalescing(&self) -> Self {
         Self { coalescer: Some(Arc::default()), ..self.clone() }
     }
 
-    /// Where small changes wait for each other, if they do.
+    /// The coalescer, if coalescing is on.
     pub const fn coalescer(&self) -> Option<&Arc<RequestCoalescer>> {
         self.coalescer.as_ref()
     }
 
-    /// What requests say of who asks.
+    /// The value of the `Authorization` header.
     pub const fn credential(&self) -> Option<&HeaderValue> {
         self.credential.as_ref()
     }
 
-    /// The span that requests are sent within.
+    /// The value of the `traceparent` header.
     pub const fn traceparent(&self) -> Option<&HeaderValue> {
         self.traceparent.as_ref()
     }
 
-    /// The same, whose requests are sent within a span.
+    /// Returns a copy that sends the given trace context.
     pub fn within(&self, traceparent: Option<HeaderValue>) -> Self {
         Self { traceparent, ..self.clone() }
     }
 
-    /// The same, for somebody else: by what their own request had as `Authorization`, and not by the key of this client.
+    /// Returns a copy that sends another caller's `Authorization` header in place of this client's API key.
     pub fn on_behalf(&self, authorization: Option<&HeaderValue>) -> Self {
         Self { credential: authorization.cloned(), is_on_behalf: true, ..self.clone() }
     }
 
-    /// Whether somebody else asks.
+    /// Whether requests are forwarded for another caller.
     pub const fn is_on_behalf(&self) -> bool {
         self.is_on_behalf
     }
 }
 
-/// The value of a header that no log shows.
+/// Builds a header value that is marked sensitive, so that it is not logged.
 ///
 /// # Errors
-/// When it has what no header can have; the text is not in the error.
+/// Fails if the text is not a valid header value. The error omits the text, which is a secret.
 fn bearer(text: &str) -> Result<HeaderValue, Error> {
     let wrong = |_| Error::Invalid("an API key must be printable ASCII".to_owned());
     let mut value = HeaderValue::from_str(text).map_err(wrong)?;

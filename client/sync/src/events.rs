@@ -1,6 +1,7 @@
-//! Events of the stores: facts, each with an id of its own, so that the cluster applies it once however often it comes.
+//! Parses store events and applies them to the cluster, for the event and dead letter routes. An event is a fact with its own ID,
+//! so the cluster applies it once however often it is sent.
 //!
-//! What cannot be read or applied becomes a dead letter, whole, with the reason.
+//! An event that cannot be parsed or applied is stored verbatim as a dead letter, with the reason.
 
 #[cfg(test)]
 mod fuzz;
@@ -24,19 +25,19 @@ use crate::app::App;
 use crate::body::{EventResult, EventStatus};
 use crate::registry::Letter;
 
-/// The most events in one request: they go to the cluster in one batch.
+/// The maximum number of events in one request. They are sent to the cluster as a single batch.
 pub const MAX_EVENTS: usize = MAX_BATCH_COMMANDS;
 
-/// Why a body holds no events that could be looked at one by one.
+/// Why a request body cannot be split into events.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Unreadable {
-    /// It is not JSON, or not of the form of events.
+    /// The body is not JSON, or is not an event or a list of events.
     NotEvents(String),
-    /// There are more than are taken at once.
+    /// The body has this many events, which exceeds the limit.
     TooMany(usize),
 }
 
-/// An event as a store sends it.
+/// An event reported by a store: a sale, a receipt, a return or a count.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct StoreEvent {
@@ -55,14 +56,14 @@ pub struct StoreEvent {
     reference: Option<Reference>,
 }
 
-/// An event as far as it says which one it is.
+/// Only the ID of an event, so that it can be read even if the other fields are invalid.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Identified {
     event_id: String,
 }
 
-/// What a member of a body is.
+/// A key of the top-level JSON object.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "camelCase")]
 enum Member {
@@ -71,11 +72,11 @@ enum Member {
     Other,
 }
 
-/// The events in a body as they are written: one object, or many as a list or as the member `events` of an object. No tree is
-/// made of them, which could take a hundred times as much memory.
+/// Splits a body into raw events. The body is a single event, a list, or an object whose only member is the list `events`. The
+/// events are not parsed into a JSON tree, which could take a hundred times as much memory.
 ///
 /// # Errors
-/// When there are none to be seen.
+/// Fails if the body has none of these forms, or has too many events.
 pub fn read(body: &[u8]) -> Result<Vec<Box<RawValue>>, Unreadable> {
     let not_json = |error: serde_json::Error| Unreadable::NotEvents(format!("the body is not JSON: {error}"));
     let not_events = |reason: &str| Unreadable::NotEvents(reason.to_owned());
@@ -100,10 +101,10 @@ pub fn read(body: &[u8]) -> Result<Vec<Box<RawValue>>, Unreadable> {
     serde_json::from_str(list.get()).map_err(not_json)
 }
 
-/// Applies events, each by itself; one result for each, in order.
+/// Applies each event independently, and returns one result per event, in order.
 ///
 /// # Errors
-/// When the cluster could not be asked, or it is not known what came of it: all of them are to be sent again.
+/// Fails if the batch was not accepted or its outcome is unknown. The store must then send all the events again.
 pub async fn apply(
     app: &App,
     client: &Client,
@@ -131,27 +132,27 @@ pub async fn apply(
         .collect();
     let letters: Vec<Letter> =
         events.iter().zip(&outcomes).filter_map(|(event, outcome)| letter(store, event, outcome)).collect();
-    // Those that cannot be kept now are not done with: the store is to send them again.
+    // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
         store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
     let mut kept = kept.into_iter();
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }
 
-/// What came of an event: done, and its movement; or why not.
+/// The status and movement sequence number of an applied event, or the problem that prevented it.
 type Outcome = Result<(EventStatus, u64), Problem>;
 
-/// The letter of an event that will never be applied.
+/// Returns the dead letter for an event that failed permanently.
 fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter> {
     let problem = outcome.as_ref().err().filter(|problem| !problem.retryable)?;
     let reason = format!("{}: {}", problem.code.as_str(), problem.detail);
     Some(Letter::refused(store, event.get().as_bytes().to_vec(), &reason))
 }
 
-/// Applies an event that became a dead letter.
+/// Replays an event from a dead letter.
 ///
 /// # Errors
-/// When it still cannot be applied.
+/// Fails if the event still cannot be applied.
 pub async fn apply_again(
     app: &App,
     client: &Client,
@@ -169,10 +170,10 @@ pub async fn apply_again(
     Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id: None, problem: None })
 }
 
-/// Keeps a body in which no events can be read among the dead letters; returns the letter's id.
+/// Stores a whole unparsable body as a dead letter, and returns the letter's ID.
 ///
 /// # Errors
-/// When the dead letters do not take it now.
+/// Fails if the cluster cannot store the letter now.
 pub async fn bury_whole(
     app: &App,
     store: &StoreId,
@@ -183,7 +184,7 @@ pub async fn bury_whole(
     kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result")))
 }
 
-/// Keeps letters; for each, in order, its id, or why it is not kept.
+/// Stores dead letters in the cluster. Returns each letter's ID, or the reason it was not stored, in order.
 async fn store_dead_letters(
     app: &App,
     letters: &[Letter],
@@ -207,8 +208,8 @@ fn applied(reply: &Reply) -> Outcome {
     }
 }
 
-/// What an event is answered with. One that will never be applied is answered as that only once it is kept, as the next of
-/// `kept` tells.
+/// Builds an event's result. An event that failed permanently consumes the next item of `kept`, and is reported as dead-lettered
+/// only if its letter was stored.
 fn result(
     app: &App,
     event: &RawValue,
@@ -245,15 +246,15 @@ fn id_of(event: &RawValue) -> Option<String> {
     serde_json::from_str::<Identified>(object(event)?).ok().map(|event| event.event_id)
 }
 
-/// The text of an event that is an object; a list of its members would be read like one.
+/// Returns the event's text if it is a JSON object. Without this check, serde would also accept an array of field values.
 fn object(event: &RawValue) -> Option<&str> {
     Some(event.get()).filter(|text| text.starts_with('{'))
 }
 
-/// The command of an event.
+/// Converts an event into a command.
 ///
 /// # Errors
-/// What is wrong with it, in words.
+/// Returns a description of what is wrong with the event.
 fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let text = object(event).ok_or("an event must be a JSON object")?;
     let event: StoreEvent =

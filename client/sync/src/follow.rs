@@ -1,4 +1,5 @@
-//! Keeps the view: builds it when there is none, and moves it on by the feed.
+//! The task that maintains the view. It builds the view from a snapshot when needed, then applies the feed to it. `run` spawns
+//! it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,42 +18,41 @@ use crate::source::{self, FeedItem, SourceError};
 use crate::view::{FeedRecord, Generation, ViewError, Views};
 use crate::wakers::Wakers;
 
-/// Rows of a snapshot in one transaction.
+/// The maximum number of snapshot rows written in one transaction.
 const LOAD_ROWS: usize = 2000;
-/// The first wait after the cluster could not be asked; it doubles from time to time.
+/// The initial backoff after a failure to read from the cluster. It doubles with each failure that made no progress.
 const FIRST_BACKOFF: Duration = Duration::from_millis(50);
-/// No wait is longer.
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
-/// How long the cluster may take to say whether the view has everything; it is asked again at the next bookmark.
+/// The time limit for checking whether the view has caught up. The check is repeated at the next bookmark.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The one who keeps the view.
+/// The only writer of the view's rows and outboxes.
 pub struct Follower {
-    /// The cluster.
+    /// The client for the cluster.
     pub client: Client,
-    /// The view.
+    /// The current view.
     pub views: Views,
-    /// Who is told of new movements.
+    /// Notified of new movements.
     pub wakers: Wakers,
-    /// How far movements have been delivered.
+    /// Delivery progress, which determines the outbox entries that may be trimmed.
     pub delivered: Arc<Delivered>,
-    /// How far the view is behind.
+    /// The lag estimate.
     pub progress: Arc<Progress>,
-    /// What is counted.
+    /// The service's counters.
     pub counters: Arc<Counters>,
-    /// Most records in one transaction.
+    /// The maximum number of records in one transaction.
     pub batch: usize,
-    /// How much of each store's movements is kept.
+    /// How many movements are retained per store.
     pub outbox: Outbox,
 }
 
-/// Why a view is not moved on any more.
+/// Why the follower stopped applying the feed to a view.
 enum FollowError {
-    /// Another is to be built.
+    /// The view must be rebuilt from a snapshot.
     Rebuild(String),
-    /// The feed can be asked again.
+    /// The failure is transient, so the follower resubscribes after a backoff.
     Retry(String),
-    /// Nothing can be written.
+    /// The view cannot be written, which stops the service.
     Blocked(String),
 }
 
@@ -75,10 +75,10 @@ impl From<ViewError> for FollowError {
 }
 
 impl Follower {
-    /// Keeps the view until the service stops.
+    /// Maintains the view until shutdown.
     ///
     /// # Errors
-    /// When nothing can be written any more, in words.
+    /// Fails with the reason if the view can no longer be written.
     pub async fn run(self, mut stop: watch::Receiver<bool>) -> Result<(), String> {
         tokio::select! {
             reason = self.maintain() => Err(reason),
@@ -86,7 +86,7 @@ impl Follower {
         }
     }
 
-    /// Keeps the view; returns why it can't any more.
+    /// Follows the feed and rebuilds the view as needed. Returns only on a fatal error, with its reason.
     async fn maintain(&self) -> String {
         let mut rebuild = self.views.current().is_none().then(|| "there is no view".to_owned());
         let mut wait = FIRST_BACKOFF;
@@ -121,7 +121,7 @@ impl Follower {
         }
     }
 
-    /// Moves a view on, until something stands in the way.
+    /// Applies the feed to a view until an error occurs or the view is reported corrupt.
     async fn follow(&self, view: &Arc<Generation>) -> FollowError {
         let mark = view.mark();
         tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = mark.rows, "following the feed");
@@ -142,7 +142,7 @@ impl Follower {
         }
     }
 
-    /// Takes what has come of the feed.
+    /// Writes a chunk of feed items to the view, then returns the feed's error if the chunk contained one.
     async fn apply_chunk(
         &self,
         view: &Arc<Generation>,
@@ -168,8 +168,8 @@ impl Follower {
         end.map_or(Ok(()), |ended| Err(ended.into()))
     }
 
-    /// Finds out whether the view has everything. A bookmark alone does not say so: a node greets with one, and may be
-    /// behind the others.
+    /// Asks the cluster whether the view has caught up. A bookmark alone does not prove that, because a node opens every stream
+    /// with one and may itself be lagging.
     async fn check_caught_up(&self, view: &Generation) {
         let seq = view.seq();
         self.progress.feed_active();
@@ -193,7 +193,7 @@ impl Follower {
         Ok(())
     }
 
-    /// Builds a view from a snapshot and puts it into use.
+    /// Builds a new view from a snapshot and makes it the current one.
     async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
         let started = std::time::Instant::now();
@@ -231,7 +231,7 @@ async fn load(
     Ok(())
 }
 
-/// Writes beside the threads that serve.
+/// Runs a write on the blocking thread pool, so that it does not stall request handling.
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, ViewError> + Send + 'static,
 ) -> Result<T, ViewError> {

@@ -1,7 +1,7 @@
-//! The sync service: keeps a view of the stock by the cluster's feed, pushes each store's movements to it, and takes the
-//! events of the stores to the cluster.
+//! The sync service. It maintains a view of the stock from the cluster's feed, pushes each store's movements to that store, and
+//! forwards store events to the cluster.
 //!
-//! It decides nothing about stock, and holds nothing that exists nowhere else: its view can be deleted at any time.
+//! The service makes no decisions about stock and holds only derived data, so its view can be deleted at any time.
 
 mod app;
 mod body;

@@ -1,11 +1,11 @@
-//! The process `holdfast-sync`.
+//! The entry point of `holdfast-sync`.
 
 use std::process::ExitCode;
 
 use holdfast_process::run_process;
 use holdfast_sync::{Config, run};
 
-/// What comes and goes over HTTP is made of many small pieces.
+/// HTTP handling makes many small allocations, which mimalloc serves quickly.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

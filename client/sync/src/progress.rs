@@ -1,7 +1,8 @@
-//! How far the view is behind the cluster, in milliseconds.
+//! Estimates how far the view lags behind the cluster. The follower updates the estimate; responses, metrics and readiness use
+//! it.
 //!
-//! What is known of it is an upper bound: the age of the last record in the view by the wall clocks of two machines, or
-//! the time since the view was known to have everything, whichever is less.
+//! The estimate is an upper bound. It is the smaller of the age of the view's last record, which compares the wall clocks of two
+//! machines, and the time since the view was last known to be caught up.
 
 use std::time::{Duration, Instant};
 
@@ -9,39 +10,39 @@ use parking_lot::Mutex;
 
 use crate::clock;
 
-/// A view whose last record was younger than this when it was taken in has everything that had happened till then.
+/// The view counts as caught up if its last record was at most this old when it was applied.
 const CURRENT_MS: u64 = 1000;
-/// A stream is silent when nothing has come for so long: a node says something every 3 seconds.
+/// The feed counts as stalled after this long without data. A healthy node sends something every 3 seconds.
 const FEED_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What is known of the lag.
+/// The lag estimate.
 #[derive(Debug)]
 pub struct Progress(Mutex<LagState>);
 
 #[derive(Debug)]
 struct LagState {
-    /// When the stream said something last; none while there is no stream.
+    /// When the feed last delivered something, or `None` while it is disconnected.
     heard: Option<Instant>,
-    /// When the view was known to have everything.
+    /// When the view was last known to be caught up.
     current: Option<Instant>,
-    /// How old the last record was when it was taken in, while the view has everything.
+    /// The age of the last record when it was applied. It is `None` unless the view is caught up.
     delay_ms: Option<u64>,
-    /// When the last record in the view was made.
+    /// The timestamp of the last record in the view.
     at_ms: i64,
 }
 
 impl Progress {
-    /// Nothing is known but the last record of the view.
+    /// Starts an estimate from the timestamp of the view's last record.
     pub const fn new(at_ms: i64) -> Self {
         Self(Mutex::new(LagState { heard: None, current: None, delay_ms: None, at_ms }))
     }
 
-    /// Another view is in use, whose last record was made then.
+    /// Resets the estimate for a new view, whose last record has the timestamp `at_ms`.
     pub fn restart(&self, at_ms: i64) {
         *self.0.lock() = LagState { heard: None, current: None, delay_ms: None, at_ms };
     }
 
-    /// Records were taken into the view.
+    /// Notes that records were applied, the last of which has the timestamp `at_ms`.
     pub fn records_applied(&self, at_ms: i64) {
         let age_ms = age_ms(at_ms);
         let (mut known, now) = (self.0.lock(), Instant::now());
@@ -53,23 +54,23 @@ impl Progress {
         }
     }
 
-    /// The stream said something.
+    /// Notes that the feed is alive.
     pub fn feed_active(&self) {
         let mut known = self.0.lock();
         known.heard = Some(Instant::now());
     }
 
-    /// The cluster said that there is nothing beyond what is in the view.
+    /// Notes that the cluster confirmed it has no records beyond the view.
     pub fn caught_up(&self) {
         let (mut known, now) = (self.0.lock(), Instant::now());
         (known.heard, known.current, known.delay_ms) = (Some(now), Some(now), Some(0));
     }
 
-    /// The stream has ended.
+    /// Notes that the feed has disconnected.
     pub fn feed_lost(&self) {
         let mut known = self.0.lock();
         if known.delay_ms.take().is_some() {
-            // It had everything until it was last heard of.
+            // The view was caught up until the feed was last active.
             known.current = known.heard;
         }
         known.heard = None;

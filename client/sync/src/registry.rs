@@ -1,5 +1,5 @@
-//! What the cluster keeps for this service, so that all of its own data can be thrown away: subscriptions with their
-//! secrets, and dead letters.
+//! Accesses the subscriptions, their secrets and the dead letters, for the routes and the webhook workers. They are stored in the
+//! cluster so that all local data is disposable.
 
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
@@ -18,58 +18,58 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::push::{Message, Secret};
 
-/// The longest reason of a letter, in bytes.
+/// The maximum length of a dead letter's reason.
 const MAX_REASON_BYTES: usize = 256;
-/// Letters that are kept in one go have about so many bytes.
+/// The approximate size limit for one batch of dead letters.
 const MAX_BATCH_BYTES: usize = 2 << 20;
 
-/// Where a store's messages go.
+/// A webhook subscription to one store's movements.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Subscription {
-    /// Its id.
+    /// The subscription ID.
     pub id: SubscriptionId,
-    /// The store.
+    /// The store whose movements are delivered.
     pub store: StoreId,
-    /// Where messages are posted.
+    /// The URL that messages are posted to.
     pub url: String,
-    /// The live secrets, the newest first.
+    /// The active signing secrets, newest first.
     pub secrets: Vec<Secret>,
-    /// What it is for.
+    /// A free-text description.
     pub description: Option<String>,
 }
 
-/// Something that could not be passed on, kept whole for a person to decide.
+/// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letter {
-    /// Its id, made of what it says, so that the same letter is kept once.
+    /// Derived by hashing the event or the message ID, so that storing the same letter twice is idempotent.
     pub id: DeadLetterId,
-    /// The store.
+    /// The store that the message was for, or that sent the event.
     pub store: StoreId,
-    /// Which way it was going.
+    /// Whether it was going to the store or coming from it.
     pub direction: Direction,
-    /// Why it did not get there.
+    /// Why it failed.
     pub reason: Reason,
-    /// What it says.
+    /// The payload.
     pub body: Vec<u8>,
 }
 
-/// A message that was not delivered, as its letter keeps it.
+/// The payload of the dead letter for an undelivered webhook message.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Undelivered {
-    /// Whose message it was.
+    /// The subscription that the message was for.
     pub subscription_id: SubscriptionId,
-    /// The message's id.
+    /// The message ID.
     pub message_id: String,
-    /// What it says.
+    /// The message body.
     pub body: String,
 }
 
 impl Letter {
-    /// A message that its receiver did not take.
+    /// Creates the dead letter for a message whose delivery attempts are exhausted.
     ///
     /// # Panics
-    /// Never: a message is text.
+    /// Never in practice: serializing strings and an ID cannot fail.
     pub fn undelivered(subscription: &Subscription, message: &Message, attempts: u32, error: &str) -> Self {
         let kept = Undelivered {
             subscription_id: subscription.id,
@@ -85,16 +85,16 @@ impl Letter {
         }
     }
 
-    /// An event that cannot be applied, or a body in which no events can be read.
+    /// Creates the dead letter for an event that cannot be applied, or for a body that cannot be parsed.
     pub fn refused(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
         let id = letter_id(&[store.as_str().as_bytes(), &body]);
         Self { id, store: store.clone(), direction: Direction::FromStore, reason: reason(why), body }
     }
 
-    /// A letter that was tried again in vain, to be kept for another reason.
+    /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
     ///
     /// # Errors
-    /// When it makes no sense.
+    /// Fails if the letter's ID, store ID or body is invalid.
     pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
         let direction =
             if letter.direction == "FROM_STORE" { Direction::FromStore } else { Direction::ToStore };
@@ -118,7 +118,7 @@ impl Letter {
     }
 }
 
-/// How many of `letters` go into one batch: at least one.
+/// Returns how many of `letters` fit in one batch, which is at least one.
 fn batch_len(letters: &[Letter]) -> usize {
     let mut size = 0;
     let fits = letters.iter().take(MAX_BATCH_COMMANDS).take_while(|letter| {
@@ -132,7 +132,7 @@ fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
     DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
 }
 
-/// A reason as the cluster takes it: no longer than it may be, and on one line.
+/// Turns any text into a valid reason, by replacing control characters and truncating it.
 fn reason(text: &str) -> Reason {
     let mut plain: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let end = (0..=plain.len().min(MAX_REASON_BYTES)).rev().find(|&end| plain.is_char_boundary(end));
@@ -140,44 +140,45 @@ fn reason(text: &str) -> Reason {
     Reason::new(plain).unwrap_or_else(|_| Reason::new("no reason was given").expect("it is one"))
 }
 
-/// The cluster's lists. Cheap to clone: a handle.
+/// A handle to the cluster's subscriptions and dead letters. It is cheap to clone.
 #[derive(Clone)]
 pub struct Registry(Client);
 
-/// The calls. Each may be repeated: what it makes has an id of its own.
+/// Every method is safe to retry, because whatever it creates has its own ID.
 ///
 /// # Errors
-/// Each call fails as [`Error`] says.
+/// Every request returns an [`Error`] on failure.
 impl Registry {
-    /// The lists of a cluster.
+    /// Creates a registry that uses `client`.
     pub const fn new(client: Client) -> Self {
         Self(client)
     }
 
-    /// All subscriptions, or a store's.
+    /// Lists the subscriptions with their secrets, optionally of one store.
     pub async fn subscriptions(&self, store: Option<&StoreId>) -> Result<Vec<Subscription>, Error> {
         let found = self.0.subscriptions(store, true);
         found.map(|one| subscription(one?)).try_collect().await
     }
 
-    /// Makes a subscription, or changes its secret.
+    /// Creates a subscription, or rotates its secret.
     pub async fn subscribe(&self, body: NewSubscription) -> Result<(), Error> {
         self.0.add_subscription(body).await.map(drop)
     }
 
-    /// Ends a subscription.
+    /// Removes a subscription.
     pub async fn unsubscribe(&self, id: SubscriptionId) -> Result<(), Error> {
         self.0.remove_subscription(id).await.map(drop)
     }
 
-    /// Keeps letters; one that is there already stays as it is. For each, in order, why it is not kept when it is not: then
-    /// there is no room now, or it is too large.
+    /// Stores dead letters, and returns one result per letter, in order. A letter that already exists counts as stored. A letter
+    /// is refused if the cluster's dead letters are full or it is too large.
     pub async fn keep(&self, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
         let mut kept = Vec::with_capacity(letters.len());
         let mut rest = letters;
         while !rest.is_empty() {
             let (some, after) = rest.split_at(batch_len(rest));
-            // As a batch, since a refusal for lack of room is then an answer, and not tried again until the time is over.
+            // In a batch, a refusal for lack of space comes back as a reply. On the single route the SDK would retry it until the
+            // call timed out.
             for reply in self.0.batch(some.iter().map(Letter::request).collect()).await? {
                 kept.push(match reply.result {
                     Ok(_) | Err(Refusal::DeadLetterExists { .. }) => Ok(()),
@@ -189,7 +190,7 @@ impl Registry {
         Ok(kept)
     }
 
-    /// Letters after a place, at most `limit`, and where the next page starts.
+    /// Returns up to `limit` dead letters after the position `after`, and the position of the next page.
     pub async fn letters(
         &self,
         store: Option<&StoreId>,
@@ -199,17 +200,17 @@ impl Registry {
         self.0.dead_letter_page(store, after, limit).await
     }
 
-    /// Letters that somebody has marked to be tried again.
+    /// Streams the dead letters that are marked to be retried.
     pub fn requeued(&self) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
         self.0.dead_letters(Some(letter_status_name(LetterStatus::Requeued)))
     }
 
-    /// A letter.
+    /// Returns a dead letter.
     pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetter, Error> {
         self.0.get_dead_letter(id).await
     }
 
-    /// Removes a letter.
+    /// Removes a dead letter.
     pub async fn remove_letter(&self, id: DeadLetterId) -> Result<(), Error> {
         self.0.remove_dead_letter(id).await.map(drop)
     }

@@ -1,4 +1,4 @@
-//! Tries the dead letters again that somebody has marked for it in the cluster, as the dashboard does.
+//! The task that replays dead letters that have been requeued in the cluster, for example from the dashboard. `run` spawns it.
 
 use futures_util::StreamExt;
 use holdfast_api::{DeadLetter, ErrorCode};
@@ -8,12 +8,12 @@ use crate::app::App;
 use crate::registry::Letter;
 use crate::routes::try_again;
 
-/// Does so until the service stops. What is cut off then stays marked.
+/// Polls for requeued letters and replays them until shutdown. A letter whose replay is interrupted stays requeued.
 pub async fn run(app: App, mut stop: watch::Receiver<bool>) {
     let trying = async {
         loop {
             let mut marked = app.registry.requeued();
-            // A list that breaks off is asked for anew.
+            // If the listing fails, the next poll starts it again.
             while let Some(Ok(letter)) = marked.next().await {
                 try_marked(&app, &letter).await;
             }
@@ -33,15 +33,15 @@ async fn try_marked(app: &App, letter: &DeadLetter) {
         return;
     };
     match problem.code {
-        // Somebody else was faster.
+        // The letter was replayed or removed concurrently.
         ErrorCode::UnknownDeadLetter => {}
-        // The cluster could not say yes or no: the letter stays marked.
+        // The failure is transient, so the letter stays requeued.
         code if code.retryable() && code != ErrorCode::DeliveryFailed => {}
         code => {
             tracing::warn!(letter = id, error = problem.detail, "a requeued dead letter failed again");
             let reason = format!("{}: {}", code.as_str(), problem.detail);
             if let Ok(letter) = Letter::failed_again(letter, &reason) {
-                // One that is not kept stays marked, too.
+                // If this write fails, the letter stays requeued too.
                 let _ = app.registry.keep(&[letter]).await;
             }
         }

@@ -1,4 +1,4 @@
-//! The service's life: start, serve, and stop when asked, or when its view cannot be written any more.
+//! Starts the service's tasks, and shuts them down on a signal or when the view can no longer be written. `main` calls it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -23,14 +23,14 @@ use crate::sinks::{self, Standing};
 use crate::view::Views;
 use crate::wakers::Wakers;
 
-/// A connection whose reader takes nothing is closed after as many times the limit that cuts off a stream: a reader that
-/// comes back in between still finds out why its stream ended.
+/// A stalled connection is closed after this multiple of the stall timeout that ends its stream. A client that resumes reading in
+/// between can still learn why the stream ended.
 const CLOSE_AFTER_STALLS: u32 = 3;
 
-/// How long the collector of traces may take for the last ones.
+/// How long shutdown waits for the last spans to reach the trace collector.
 const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Runs the service until it is asked to stop or cannot go on.
+/// Runs the service until it is asked to stop or hits a fatal error.
 pub async fn run(config: Config) -> Outcome {
     let listener = match listen(config.http) {
         Ok(listener) => listener,
@@ -56,7 +56,7 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.stall * CLOSE_AFTER_STALLS,
     };
     let serving = tokio::spawn(serve(listener, tls, router(&app), limits, async move {
-        // The sender is dropped at the end of the process at the latest.
+        // An error means that the sender was dropped, which is also a reason to stop.
         let _ = ended.wait_for(|stop| *stop).await;
     }));
     let following = tokio::spawn(follower(&app).run(stopped.clone()));
@@ -67,7 +67,7 @@ pub async fn run(config: Config) -> Outcome {
         stopped.clone(),
     ));
     for (to, standing) in app.config.sinks.iter().zip(&app.sinks) {
-        // What is cut off at the end is published again by the next process.
+        // Sinks are not drained at shutdown. The next process republishes whatever was in flight.
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
@@ -90,7 +90,7 @@ pub async fn run(config: Config) -> Outcome {
     }
 }
 
-/// Waits until somebody asks this process to stop, or the view cannot be kept; says why in the latter case.
+/// Waits for a shutdown signal, or for the follower to fail. Returns the reason in the latter case.
 async fn wait_for_shutdown(
     mut shutdown: ShutdownSignal,
     following: tokio::task::JoinHandle<Result<(), String>>,
@@ -162,7 +162,7 @@ fn workers(app: &App) -> push::Shared {
     }
 }
 
-/// Hands the view to the disk, so that the next start has less to do again.
+/// Flushes the view to disk, so that the next start has less of the feed to replay.
 async fn close(app: &App) {
     let Some(view) = app.views.current() else { return };
     match tokio::task::spawn_blocking(move || view.flush()).await {

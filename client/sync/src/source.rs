@@ -1,4 +1,4 @@
-//! Where the view comes from: the cluster's feed and its snapshot, through the sdk.
+//! Adapts the SDK's feed and snapshot streams to the view's types, for the follower.
 
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{Cursor, Epoch, Record, Row as ClusterRow, time};
@@ -7,21 +7,21 @@ use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 
 use crate::view::{FeedRecord, Row};
 
-/// What the feed says.
+/// An item of the feed.
 #[derive(Debug)]
 pub enum FeedItem {
-    /// Something happened.
+    /// A record to apply.
     Record(FeedRecord),
-    /// The stream is at this sequence, and lives.
+    /// A heartbeat: the stream is alive and has reached this sequence number.
     Bookmark(u64),
 }
 
-/// Why the feed does not go on.
+/// Why reading the feed or a snapshot failed.
 #[derive(Debug)]
 pub enum SourceError {
-    /// It cannot go on from there: a snapshot is needed.
+    /// The feed cannot resume from the view's cursor, so a new snapshot is needed.
     Rebuild(String),
-    /// It may go on later.
+    /// The failure is transient.
     Retry(String),
 }
 
@@ -45,19 +45,19 @@ impl From<Error> for SourceError {
 /// A row of a snapshot.
 pub type SnapshotRow = (StoreId, ItemId, Row);
 
-/// A consistent view of the stock.
+/// A consistent snapshot of all stock rows.
 pub struct Snapshot<S> {
-    /// The history that it is of.
+    /// The epoch that `seq` belongs to.
     pub epoch: Epoch,
-    /// The last record in it.
+    /// The sequence number of the last record that the snapshot includes.
     pub seq: u64,
-    /// When it was taken, as milliseconds of UTC.
+    /// When the snapshot was taken, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// Its rows; they end with an error when they are not whole.
+    /// The stream of rows. It ends with an error if the snapshot is truncated.
     pub rows: S,
 }
 
-/// What the feed says after a sequence.
+/// Streams the unfiltered feed after the sequence number `after`.
 pub fn follow(
     client: &Client,
     epoch: &Epoch,
@@ -70,19 +70,19 @@ pub fn follow(
     })
 }
 
-/// Whether nothing has happened after a sequence, as far as the cluster has acknowledged anything by now.
+/// Whether the cluster has acknowledged no record after `seq`.
 ///
 /// # Errors
-/// When the cluster cannot be asked.
+/// Fails if the cluster cannot be queried.
 pub async fn is_caught_up(client: &Client, seq: u64) -> Result<bool, SourceError> {
     let next = client.movements(seq, None, None).next().await;
     Ok(next.transpose()?.is_none())
 }
 
-/// The stock of all stores.
+/// Opens a snapshot of all stores.
 ///
 /// # Errors
-/// When the cluster cannot be asked.
+/// Fails if no node serves a snapshot, or its timestamp is invalid.
 pub async fn snapshot(
     client: &Client,
 ) -> Result<Snapshot<impl Stream<Item = Result<SnapshotRow, SourceError>> + Unpin + use<>>, SourceError> {
@@ -99,7 +99,7 @@ fn feed_record(record: Record) -> Result<FeedRecord, SourceError> {
             at_ms: parse_time_ms(&movement.at)?,
             movement: Some(Box::new(movement)),
         }),
-        // An order is told of by the movements that it makes.
+        // Stores learn of an order through its movements, so an order event only advances the sequence number.
         Record::Order(event) => {
             Ok(FeedRecord { seq: event.seq, at_ms: parse_time_ms(&event.at)?, movement: None })
         }

@@ -1,4 +1,4 @@
-//! Wakes those who wait for a store's movements, and nobody else.
+//! Per-store notifications. The follower uses them to wake only the webhook workers and streams whose store has new movements.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -7,24 +7,24 @@ use holdfast_sdk::model::StoreId;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-/// Who waits for what. Cheap to clone: a handle.
+/// One watch channel for each store that has listeners. Clones share the channels.
 #[derive(Clone, Default)]
 pub struct Wakers(Arc<Mutex<HashMap<StoreId, watch::Sender<u64>>>>);
 
 impl Wakers {
-    /// Tells whenever the store has a new movement.
+    /// Returns a receiver that is notified whenever the store has a new movement.
     pub fn listen(&self, store: &StoreId) -> watch::Receiver<u64> {
         let mut stores = self.0.lock();
         if stores.len() == stores.capacity() {
             stores.retain(|_, waiting| waiting.receiver_count() > 0);
-            // Room for as many again, so that they are looked at seldom enough.
+            // Reserve as much capacity again, so that the cost of this sweep is amortized.
             let left = stores.len();
             stores.reserve(left);
         }
         stores.entry(store.clone()).or_insert_with(|| watch::Sender::new(0)).subscribe()
     }
 
-    /// Wakes those who wait for these stores. A store for which nobody waits any more is forgotten.
+    /// Notifies the listeners of these stores, and removes the channels that have no listeners left.
     pub fn wake(&self, news: &[(StoreId, u64)]) {
         let mut stores = self.0.lock();
         for (store, last) in news {

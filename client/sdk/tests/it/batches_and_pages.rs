@@ -1,4 +1,4 @@
-//! Batches in both encodings, and pages as streams.
+//! Tests batches in both encodings, and paginated streams.
 
 use crate::support::{Act, Node, client, impatient, row};
 use futures_util::TryStreamExt;

@@ -1,5 +1,5 @@
-//! What is done to whole holds by a client that gathers: one batch for all who ask at the same time, and the ordinary way for whom
-//! that brings nothing.
+//! Tests the fast path of a coalescing client: concurrent writes to whole holds share one batch, and a write without a final
+//! result falls back to the ordinary route.
 
 use std::time::{Duration, Instant};
 
@@ -32,7 +32,7 @@ fn replies(results: impl IntoIterator<Item = Result<Outcome, Refusal>>) -> Act {
     Act::Answer(200, Vec::new(), codec::encode(&results.into_iter().map(reply).collect::<Vec<_>>()))
 }
 
-/// A node that takes changes one by one only.
+/// The response of a node that does not support coalesced requests.
 fn no_calls() -> Act {
     Act::Answer(404, Vec::new(), Vec::new())
 }

@@ -1,4 +1,4 @@
-//! The feed through nodes that come and go, and snapshots that are whole or not.
+//! Tests feed failover between nodes, and the detection of truncated snapshots.
 
 use crate::support::{Act, Node, client, impatient, nobody, row};
 use futures_util::{StreamExt, TryStreamExt};
@@ -24,12 +24,12 @@ fn problem(code: ErrorCode) -> String {
     format!("{}\n", json!({"error": Problem::new(code, "told to")}))
 }
 
-/// A stream of these lines, which then ends.
+/// A response that streams these lines and then ends.
 fn lines(lines: impl IntoIterator<Item = String>) -> Act {
     Act::Answer(200, Vec::new(), lines.into_iter().collect::<String>().into_bytes())
 }
 
-/// The records that come first, by their sequences.
+/// The sequence numbers of the first `count` records.
 async fn seqs(client: &Client, after: &str, filter: &FeedFilter, count: usize) -> Vec<u64> {
     let feed = client.subscribe(Some(after.parse().unwrap()), filter);
     let records = feed.try_filter_map(|event| async move {
@@ -41,7 +41,7 @@ async fn seqs(client: &Client, after: &str, filter: &FeedFilter, count: usize) -
     records.take(count).try_collect().await.unwrap()
 }
 
-/// What a feed ends with.
+/// The error that ends a feed.
 async fn end(client: &Client, after: &str) -> FeedError {
     let mut feed = client.subscribe(Some(after.parse().unwrap()), &FeedFilter::default());
     let error = loop {
@@ -64,7 +64,7 @@ async fn a_stream_that_ends_is_taken_up_at_another_node_from_its_cursor() {
         String::new(),
         "{".to_owned(),
     ] {
-        // Both begin alike, since either may be asked first.
+        // Both nodes start with the same records, since the client may pick either first.
         let first = || lines([bookmark(4), record(5), record(6), last.clone()]);
         let then = || lines([bookmark(6), record(7)]);
         let (one, two) = (Node::start([first(), then()]).await, Node::start([then()]).await);
@@ -74,7 +74,7 @@ async fn a_stream_that_ends_is_taken_up_at_another_node_from_its_cursor() {
         let paths: Vec<String> = one.seen().into_iter().map(|seen| seen.path).collect();
         assert_eq!(paths, ["/feed?after=4", "/feed?after=0197f1d2.6"], "{last:?}");
         assert_eq!(one.seen()[0].header("accept"), Some("application/x-ndjson"));
-        // Whichever has its turn first, the other must serve before the end.
+        // Whichever node goes first, the client needs the other one to reach the end.
         let nodes = client(&[&two.address, &three.address]);
         assert_eq!(seqs(&nodes, "0197f1d2.4", &FeedFilter::default(), 3).await, [5, 6, 7]);
         assert!(!two.seen().is_empty() && !three.seen().is_empty());
@@ -138,7 +138,7 @@ async fn a_cursor_that_cannot_be_gone_on_from_ends_it_with_what_to_do() {
     let node = Node::start([Act::problem(ErrorCode::Malformed)]).await;
     let error = end(&client(&[&node.address]), "9").await;
     assert!(matches!(error, FeedError::Client(Error::Refused(_))), "{error:?}");
-    // While it runs, too.
+    // The error may also arrive in the middle of a stream.
     let node = Node::start([lines([bookmark(1), record(2), problem(ErrorCode::CursorCompacted)])]).await;
     let error = end(&client(&[&node.address]), "1").await;
     assert!(matches!(error, FeedError::Compacted { .. }), "{error:?}");

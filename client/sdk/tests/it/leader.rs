@@ -1,4 +1,4 @@
-//! Who is asked: redirects, what answers say of the leader, dead and silent nodes.
+//! Tests how the client finds the leader: redirects, the leader header, and dead or unresponsive nodes.
 
 use crate::support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
 use holdfast_sdk::Error;
@@ -78,8 +78,8 @@ async fn nodes_that_name_each_other_are_not_asked_without_end() {
     let client = holdfast_sdk::Client::new([&one.address, &two.address], impatient()).unwrap();
     let error = client.hold(hold()).await.unwrap_err();
     assert!(matches!(error, Error::Unavailable { .. }), "{error}");
-    // Four attempts between two waits, and waits of 10 ms on average at first, doubling: far below what 600 ms of
-    // unbraked redirects on loopback would be.
+    // The client makes four attempts per backoff, and the backoff starts at up to 10 ms and doubles. That is far fewer requests
+    // than 600 ms of unthrottled redirects on loopback would make.
     let asked = one.seen().len() + two.seen().len();
     assert!((8..200).contains(&asked), "{asked}");
 }

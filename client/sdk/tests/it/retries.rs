@@ -1,4 +1,4 @@
-//! What is repeated, what is not, and under which id or key.
+//! Tests which requests are retried, and that retries reuse their ID or idempotency key.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! Events of the stores that are not what they should be: each is a command or has a reason, at a known cost.
+//! Fuzzes the parsing of store events. Every event must yield a command or an error message, within a memory bound.
 
 use holdfast_fuzz::{anything, cases, damaged, edits, within};
 use proptest::prelude::*;
@@ -7,7 +7,7 @@ use proptest::sample::select;
 use super::{MAX_EVENTS, Unreadable, command, read};
 use holdfast_sdk::model::StoreId;
 
-/// Memory for each byte of a body.
+/// The memory allowed per byte of the body.
 const FACTOR: u64 = 8;
 
 const BODIES: &[&str] = &[

@@ -1,29 +1,30 @@
-//! When a receiver is asked again: one circuit for each subscription, so that a dead store delays no other.
+//! A circuit breaker with exponential backoff. Each worker has its own, so that a dead store delays no other.
 
 use std::time::Duration;
 
 use crate::config::Webhooks;
 
-/// The circuit of one receiver.
+/// The circuit breaker of one receiver.
 #[derive(Debug, Default)]
 pub struct Circuit {
     failures: u32,
 }
 
 impl Circuit {
-    /// How often it has failed in a row: the circuit is closed at 0. While it is open the receiver is left alone until the
-    /// wait is over; then one message tries it.
+    /// The number of consecutive failures. The circuit is closed at 0. While it is open, the worker waits out the backoff and
+    /// then probes the receiver with one message.
     pub const fn failures(&self) -> u32 {
         self.failures
     }
 
-    /// It took a message.
+    /// Closes the circuit after a successful delivery.
     pub const fn succeeded(&mut self) {
         self.failures = 0;
     }
 
-    /// It did not take a message: how long it is left alone. The wait doubles up to the longest one; half of it is random,
-    /// so that receivers which failed together are not asked together. `asked` is what the receiver asked for.
+    /// Counts a failure and returns the delay before the next attempt. The delay doubles each time, and half of it is jitter, so
+    /// that receivers that failed together are not retried together. `asked` is the receiver's `Retry-After`, which may lengthen
+    /// the delay. The result never exceeds the maximum backoff.
     pub fn failed(&mut self, settings: &Webhooks, asked: Option<Duration>) -> Duration {
         let doublings = self.failures.min(31);
         self.failures = self.failures.saturating_add(1);

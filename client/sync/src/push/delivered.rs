@@ -1,4 +1,5 @@
-//! How far each subscription is: what the outbox still needs to keep, and what people are shown.
+//! Tracks the delivery status of each subscription in memory. Workers update it, the follower uses it to trim the outboxes, and
+//! the routes and metrics report it.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +8,19 @@ use parking_lot::Mutex;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// How a subscription stands.
+/// The delivery status of a subscription.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Standing {
-    /// The last sequence that the receiver has; none while it is to get a reset.
+    /// The last sequence number delivered to the receiver. Null while it awaits a reset.
     pub delivered_seq: Option<u64>,
-    /// Attempts that failed since the last message that was taken.
+    /// The number of failed attempts since the last successful delivery.
     pub failures: u32,
-    /// What the last attempt that failed met with.
+    /// The error of the last failed attempt.
     pub last_error: Option<String>,
 }
 
-/// How all of them stand.
+/// The delivery status of all subscriptions.
 #[derive(Debug, Default)]
 pub struct Delivered {
     inner: Mutex<Inner>,
@@ -27,24 +28,24 @@ pub struct Delivered {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// Whether the list of subscriptions has been seen: before that, everything may be needed.
+    /// Whether the list of subscriptions has been loaded. Until then, any outbox entry may still be needed.
     is_known: bool,
     stores: BTreeMap<StoreId, BTreeMap<SubscriptionId, Standing>>,
 }
 
 impl Delivered {
-    /// From now on what is not noted here does not exist.
+    /// Declares that every existing subscription has been registered, which allows delivered entries to be trimmed.
     pub fn mark_loaded(&self) {
         self.inner.lock().is_known = true;
     }
 
-    /// Changes how a subscription stands.
+    /// Updates a subscription's status, registering the subscription if it is new.
     pub fn note(&self, store: &StoreId, subscription: SubscriptionId, change: impl FnOnce(&mut Standing)) {
         let mut inner = self.inner.lock();
         change(inner.stores.entry(store.clone()).or_default().entry(subscription).or_default());
     }
 
-    /// Forgets a subscription.
+    /// Removes a subscription's status.
     pub fn forget(&self, store: &StoreId, subscription: SubscriptionId) {
         let mut inner = self.inner.lock();
         if let Some(of_store) = inner.stores.get_mut(store) {
@@ -55,14 +56,14 @@ impl Delivered {
         }
     }
 
-    /// How a subscription stands.
+    /// Returns a subscription's status, or the default if it is unknown.
     pub fn standing(&self, store: &StoreId, subscription: SubscriptionId) -> Standing {
         let inner = self.inner.lock();
         inner.stores.get(store).and_then(|of_store| of_store.get(&subscription)).cloned().unwrap_or_default()
     }
 
-    /// Up to which sequence a store's movements have been delivered to all who are to get them. One that is to get a reset
-    /// needs none.
+    /// The sequence number up to which every subscription of the store has received its movements. A subscription that awaits a
+    /// reset needs no movements and is ignored.
     pub fn upto(&self, store: &StoreId) -> u64 {
         let inner = self.inner.lock();
         if !inner.is_known {
@@ -72,19 +73,19 @@ impl Delivered {
         of_store.filter_map(|standing| standing.delivered_seq).min().unwrap_or(u64::MAX)
     }
 
-    /// How the subscriptions of each store stand.
+    /// The statuses of all subscriptions, grouped by store.
     pub fn standings(&self) -> BTreeMap<StoreId, Vec<Standing>> {
         let inner = self.inner.lock();
         let of_store = |of_store: &BTreeMap<_, Standing>| of_store.values().cloned().collect();
         inner.stores.iter().map(|(store, standings)| (store.clone(), of_store(standings))).collect()
     }
 
-    /// How many subscriptions there are.
+    /// The number of subscriptions.
     pub fn count(&self) -> u64 {
         self.inner.lock().stores.values().map(BTreeMap::len).sum::<usize>() as u64
     }
 
-    /// How many receivers do not take messages.
+    /// The number of subscriptions whose last attempt failed.
     pub fn failing(&self) -> u64 {
         let inner = self.inner.lock();
         inner.stores.values().flat_map(BTreeMap::values).filter(|standing| standing.failures > 0).count()

@@ -1,4 +1,4 @@
-//! What a receiver is sent: movements of its store in order, or the balances of all of its rows.
+//! Builds the workers' webhook messages. A message holds either a store's next movements, in order, or one part of a reset.
 
 use axum::http::HeaderValue;
 use holdfast_api::Epoch;
@@ -10,22 +10,23 @@ use crate::body::{ResetBody, cursor};
 use crate::clock;
 use crate::view::{Entry, Page, ResetReason};
 
-/// A message, the same in each attempt.
+/// A webhook message. Its ID and body are identical in every attempt.
 #[derive(Debug)]
 pub struct Message {
-    /// Its id: a repeat after a crash has the same one when it says the same.
+    /// The `webhook-id`. It is derived from the range that the message covers, so a redelivery of that range after a crash has
+    /// the same ID.
     pub id: String,
-    /// JSON.
+    /// The JSON body.
     pub body: String,
-    /// What the receiver has once it took this.
+    /// The sequence number that the receiver has reached once it accepts this message.
     pub upto: u64,
-    /// How many movements are in it.
+    /// The number of movements in the message.
     pub movements: u64,
-    /// The span that it is delivered within.
+    /// The trace context to send with the message.
     pub traceparent: Option<HeaderValue>,
 }
 
-/// The envelope that Standard Webhooks asks for.
+/// The payload envelope of the Standard Webhooks specification.
 #[derive(Serialize)]
 struct Envelope<T> {
     #[serde(rename = "type")]
@@ -43,13 +44,13 @@ struct Movements<'a> {
     movements: Vec<&'a RawValue>,
 }
 
-/// Whom a message is for.
+/// The subscription that a message is for.
 pub struct Recipient<'a> {
-    /// The subscription.
+    /// The subscription ID.
     pub subscription: SubscriptionId,
-    /// Its store.
+    /// The subscription's store.
     pub store: &'a StoreId,
-    /// The history that the sequences count.
+    /// The epoch that the message's sequence numbers belong to.
     pub epoch: &'a Epoch,
 }
 
@@ -59,10 +60,10 @@ impl Recipient<'_> {
     }
 }
 
-/// The movements after `after`, of which there is at least one.
+/// Builds a message from the entries that follow `after`. There must be at least one.
 ///
 /// # Errors
-/// When one is not JSON.
+/// Fails if an entry is not valid JSON.
 pub fn movements(to: &Recipient<'_>, after: u64, entries: &[Entry]) -> serde_json::Result<Message> {
     let upto = entries.last().map_or(after, |entry| entry.seq);
     let data = Movements {
@@ -76,10 +77,10 @@ pub fn movements(to: &Recipient<'_>, after: u64, entries: &[Entry]) -> serde_jso
     Ok(Message { id, body, upto, movements, traceparent: None })
 }
 
-/// A part of a reset: some of the balances as they stood at or after `seq`.
+/// Builds one part of a reset, from a page of balances read at or after `seq`.
 ///
 /// # Errors
-/// When it cannot be written as JSON.
+/// Fails if the body cannot be serialized.
 pub fn reset(
     to: &Recipient<'_>,
     seq: u64,

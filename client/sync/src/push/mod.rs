@@ -1,4 +1,4 @@
-//! Push to the stores: a worker for each subscription that the cluster knows.
+//! Delivers movements to stores by webhook. `run` keeps one worker task for each subscription in the cluster.
 
 mod circuit;
 mod delivered;
@@ -30,33 +30,33 @@ use crate::wakers::Wakers;
 use circuit::Circuit;
 use worker::Worker;
 
-/// What workers share.
+/// The state that all workers share.
 pub struct Shared {
-    /// The view.
+    /// The current view.
     pub views: Views,
-    /// Tells of new movements.
+    /// Notifies workers of new movements.
     pub wakers: Wakers,
-    /// How far each subscription is.
+    /// The delivery status of each subscription.
     pub delivered: Arc<Delivered>,
     /// Subscriptions and dead letters.
     pub registry: Registry,
-    /// Sends messages.
+    /// Sends webhook requests.
     pub sender: Sender,
-    /// Makes traces of orders.
+    /// Creates the spans of order traces.
     pub tracer: Tracer,
-    /// How messages are delivered.
+    /// Webhook delivery settings.
     pub settings: Webhooks,
-    /// What is counted.
+    /// The service's counters.
     pub counters: Arc<Counters>,
 }
 
-/// A worker that runs, and what it was started for.
+/// A worker's task, and the version of the subscription that it was started with.
 struct RunningWorker {
     subscription: Subscription,
     task: JoinHandle<()>,
 }
 
-/// Keeps a worker for each subscription until the service stops; then waits until the messages under way have ended.
+/// Polls the subscriptions and keeps one worker for each. At shutdown, waits for the deliveries in flight.
 pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, stop: watch::Receiver<bool>) {
     let mut running: BTreeMap<SubscriptionId, RunningWorker> = BTreeMap::new();
     let mut was_reached = true;
@@ -82,12 +82,12 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
         }
     }
     for (_, worker) in running {
-        // One that panicked has nothing under way.
+        // A worker that panicked has nothing in flight, so its error is ignored.
         let _ = worker.task.await;
     }
 }
 
-/// Ends the workers of subscriptions that are gone or were changed, and starts those that are missing.
+/// Stops the workers of removed or changed subscriptions, and starts the missing ones.
 fn reconcile(
     shared: &Arc<Shared>,
     running: &mut BTreeMap<SubscriptionId, RunningWorker>,
@@ -114,7 +114,8 @@ fn reconcile(
     });
     for (id, subscription) in wanted {
         running.entry(id).or_insert_with(|| {
-            // The worker notes it too, but until then the follower may cut what the receiver lacks.
+            // Register the position before the worker starts. Otherwise the follower could trim entries that the receiver still
+            // needs.
             let delivered_seq = shared.views.current().and_then(|view| view.position(id).ok()??.seq());
             shared.delivered.note(&subscription.store, id, |standing| standing.delivered_seq = delivered_seq);
             let worker = Worker {

@@ -1,4 +1,4 @@
-//! One attempt to give a message to a receiver. It repeats nothing; the worker does.
+//! Signs a webhook message and makes one attempt to deliver it. It never retries; the worker does.
 
 use std::time::Duration;
 
@@ -11,34 +11,35 @@ use super::signature::{Secret, signatures};
 use crate::clock;
 use crate::config::Webhooks;
 
-/// So much of an answer is read, in bytes: what it says does not matter, but that it comes to its end does.
+/// The maximum amount of a response body that is read. The content is ignored, but a truncated response is a failure.
 const MAX_RESPONSE_BYTES: usize = 64 << 10;
-/// How long a connection to a receiver may take.
+/// The time limit for connecting to a receiver.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Sends messages. Cheap to clone: a handle.
+/// The HTTP client for webhooks. Clones share its connections.
 #[derive(Debug, Clone)]
 pub struct Sender(reqwest::Client);
 
-/// Why a receiver did not take a message.
+/// Why a delivery attempt failed.
 #[derive(Debug)]
 pub struct DeliveryFailure {
-    /// What happened.
+    /// A description of the failure.
     pub detail: String,
-    /// How long it asked to be left alone.
+    /// The receiver's `Retry-After`, if it sent one.
     pub wait: Option<Duration>,
 }
 
 impl Sender {
-    /// A sender as the settings want it.
+    /// Creates a sender with the configured timeout and CA certificates.
     ///
     /// # Errors
-    /// When the file of authorities cannot be used, or the HTTP client cannot be made, in words.
+    /// Fails if the CA file cannot be used or the HTTP client cannot be created.
     pub fn new(Webhooks { timeout, ca, .. }: &Webhooks) -> Result<Self, String> {
         let trusted = trusting_strangers(ca.as_deref()).map_err(|error| format!("webhook_ca: {error}"))?;
         reqwest::Client::builder()
             .use_preconfigured_tls(trusted)
-            // A receiver that moved is to be subscribed anew: the signature was meant for the address that was given.
+            // Redirects are not followed, because the signed message was meant for the subscribed URL. A receiver that moves must
+            // subscribe again.
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy()
             .tcp_nodelay(true)
@@ -49,10 +50,10 @@ impl Sender {
             .map_err(|error| format!("cannot create the HTTP client: {error}"))
     }
 
-    /// Sends a message. It was taken when the answer is 2xx and comes whole.
+    /// Sends a message. It counts as delivered if the response is 2xx and is not truncated.
     ///
     /// # Errors
-    /// When it was not taken, as far as can be told: it may have been.
+    /// Fails if the delivery was not confirmed. The receiver may have processed the message anyway.
     pub async fn send(
         &self,
         url: &str,

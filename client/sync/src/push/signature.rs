@@ -1,4 +1,5 @@
-//! Signatures as Standard Webhooks 1.0 has them: `v1,` and the base64 of HMAC-SHA256 over `id.timestamp.body`.
+//! Webhook secrets and signatures, as specified by Standard Webhooks 1.0. A signature is `v1,` followed by the base64 of an
+//! HMAC-SHA256 over `id.timestamp.body`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -10,37 +11,37 @@ use hmac::{Hmac, Mac};
 use sha2::Sha256;
 use uuid::Uuid;
 
-/// What a secret's text starts with.
+/// The prefix of a secret's text form.
 const PREFIX: &str = "whsec_";
-/// The least and most bytes of a secret, as the specification asks.
+/// The length of a secret that the specification allows.
 const BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
-/// Reads what the cluster has accepted, which is less strict about the last bits than the encoding is.
+/// A base64 decoder that allows non-zero trailing bits, because the cluster accepts such secrets.
 const LENIENT: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true),
 );
 
-/// A secret that a store and this service share. It is never shown by `Debug`.
+/// A signing secret shared by a store and this service. `Debug` does not print it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(Vec<u8>);
 
 impl Secret {
-    /// A new one: 244 random bits.
+    /// Generates a secret with 244 random bits.
     pub fn random() -> Self {
         Self([Uuid::new_v4().into_bytes(), Uuid::new_v4().into_bytes()].concat())
     }
 
-    /// One that the cluster keeps.
+    /// Decodes a secret that is stored in the cluster.
     ///
     /// # Errors
-    /// When it is none, in words that do not tell it.
+    /// Fails if the text is not a valid secret. The error omits the text.
     pub fn from_stored(text: &str) -> Result<Self, String> {
         let bytes = text.strip_prefix(PREFIX).and_then(|rest| LENIENT.decode(rest).ok());
         bytes.map(Self).ok_or_else(|| "cannot decode a webhook secret stored in the cluster".to_owned())
     }
 
-    /// Its text, prefix and all.
+    /// The text form, including the prefix.
     pub fn text(&self) -> String {
         format!("{PREFIX}{}", STANDARD.encode(&self.0))
     }
@@ -76,7 +77,8 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// The header of signatures: one for each live secret, so that a receiver may know either.
+/// Builds the `webhook-signature` header. It has one signature per active secret, so that a receiver can verify with either
+/// secret during a rotation.
 pub fn signatures(secrets: &[Secret], id: &str, timestamp: u64, body: &[u8]) -> String {
     let signed: Vec<String> = secrets.iter().map(|secret| secret.sign(id, timestamp, body)).collect();
     signed.join(" ")

@@ -1,4 +1,4 @@
-//! The deliveries of movements in the traces of the orders that caused them.
+//! Creates the spans that add a worker's webhook delivery to the traces of the orders behind its movements.
 
 use std::collections::BTreeSet;
 
@@ -8,14 +8,14 @@ use serde::Deserialize;
 
 use crate::view::Entry;
 
-/// What counts of a movement here.
+/// The only field of a movement that tracing needs.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Caused {
     order_id: Option<OrderId>,
 }
 
-/// A span for each order that movements are of; none when no traces are made.
+/// Starts one span for each order that the movements belong to. Returns no spans if tracing is off.
 pub fn spans(tracer: &Tracer, movements: &[Entry]) -> Vec<Span> {
     if !tracer.is_on() {
         return Vec::new();

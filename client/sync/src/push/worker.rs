@@ -1,6 +1,6 @@
-//! Serves one subscription: one message at a time, in the store's order, again and again until the receiver has it.
+//! The task that delivers one subscription's messages: one at a time, in order, with retries.
 //!
-//! A message that cannot be delivered becomes a dead letter; after that the receiver gets a reset before anything newer.
+//! A message whose attempts are exhausted becomes a dead letter. The receiver then gets a reset before any newer movement.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,34 +16,34 @@ use super::traces::spans;
 use crate::registry::{Letter, Subscription};
 use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
 
-/// Rows in a part of a reset.
+/// The number of rows in one part of a reset.
 const RESET_ROWS: usize = 500;
-/// A message holds about so many bytes of movements, so that it fits among the dead letters.
+/// The approximate limit on the movements in one message, so that the message fits in a dead letter.
 const MAX_MESSAGE_BYTES: usize = 48 << 10;
-/// How long a view that could not be read is left alone.
+/// The delay before retrying after an error from the view.
 const VIEW_WAIT: Duration = Duration::from_millis(500);
 
-/// The one who serves a subscription.
+/// Delivers the messages of one subscription.
 pub struct Worker {
     pub(super) subscription: Subscription,
     pub(super) shared: Arc<Shared>,
     pub(super) circuit: Circuit,
-    /// How long the receiver is still to be left alone after a message was given up.
+    /// The backoff still to be waited out after the last attempt at an abandoned message.
     pub(super) pause: Option<Duration>,
     /// Becomes true when the service stops.
     pub(super) stop: watch::Receiver<bool>,
 }
 
-/// Why a message is not being delivered any more.
+/// Why the worker stopped trying to deliver a message.
 enum DeliveryAborted {
-    /// It lies among the dead letters, or its attempts are over.
+    /// Its attempts are exhausted. A message with movements has been stored as a dead letter.
     GivenUp,
-    /// The service stops, or another view is in use.
+    /// The service is shutting down, or the view has been replaced.
     Cancelled,
 }
 
 impl Worker {
-    /// Serves until the service stops.
+    /// Delivers messages until shutdown.
     pub async fn run(mut self) {
         let (store, mut views) = (self.subscription.store.clone(), self.shared.views.changes());
         let mut news = self.shared.wakers.listen(&store);
@@ -73,7 +73,7 @@ impl Worker {
         }
     }
 
-    /// Waits for something, or for the end of the service.
+    /// Waits for `what`, or until shutdown.
     async fn wait_for<T>(&self, what: impl Future<Output = T>) {
         let mut stop = self.stop.clone();
         tokio::select! {
@@ -82,7 +82,7 @@ impl Worker {
         }
     }
 
-    /// Delivers what comes next; false when there is nothing.
+    /// Delivers the next message or reset, or waits out a pending backoff. Returns false if there is nothing to do.
     pub(super) async fn step(&mut self, view: &Arc<Generation>) -> Result<bool, ViewError> {
         if let Some(pause) = self.pause.take() {
             self.wait_for(tokio::time::sleep(pause)).await;
@@ -112,14 +112,14 @@ impl Worker {
         Recipient { subscription: self.subscription.id, store: &self.subscription.store, epoch }
     }
 
-    /// Delivers movements; the spans last as long as that does.
+    /// Delivers a message with movements and updates the position. The spans end when the delivery does.
     async fn movements(
         &mut self,
         view: &Generation,
         mut message: Message,
         mut spans: Vec<Span>,
     ) -> Result<(), ViewError> {
-        // A message about several orders is in no trace for its receiver.
+        // A request carries only one trace context, so it is omitted if the message covers several orders.
         message.traceparent = if let [span] = &spans[..] { span.traceparent() } else { None };
         match self.deliver(view, &message, true).await {
             Ok(()) => {
@@ -134,8 +134,8 @@ impl Worker {
         }
     }
 
-    /// Sends the balances of all rows, part by part. Each part is as new as can be; what is newer than the first one comes
-    /// again as movements, whose versions tell that.
+    /// Sends the balances of all the store's rows, in parts. Each part is read just before it is sent, so it may be newer than
+    /// the first. Those changes are delivered again as movements, and their versions let the receiver skip them.
     async fn reset(&mut self, view: &Arc<Generation>, reason: ResetReason) -> Result<(), ViewError> {
         self.note_seq(None);
         let mark = view.mark();
@@ -145,7 +145,7 @@ impl Worker {
             let message = reset(&self.address(&mark.epoch), mark.seq, reason, part, &page);
             let message = message.map_err(|error| ViewError::Damaged(error.to_string()))?;
             if self.deliver(view, &message, false).await.is_err() {
-                // It starts anew, with newer balances.
+                // The next step restarts the reset with newer balances.
                 return Ok(());
             }
             let Some(next) = page.next else { break };
@@ -156,7 +156,7 @@ impl Worker {
         }
         holdfast_metrics::one(&self.shared.counters.resets);
         view.set_position(self.subscription.id, Position::At(mark.seq))?;
-        // A crash that took this back would cost the store its movements: it would get another reset instead.
+        // Flush the position. If a crash lost it, the store would get another reset in place of the movements that follow.
         self.flush(view).await?;
         self.note_seq(Some(mark.seq));
         Ok(())
@@ -179,8 +179,8 @@ impl Worker {
         self.shared.delivered.note(store, *id, |standing| standing.delivered_seq = seq);
     }
 
-    /// Sends a message until the receiver takes it or its attempts are over. One that must not get lost is given up only
-    /// once it lies among the dead letters.
+    /// Retries a message until it is delivered or its attempts are exhausted. With `must_not_get_lost`, retries continue until
+    /// the message has been stored as a dead letter.
     async fn deliver(
         &mut self,
         view: &Generation,
@@ -229,7 +229,7 @@ impl Worker {
         });
     }
 
-    /// Puts a message among the dead letters; false when they do not take it now.
+    /// Stores a message as a dead letter. Returns false if the cluster cannot store it now.
     async fn store_dead_letter(&self, message: &Message, error: &str, attempts: u32) -> bool {
         let letter = Letter::undelivered(&self.subscription, message, attempts, error);
         let kept = self.shared.registry.keep(std::slice::from_ref(&letter)).await;

@@ -1,7 +1,8 @@
-//! Kafka: each record goes to the partition of its key.
+//! The Kafka sink. Each record goes to the partition that its key hashes to.
 //!
-//! Each message says up to where everything was safe, in all partitions, when it was sent. So the newest of the partitions'
-//! last messages is the cursor, and after a start no more comes again than was under way.
+//! Each message has a header with the cursor up to which all partitions had acknowledged every record when it was sent. The sink
+//! resumes from that header in the newest of the partitions' last messages, so a restart republishes only the batch that was in
+//! flight.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,20 +20,20 @@ use rskafka::record::Record;
 use super::{Message, Sink, Target, root_cause};
 use crate::clock;
 
-/// Up to here everything was safe when the message was sent.
+/// The header with the cursor up to which every record was acknowledged when the message was sent.
 const AFTER: &str = "holdfast-after";
-/// Right after the message's record.
+/// The header with the cursor right after the message's own record.
 const CURSOR: &str = "holdfast-cursor";
-/// The client tries by itself for as long.
+/// How long the Kafka client retries internally.
 const RETRY_DEADLINE: Duration = Duration::from_secs(10);
-/// Most messages that are sent as one piece. A broker refuses a piece of more than 1 MB, unless it was told otherwise.
+/// The maximum number of records in one produce request. By default, a broker rejects a batch of more than 1 MB.
 const MAX_PRODUCE_RECORDS: usize = super::BATCH / 2;
-/// The last message of a partition is read with up to so many bytes of those before it.
+/// The size limit for fetching a partition's last message, which may arrive with earlier ones.
 const MAX_FETCH_BYTES: i32 = 1 << 20;
-/// How long a broker may wait for a message that is there, in milliseconds.
+/// The maximum wait of a fetch request, in milliseconds.
 const FETCH_MS: i32 = 1000;
 
-/// A topic, by its partitions.
+/// One client for each partition of the topic.
 pub struct Kafka(Vec<PartitionClient>);
 
 impl Sink for Kafka {
@@ -57,7 +58,7 @@ impl Sink for Kafka {
         for Message { cursor, key, body } in messages {
             let headers = [(AFTER, after.clone()), (CURSOR, cursor.to_string())];
             let headers = headers.map(|(name, text)| (name.to_owned(), text.into_bytes()));
-            // As librdkafka chooses partitions.
+            // This is the partitioner that librdkafka uses.
             let part = crc32fast::hash(key.as_bytes()) as usize % parts.len();
             let (key, value) = (Some(key.into_bytes()), Some(body));
             parts[part].push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
@@ -86,7 +87,7 @@ async fn connect(to: &Target) -> Result<Client, String> {
     builder.build().await.map_err(|error| root_cause(&error))
 }
 
-/// The last message of a partition; none when it has none any more.
+/// Fetches a partition's last message, or `None` if the partition is empty.
 async fn last(partition: &PartitionClient) -> Result<Option<Record>, String> {
     let end = partition.get_offset(OffsetAt::Latest).await.map_err(|error| root_cause(&error))?;
     let start = partition.get_offset(OffsetAt::Earliest).await.map_err(|error| root_cause(&error))?;

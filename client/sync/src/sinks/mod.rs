@@ -1,8 +1,7 @@
-//! Sinks: brokers that are given every record of the feed, in order and at least once.
+//! Publishes every feed record to message brokers (sinks), in order and at least once. One task runs per sink.
 //!
-//! Where a sink stands its broker knows, and nothing of it is kept here. After any failure it is connected anew and asked
-//! again, and the feed goes on from what it says. Where the feed cannot go on from there, or the broker has nothing, the sink
-//! is given all that the ledger still has, from the oldest record on.
+//! A sink's cursor is stored in its broker, not locally. After any failure the task reconnects, reads the cursor and resumes the
+//! feed from it. If the broker has no cursor, or the feed cannot resume from it, publishing starts at the ledger's oldest record.
 
 mod kafka;
 mod nats;
@@ -29,22 +28,21 @@ use nats::Nats;
 use rabbitmq::RabbitMq;
 use target::Broker;
 
-/// Most records that are published together. As many more are read in the meantime, and that is what a sink takes of memory:
-/// a record has less than 2 KiB.
+/// The maximum number of records published together. As many again are read ahead, which bounds a sink's memory, since a record
+/// is under 2 KiB.
 const BATCH: usize = 500;
-/// How long a broker may take to be connected, or to have some records safe.
+/// The time limit for connecting to a broker, and for it to acknowledge a batch.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(30);
-/// The first wait after a failure; it doubles from time to time.
+/// The initial backoff after a failure. It doubles with each failure that made no progress.
 const FIRST_BACKOFF: Duration = Duration::from_millis(100);
-/// No wait is longer.
 const MAX_BACKOFF: Duration = Duration::from_secs(10);
 
-/// A broker that keeps records.
+/// A connection to a broker that stores records durably.
 trait Sink: Sized + Send {
-    /// Connects, and asks up to where everything is there; none when nothing is.
+    /// Connects, and returns the cursor up to which the broker has every record, or `None` if it has none.
     fn open(to: &Target) -> impl Future<Output = Result<(Self, Option<Cursor>), String>> + Send;
 
-    /// Publishes records, the first of which comes right after `after`, and waits until all of them are safe there.
+    /// Publishes the records that follow `after`, and waits until the broker has acknowledged them all.
     fn publish(
         &mut self,
         after: &Cursor,
@@ -52,19 +50,19 @@ trait Sink: Sized + Send {
     ) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-/// A record as it is published.
+/// A feed record, ready to publish.
 struct Message {
-    /// Right after it.
+    /// The position right after this record.
     cursor: Cursor,
-    /// What it is about: messages of one key stay in order.
+    /// The routing key. Messages with the same key stay in order.
     key: String,
-    /// JSON, as the feed has it.
+    /// The record in the feed's JSON format.
     body: Vec<u8>,
 }
 
 impl Message {
     fn new(cursor: Cursor, record: &Record) -> Self {
-        // No id has a slash; brokers part a key at its dots.
+        // Brokers split a key at its dots, so a dot in an ID becomes a slash, which no ID contains.
         let word = |id: &str| id.replace('.', "/");
         let key = match record {
             Record::Movement(movement) => {
@@ -76,27 +74,27 @@ impl Message {
     }
 }
 
-/// How a sink stands.
+/// A sink's progress and counters, shared with the metrics route.
 #[derive(Debug)]
 pub struct Standing {
-    /// Where it is, without credentials.
+    /// The sink's URL, without credentials.
     pub name: String,
-    /// The last sequence that is safe there, as far as is known.
+    /// The last sequence number that the broker is known to have.
     pub seq: AtomicU64,
-    /// Records that it took since this process started.
+    /// Records acknowledged since this process started.
     pub records: AtomicU64,
-    /// Failures since then, each of which it was connected anew after.
+    /// Failures since this process started. Each causes a reconnect.
     pub failures: AtomicU64,
 }
 
 impl Standing {
-    /// Before anything is known of it.
+    /// Creates the status of a sink that has not connected yet.
     pub fn new(to: &Target) -> Self {
         let (seq, records, failures) = Default::default();
         Self { name: to.to_string(), seq, records, failures }
     }
 
-    /// The same as numbers, when the feed has come to `last`.
+    /// Samples the sink's metrics. Its lag is measured against the sequence number `last`.
     pub fn numbers(&self, last: u64) -> SinkMetrics {
         SinkMetrics {
             name: self.name.clone(),
@@ -107,7 +105,7 @@ impl Standing {
     }
 }
 
-/// Gives a sink the feed, for ever.
+/// Publishes the feed to one sink forever, reconnecting after failures.
 pub async fn run(client: Client, to: Target, standing: Arc<Standing>) -> Infallible {
     match to.broker {
         Broker::Nats => feed::<Nats>(&client, &to, &standing).await,
@@ -123,7 +121,7 @@ async fn feed<S: Sink>(client: &Client, to: &Target, standing: &Standing) -> Inf
         let Err(error) = feed_until_it_fails::<S>(client, to, standing).await;
         holdfast_metrics::one(&standing.failures);
         let has_moved = standing.records.load(Ordering::Relaxed) > before;
-        // One line for each time that it begins to fail.
+        // Log once per outage, not once per retry.
         if has_moved || wait == FIRST_BACKOFF {
             tracing::warn!(sink = standing.name, error, "cannot publish the feed to a sink; retrying");
         }
@@ -152,7 +150,7 @@ async fn feed_until_it_fails<S: Sink>(
             let (messages, error) = split_events(events);
             if let Some(Message { cursor, .. }) = messages.last() {
                 let (cursor, count) = (cursor.clone(), messages.len() as u64);
-                // One that began with a bare sequence is of the history that the feed turned out to be of.
+                // A cursor without an epoch adopts the epoch of the feed.
                 after.epoch.clone_from(&cursor.epoch);
                 let published = timeout(BROKER_TIMEOUT, sink.publish(&after, messages)).await;
                 published.map_err(|_| "publishing to the broker timed out".to_owned())??;
@@ -173,7 +171,7 @@ async fn feed_until_it_fails<S: Sink>(
     }
 }
 
-/// Reads the feed while a broker is busy: what comes in one piece from the network is far less than it takes at once.
+/// Buffers the feed while the broker is busy. One network read yields far fewer records than a broker accepts in a batch.
 fn read_ahead(
     mut feed: impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + Send + 'static,
 ) -> mpsc::Receiver<Result<FeedEvent, FeedError>> {
@@ -182,7 +180,7 @@ fn read_ahead(
         loop {
             let event = tokio::select! {
                 event = feed.next() => event,
-                // The sink was given up.
+                // The receiver was dropped, so the subscription is no longer needed.
                 () = give.closed() => None,
             };
             let Some(event) = event else { break };
@@ -194,21 +192,21 @@ fn read_ahead(
     taken
 }
 
-/// The records among what has come, and what ends the feed.
+/// Splits feed events into the messages to publish and the error that ended the feed, if any.
 fn split_events(events: Vec<Result<FeedEvent, FeedError>>) -> (Vec<Message>, Option<FeedError>) {
     let (mut messages, mut end) = (Vec::with_capacity(events.len()), None);
     for event in events {
         match event {
             Ok(FeedEvent::Record { cursor, record }) => messages.push(Message::new(cursor, &record)),
             Err(error) if error.is_final() => end = Some(error),
-            // While no node answers the feed goes on trying, and whoever keeps the view says so.
+            // The feed retries transient errors by itself, and the view's follower already logs them.
             Ok(FeedEvent::Bookmark { .. }) | Err(_) => {}
         }
     }
     (messages, end)
 }
 
-/// Right before the oldest record, when the feed ended since it cannot go on from a cursor.
+/// Returns the cursor just before the oldest record, if the error means that the feed cannot resume from its cursor.
 fn oldest(error: &FeedError) -> Option<Cursor> {
     match error {
         FeedError::Compacted { oldest } => Some(Cursor::bare(oldest.saturating_sub(1))),
@@ -217,7 +215,7 @@ fn oldest(error: &FeedError) -> Option<Cursor> {
     }
 }
 
-/// Why something failed: what lies deepest says most.
+/// The message of the innermost error, which is the most specific.
 fn root_cause(error: &(dyn std::error::Error + 'static)) -> String {
     std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string()
 }

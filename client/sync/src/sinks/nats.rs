@@ -1,7 +1,7 @@
-//! NATS with JetStream: each record is a message of one stream.
+//! The NATS JetStream sink. Each record is a message in one stream.
 //!
-//! The cursor is the last message's id. Each message says which one it must follow, so the stream has every record once, in
-//! order and without a hole, whatever is repeated and whoever else publishes.
+//! The cursor is the ID of the last message. Each publish states the stream sequence that it expects to follow, so the stream
+//! holds every record once, in order and without gaps, despite retries and concurrent publishers.
 
 use async_nats::jetstream::message::PublishMessage;
 use async_nats::jetstream::stream::{Config, LastRawMessageErrorKind};
@@ -12,11 +12,11 @@ use holdfast_tls::trusting_strangers;
 
 use super::{Message, Sink, Target, root_cause};
 
-/// A stream.
+/// A connection to one JetStream stream.
 pub struct Nats {
     context: Context,
     stream: String,
-    /// The number of its last message.
+    /// The stream sequence of the last message.
     last: u64,
 }
 

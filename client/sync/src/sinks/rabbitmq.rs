@@ -1,7 +1,7 @@
-//! RabbitMQ: each record goes to a durable topic exchange, and from there to the queues that are bound for its key.
+//! The RabbitMQ sink. Each record goes to a durable topic exchange, which routes it to the queues bound to its key.
 //!
-//! The cursor lies beside it in a queue for one message, `NAME.cursor`, which is written when records are safe. A record that no
-//! queue takes is not safe anywhere, and so a failure.
+//! The cursor is kept in a queue of length one, `NAME.cursor`, and is written after the broker has confirmed the records. An
+//! unroutable record is stored nowhere, so it counts as a failure.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,29 +24,29 @@ use tokio_rustls::TlsConnector;
 
 use super::{Message, Sink, Target, root_cause};
 
-/// Who asks when the address does not say: RabbitMQ lets this one in from its own machine.
+/// The default user and password, which RabbitMQ accepts only from localhost.
 const GUEST: &str = "guest";
-/// How long the broker may say nothing of messages before it is sent something more. Over TLS the library keeps the end of
-/// what a full connection did not take at once, and sends it only with what comes next.
+/// How long to wait for a publisher confirm before flushing. Over TLS, the AMQP library buffers what a full socket did not
+/// accept, and sends it only with the next write.
 const FLUSH_AFTER: Duration = Duration::from_millis(50);
 
-/// An exchange.
+/// A channel that publishes to one exchange.
 pub struct RabbitMq {
     channel: Channel,
     said: mpsc::UnboundedReceiver<PublishConfirm>,
-    /// The number of the last message that was sent.
+    /// The delivery tag of the last message sent.
     sent: u64,
-    /// Those of which nothing has been said yet.
+    /// The delivery tags that have not been confirmed yet.
     waiting: BTreeSet<u64>,
     exchange: String,
     _connection: Connection,
 }
 
-/// What the broker says of messages.
+/// The broker's response to published messages.
 enum PublishConfirm {
-    /// This one is safe, or all up to this one.
+    /// The message with this delivery tag is confirmed, and so are all earlier ones if `is_all` is set.
     Acked { number: u64, is_all: bool },
-    /// One was not taken, or nothing more will be, in words.
+    /// A message was rejected or unroutable, or the channel was closed, for the given reason.
     Refused(String),
 }
 
@@ -90,7 +90,7 @@ impl Sink for RabbitMq {
                 None => return Err("the connection was lost".to_owned()),
             }
         }
-        // It is waited for with the next records: without it they only come again.
+        // The cursor's confirm is awaited with the next batch. Losing the cursor only causes records to be published again.
         if let Some(last) = last {
             let to = BasicPublishArguments::new("", &cursor_queue(&self.exchange));
             self.send(to, &last, last.to_string().into_bytes()).await?;
@@ -112,7 +112,7 @@ impl RabbitMq {
         Ok(())
     }
 
-    /// Sends what was kept back, with a request for what is so already and needs no answer.
+    /// Flushes buffered data by sending a redundant `confirm.select` that needs no reply.
     async fn flush(&self) -> Result<(), String> {
         let again = ConfirmSelectArguments::new(true);
         self.channel.confirm_select(again).await.map_err(|error| root_cause(&error))
@@ -123,7 +123,7 @@ fn cursor_queue(exchange: &str) -> String {
     format!("{exchange}.cursor")
 }
 
-/// Connects to the first server that answers.
+/// Connects to the first server that accepts the connection.
 async fn connect(to: &Target) -> Result<Connection, String> {
     let (user, password) = to.credentials.clone().unwrap_or((GUEST.to_owned(), GUEST.to_owned()));
     let mut failed = String::new();
@@ -148,7 +148,7 @@ async fn connect(to: &Target) -> Result<Connection, String> {
     Err(failed)
 }
 
-/// The cursor, which stays where it is.
+/// Reads the cursor and requeues its message, so that it stays in the queue.
 async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, String> {
     let found = channel.basic_get(BasicGetArguments::new(&cursor_queue(exchange))).await;
     let Some((taken, _, text)) = found.map_err(|error| root_cause(&error))? else { return Ok(None) };
@@ -158,12 +158,12 @@ async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, Str
     cursor.map(Some).ok_or_else(|| "the message in the cursor queue is not a valid cursor".to_owned())
 }
 
-/// Passes on what the broker says. When the connection is lost it is dropped, and so heard no more.
+/// Forwards channel callbacks to the sink. It is dropped when the connection is lost, which closes the sink's receiver.
 struct ConfirmListener(mpsc::UnboundedSender<PublishConfirm>);
 
 impl ConfirmListener {
     fn forward(&self, said: PublishConfirm) {
-        // Nobody listens any more when the sink was given up.
+        // The send fails only if the sink has been dropped.
         let _ = self.0.send(said);
     }
 }

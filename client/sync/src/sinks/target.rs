@@ -1,4 +1,4 @@
-//! The address of a sink.
+//! Parses the URL of a `--sink`, for `config`.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -6,47 +6,47 @@ use std::str::FromStr;
 
 use percent_encoding::percent_decode_str;
 
-/// Whose protocol is spoken.
+/// The kind of broker.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Broker {
     /// NATS with JetStream.
     Nats,
-    /// RabbitMQ, by AMQP 0.9.1.
+    /// RabbitMQ, over AMQP 0.9.1.
     RabbitMq,
     /// Kafka.
     Kafka,
 }
 
-/// Where a sink is, and who asks there. Neither `Debug` nor `Display` shows credentials.
+/// The address and credentials of a sink. Neither `Debug` nor `Display` prints the credentials.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Target {
-    /// Whose protocol is spoken.
+    /// The kind of broker.
     pub broker: Broker,
-    /// Whether it is spoken over TLS.
+    /// Whether to connect over TLS.
     pub is_secure: bool,
-    /// The authorities of the broker's certificate; those that this machine trusts when absent.
+    /// The file with the broker's CA certificates, or `None` to use the system trust store.
     pub ca: Option<PathBuf>,
     /// User and password.
     pub credentials: Option<(String, String)>,
-    /// One server or more, `host:port`.
+    /// One or more servers, each `host:port`.
     pub servers: Vec<String>,
-    /// The virtual host, of which only RabbitMQ knows.
+    /// The virtual host, for RabbitMQ only.
     pub virtual_host: Option<String>,
     /// The stream, exchange or topic.
     pub name: String,
 }
 
-/// Schemes, and what they stand for; with `+tls` at their end TLS is spoken.
+/// The URL scheme of each broker. A `+tls` suffix turns on TLS.
 const SCHEMES: [(&str, Broker); 3] =
     [("nats", Broker::Nats), ("amqp", Broker::RabbitMq), ("kafka", Broker::Kafka)];
 
-/// The longest name, in bytes: RabbitMQ takes up to 255, and a queue is named after it.
+/// The maximum length of a name. RabbitMQ allows 255 bytes, and the cursor queue's name adds a suffix.
 const MAX_NAME_BYTES: usize = 200;
 
 impl FromStr for Target {
     type Err = &'static str;
 
-    /// What is wrong is told without the text, which may have a password.
+    /// Errors omit the URL, which may contain a password.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let (scheme, rest) = text.split_once("://").ok_or("it has no scheme")?;
         let (plain, is_secure) = scheme.strip_suffix("+tls").map_or((scheme, false), |plain| (plain, true));

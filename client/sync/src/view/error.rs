@@ -1,19 +1,19 @@
-//! Why a view cannot be used.
+//! The view's errors, classified by whether a rebuild would fix them.
 
 use std::io;
 
 use holdfast_sdk::model::codec::CodecError;
 
-/// Why a view cannot be read or moved on.
+/// Why a view cannot be read or updated.
 #[derive(Debug, thiserror::Error)]
 pub enum ViewError {
-    /// It is damaged; it is to be built again.
+    /// The view is corrupt and must be rebuilt.
     #[error("the view is corrupt: {0}")]
     Damaged(String),
-    /// It cannot be written, which building it again would not change: the disk may be full.
+    /// The view cannot be written, for example because the disk is full. A rebuild would not help.
     #[error("the view cannot be written: {0}")]
     Blocked(String),
-    /// What came does not follow from what is there: it is to be built again.
+    /// A feed record does not follow from the view's state, so the view must be rebuilt.
     #[error("the view is inconsistent with the feed: {0}")]
     Inconsistent(String),
 }
@@ -37,7 +37,7 @@ impl From<sled::Error> for ViewError {
     }
 }
 
-/// Whether an error says that the files are not as they were written, and not that they cannot be reached.
+/// Whether an error means that the files are corrupt, as opposed to inaccessible.
 fn is_corruption(error: &sled::Error) -> bool {
     use io::ErrorKind::{InvalidData, InvalidInput, IsADirectory, NotADirectory, NotFound, UnexpectedEof};
     match error {
@@ -49,13 +49,13 @@ fn is_corruption(error: &sled::Error) -> bool {
     }
 }
 
-/// Why a database did not open as a view.
+/// Why a database could not be opened as a view.
 pub(super) enum OpenError {
-    /// It is damaged, and can be built again.
+    /// It is corrupt and can be rebuilt.
     Broken(String),
-    /// It may be whole: another process uses it, the disk is full, or its files may not be read.
+    /// It may be intact: another process has locked it, the disk is full, or permission is denied.
     Blocked(String),
-    /// Its building was interrupted.
+    /// Its build was interrupted.
     Unfinished,
 }
 

@@ -1,4 +1,4 @@
-//! Records of the view that are not as they were written: refused, or read at a known cost.
+//! Fuzzes the decoding of the view's records. A corrupt record must be rejected or decoded within a memory bound.
 
 use holdfast_api::Epoch;
 use holdfast_fuzz::{anything, cases, damaged, edits, within};
@@ -10,7 +10,7 @@ use super::record::{
     position_key, row_key, seq_of, store_of_head,
 };
 
-/// Memory for each byte of a record.
+/// The memory allowed per byte of a record.
 const FACTOR: u64 = 8;
 
 fn row() -> Row {
@@ -63,7 +63,7 @@ proptest! {
         }
     }
 
-    /// The mark carries the sum of what all rows and heads add: a damaged one is noticed by it.
+    /// The mark holds the sum of the checksums of all rows and heads, so a corrupt one must change its checksum.
     #[test]
     fn a_damaged_row_has_another_checksum(edits in edits()) {
         let key = row_key(&StoreId::new("S1").unwrap(), &ItemId::new("A").unwrap());

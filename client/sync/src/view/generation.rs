@@ -1,7 +1,8 @@
-//! One view: a sled database in a directory of its own, built from a snapshot and then moved on by the feed.
+//! One generation of the view: a sled database in its own directory, built from a snapshot and then updated from the feed. This
+//! file opens and reads it; `write` updates it.
 //!
-//! Rows, entries and the mark move in one atomic batch, so that after a crash they stand at the same sequence. Whatever
-//! in it does not fit together is an error, which has the view built again; it is never repaired.
+//! Rows, outbox entries and the mark are written in one atomic batch, so after a crash they agree on the sequence number. Any
+//! inconsistency is an error that triggers a rebuild. A view is never repaired.
 
 use std::collections::BTreeMap;
 use std::panic::AssertUnwindSafe;
@@ -15,55 +16,55 @@ use parking_lot::{Mutex, RwLock};
 use super::error::{OpenError, ViewError};
 use super::record::{self, Entry, Head, MARK, Mark, Position, Row};
 
-/// Memory that sled may keep pages in, in bytes.
+/// The size of sled's page cache.
 const CACHE_BYTES: u64 = 64 << 20;
-/// Milliseconds after which what was written is handed to the disk. What a crash takes back is done again.
+/// The interval at which sled flushes to disk. Writes lost in a crash are replayed from the feed.
 const FLUSH_EVERY_MS: u64 = 250;
 
-/// How often a lock that somebody else has is tried, and the pause between: 2 s in all. Threads of sled's own let go of it
-/// a moment after its last handle, and a process a moment after it was ended.
+/// The number of attempts to take the database lock, and the pause between them: 2 s in total. The lock can be held briefly by
+/// sled's background threads after the last handle is dropped, or by a process that was just killed.
 const LOCK_TRIES: u32 = 200;
 const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
-/// One view. Its directory goes with it once it was replaced.
+/// One generation of the view. Once it has been replaced, dropping it deletes its directory.
 pub struct Generation {
-    /// Which one: a later one has a higher number.
+    /// The generation number. A later generation has a higher number.
     pub number: u64,
     pub(super) dir: PathBuf,
-    /// Taken out when the view is dropped, since its directory can go only after it.
+    /// An `Option` so that `drop` can close the database before it deletes the directory.
     db: Option<sled::Db>,
-    /// Taken by the one who writes, so that readers see whole batches.
+    /// The writer holds this lock exclusively while it applies a batch, so that readers never see part of one.
     pub(super) gate: RwLock<()>,
     pub(super) state: Mutex<WriterState>,
     is_replaced: AtomicBool,
 }
 
-/// What the writer knows without reading.
+/// An in-memory copy of the mark and the heads, which saves reading them from the database.
 pub(super) struct WriterState {
     pub mark: Mark,
     pub heads: BTreeMap<StoreId, Head>,
 }
 
-/// Movements of a store after a place.
+/// The result of reading a store's outbox after a sequence number.
 pub enum Entries {
-    /// These, oldest first; empty when there are none yet.
+    /// The next entries, oldest first. The list is empty if there are none yet.
     Next(Vec<Entry>),
-    /// Some of them are not kept any more.
+    /// Some of the next entries are no longer retained, so the reader needs a reset.
     Missed,
 }
 
-/// Some rows of a store, as they stood together.
+/// A consistent page of one store's rows.
 pub struct Page {
-    /// Item and row, in the order of the items' names.
+    /// Item IDs and their rows, ordered by item ID.
     pub rows: Vec<(String, Row)>,
-    /// The item after which the next page starts; none when this was the last.
+    /// The item after which the next page starts, or `None` on the last page.
     pub next: Option<String>,
-    /// How far the view was.
+    /// The view's position when the page was read.
     pub mark: Mark,
 }
 
 impl Generation {
-    /// Opens a view that is there.
+    /// Opens an existing view and verifies its checksum.
     pub(super) fn open(dir: &Path, number: u64) -> Result<Self, OpenError> {
         let db = open_database(dir)?;
         let read = catch_sled_panic(|| Ok((db.get(MARK)?, load_heads(&db)?))).map_err(OpenError::of)?;
@@ -74,7 +75,7 @@ impl Generation {
         Ok(view)
     }
 
-    /// Makes a new database, which can be opened only once the mark is in it.
+    /// Creates an empty database. It cannot be reopened as a view until `finish` has written the mark.
     pub(super) fn create(dir: &Path, number: u64, mark: Mark) -> Result<Self, OpenError> {
         let db = open_database(dir)?;
         Ok(Self::new(db, dir, number, WriterState { mark, heads: BTreeMap::new() }))
@@ -95,7 +96,7 @@ impl Generation {
         self.db.as_ref().expect("the database is there until the view is dropped")
     }
 
-    /// Reads every row and head and compares them with the checksum.
+    /// Checks all rows and heads against the checksum and row count in the mark.
     fn verify(&self) -> Result<(), ViewError> {
         let mark = self.mark();
         let (mut sum, mut rows) = (0_u128, 0);
@@ -116,41 +117,41 @@ impl Generation {
         }
     }
 
-    /// How far it is.
+    /// The view's current position.
     pub fn mark(&self) -> Mark {
         self.state.lock().mark.clone()
     }
 
-    /// The sequence of the last record in it.
+    /// The sequence number of the last record applied.
     pub fn seq(&self) -> u64 {
         self.state.lock().mark.seq
     }
 
-    /// The end of the movements of each store that has any, in the order of their names.
+    /// The outbox head of each store that has movements, ordered by store ID.
     pub fn heads(&self) -> Vec<(StoreId, Head)> {
         self.state.lock().heads.iter().map(|(store, head)| (store.clone(), *head)).collect()
     }
 
-    /// A row, and how far the view was.
+    /// Reads a row, together with the view's position at that moment.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Fails if the database cannot be read or is corrupt.
     pub fn row(&self, store: &StoreId, item: &ItemId) -> Result<(Option<Row>, Mark), ViewError> {
         let _gate = self.gate.read();
         let found = catch_sled_panic(|| self.tree().get(record::row_key(store, item)))?;
         Ok((found.map(|bytes| record::decode(&bytes)).transpose()?, self.mark()))
     }
 
-    /// A store's rows after an item, at most `limit`.
+    /// Reads up to `limit` of a store's rows that follow the item `after`.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Fails if the database cannot be read or is corrupt.
     pub fn rows(&self, store: &StoreId, after: Option<&ItemId>, limit: usize) -> Result<Page, ViewError> {
         let _gate = self.gate.read();
         let prefix = record::rows_of(store);
         let mut start = after.map_or_else(|| prefix.clone(), |item| record::row_key(store, item));
         if after.is_some() {
-            // The first key beyond that item's.
+            // Appending a zero byte gives the smallest key after that item's key.
             start.push(0);
         }
         let mut rows = Vec::new();
@@ -180,10 +181,10 @@ impl Generation {
         Ok(Page { rows, next, mark: self.mark() })
     }
 
-    /// A store's movements after a sequence, at most `limit` and about `max_bytes` of them.
+    /// Reads a store's movements after the sequence number `after`: at most `limit` of them, and about `max_bytes` in total.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Fails if the database cannot be read or is corrupt.
     pub fn entries(
         &self,
         store: &StoreId,
@@ -217,53 +218,53 @@ impl Generation {
             upto = entry.seq;
             found.push(entry);
         }
-        // There is one after it, but it is not there.
+        // The head says that a later movement exists, so finding none means that it is no longer retained.
         Ok(if found.is_empty() { Entries::Missed } else { Entries::Next(found) })
     }
 
-    /// What the receiver of a subscription has; none when nothing is known of it here.
+    /// Reads a subscription's delivery position, or `None` if this view has none.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Fails if the database cannot be read or is corrupt.
     pub fn position(&self, subscription: SubscriptionId) -> Result<Option<Position>, ViewError> {
         let found = catch_sled_panic(|| self.tree().get(record::position_key(subscription)))?;
         Ok(found.map(|bytes| record::decode(&bytes)).transpose()?)
     }
 
-    /// Notes what the receiver of a subscription has.
+    /// Writes a subscription's delivery position.
     ///
     /// # Errors
-    /// When it cannot be written.
+    /// Fails if the database cannot be written.
     pub fn set_position(&self, subscription: SubscriptionId, position: Position) -> Result<(), ViewError> {
         let value = record::encode(&position);
         catch_sled_panic(|| self.tree().insert(record::position_key(subscription), value))?;
         Ok(())
     }
 
-    /// Forgets a subscription.
+    /// Deletes a subscription's delivery position.
     ///
     /// # Errors
-    /// When it cannot be written.
+    /// Fails if the database cannot be written.
     pub fn forget_position(&self, subscription: SubscriptionId) -> Result<(), ViewError> {
         catch_sled_panic(|| self.tree().remove(record::position_key(subscription)))?;
         Ok(())
     }
 
-    /// Hands everything to the disk. Blocks.
+    /// Flushes and fsyncs all writes. This call blocks.
     ///
     /// # Errors
-    /// When it cannot be written.
+    /// Fails if the database cannot be written.
     pub fn flush(&self) -> Result<(), ViewError> {
         catch_sled_panic(|| self.tree().flush())?;
         Ok(())
     }
 
-    /// Bytes on disk.
+    /// The size on disk, or 0 if it cannot be determined.
     pub fn size_bytes(&self) -> u64 {
         self.db.as_ref().and_then(|db| db.size_on_disk().ok()).unwrap_or_default()
     }
 
-    /// Its directory is to go with it.
+    /// Marks the view as replaced, so that dropping it deletes its directory.
     pub(super) fn replace(&self) {
         self.is_replaced.store(true, Ordering::Release);
     }
@@ -280,17 +281,17 @@ impl Drop for Generation {
     }
 }
 
-/// Does something with sled, which panics on some damage where it should return an error.
+/// Runs a sled operation and converts a panic into an error, because sled panics on some kinds of corruption.
 ///
 /// # Errors
-/// When it fails or panics.
+/// Fails if the operation fails or panics.
 pub(super) fn catch_sled_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, ViewError> {
     std::panic::catch_unwind(AssertUnwindSafe(work))
         .map_err(|_| ViewError::damaged("sled panicked"))?
         .map_err(ViewError::from)
 }
 
-/// Opens a database, once nobody else has it.
+/// Opens a database, retrying briefly while it is locked.
 fn open_database(dir: &Path) -> Result<sled::Db, OpenError> {
     let config =
         sled::Config::new().path(dir).cache_capacity(CACHE_BYTES).flush_every_ms(Some(FLUSH_EVERY_MS));

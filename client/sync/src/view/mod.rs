@@ -1,8 +1,8 @@
-//! The view: what the cluster's feed has said, kept so that it can be asked without the cluster.
+//! The view: a local copy of the stock rows and of each store's recent movements, which can be read without the cluster. The
+//! follower writes it, and the routes and webhook workers read it.
 //!
-//! It holds nothing that exists nowhere else. One that does not open, that is damaged, or that the feed cannot move on is
-//! replaced by another, which is built beside it from a snapshot; until that is done the old one goes on answering, when
-//! it can.
+//! The view holds only derived data. If it fails to open, is corrupt, or cannot resume the feed, a new generation is built beside
+//! it from a snapshot. The old generation keeps serving reads until then, if it can.
 
 mod error;
 #[cfg(test)]
@@ -27,28 +27,28 @@ pub use write::FeedRecord;
 
 use error::OpenError;
 
-/// What the directory of a view is called, before its number.
+/// The name of a view's directory is this prefix followed by its generation number.
 const PREFIX: &str = "view-";
 
-/// The view in use. Cheap to clone: a handle.
+/// A handle to the current generation of the view. It is cheap to clone.
 #[derive(Clone)]
 pub struct Views(Arc<Inner>);
 
 struct Inner {
     dir: PathBuf,
     current: RwLock<Option<Arc<Generation>>>,
-    /// The number of the view in use, 0 while there is none: tells those who wait that it is another one.
+    /// The number of the current generation, or 0 if there is none. Watchers use it to notice a switch.
     number: watch::Sender<u64>,
-    /// The number of a view that was found damaged.
+    /// The number of the last generation that was reported corrupt.
     damaged: watch::Sender<u64>,
 }
 
 impl Views {
-    /// Opens the newest whole view in a directory; removes those whose building was interrupted, and sets damaged ones
-    /// aside. Says what it did, for the log.
+    /// Opens the newest intact view in `dir`. Removes older and unfinished views, and moves corrupt ones aside. Also returns
+    /// messages for the log.
     ///
     /// # Errors
-    /// When a view may be whole but cannot be opened, or the directory cannot be used; in words.
+    /// Fails if the directory cannot be used, or if a view that may be intact cannot be opened.
     pub fn open(dir: &Path) -> Result<(Self, Vec<String>), String> {
         std::fs::create_dir_all(dir).map_err(|error| format!("cannot create {}: {error}", dir.display()))?;
         let mut numbers = numbers(dir).map_err(|error| format!("cannot read {}: {error}", dir.display()))?;
@@ -86,17 +86,17 @@ impl Views {
         Ok((Self(Arc::new(inner)), notes))
     }
 
-    /// The view in use; none while the first one is being built.
+    /// The current view, or `None` while the first one is being built.
     pub fn current(&self) -> Option<Arc<Generation>> {
         self.0.current.read().clone()
     }
 
-    /// Tells when another view is in use.
+    /// Returns a receiver that is notified when the current view is replaced.
     pub fn changes(&self) -> watch::Receiver<u64> {
         self.0.number.subscribe()
     }
 
-    /// Says that a view was found damaged; whoever moves it on builds another.
+    /// Logs an error from a view. If it indicates corruption, signals the follower to rebuild the view.
     pub fn report(&self, view: &Generation, error: &ViewError) {
         tracing::error!(%error, "the view cannot be used");
         if matches!(error, ViewError::Damaged(_)) {
@@ -104,15 +104,15 @@ impl Views {
         }
     }
 
-    /// Tells the number of the view that was found damaged last.
+    /// Watches the number of the last view that was reported corrupt.
     pub fn damaged(&self) -> watch::Receiver<u64> {
         self.0.damaged.subscribe()
     }
 
-    /// Starts a view beside the one in use, of a snapshot that was taken right after a record. Blocks.
+    /// Creates an empty view beside the current one, for a snapshot taken at `seq`. This call blocks.
     ///
     /// # Errors
-    /// When it cannot be made.
+    /// Fails if the database cannot be created.
     pub fn begin(&self, epoch: Epoch, seq: u64, at_ms: i64) -> Result<Generation, ViewError> {
         let mark = Mark { epoch, seq, at_ms, base: seq, rows: 0, checksum: 0 };
         let blocked = |error: String| ViewError::Blocked(error);
@@ -125,8 +125,8 @@ impl Views {
         }
     }
 
-    /// Puts a view that was built into use; the one before it goes, once nobody reads it any more, or is set aside when it
-    /// is damaged.
+    /// Makes a finished view the current one. The old view is moved aside if it is corrupt, and otherwise deleted once its last
+    /// reader drops it.
     pub fn switch(&self, view: Generation) {
         let number = view.number;
         let old = self.0.current.write().replace(Arc::new(view));
@@ -143,7 +143,7 @@ impl Views {
         self.0.number.send_replace(number);
     }
 
-    /// Gives up a view that could not be built.
+    /// Deletes a view whose build failed.
     pub fn abandon(view: Generation) {
         view.replace();
         drop(view);
@@ -167,7 +167,7 @@ fn remove(path: &Path) -> Result<(), String> {
     std::fs::remove_dir_all(path).map_err(|error| format!("cannot remove {}: {error}", path.display()))
 }
 
-/// Moves a damaged view to a name that nothing has yet.
+/// Renames a corrupt view's directory to an unused name, and returns the new path.
 fn set_aside(path: &Path) -> Result<PathBuf, String> {
     let name = |number: u32| path.with_extension(format!("damaged-{number}"));
     let aside = (1..).map(name).find(|aside| !aside.exists()).unwrap_or_else(|| name(0));

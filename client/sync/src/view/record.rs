@@ -1,12 +1,12 @@
-//! What is kept: keys and values of the view's database. Every value starts with a format byte.
+//! The keys and values of the view's database. Every value starts with a format byte.
 //!
 //! | key | value |
 //! |---|---|
-//! | `c` | [`Mark`]: how far the view is, and the checksum of it |
+//! | `c` | [`Mark`]: the view's position and checksum |
 //! | `r` store NUL item | [`Row`] |
-//! | `o` store NUL sequence | [`Entry`]: a movement that the store can still be sent |
-//! | `s` store | [`Head`]: the end of the store's movements |
-//! | `p` subscription | [`Position`]: what its receiver has |
+//! | `o` store NUL sequence | [`Entry`]: a movement in the store's outbox |
+//! | `s` store | [`Head`]: the end and length of the store's outbox |
+//! | `p` subscription | [`Position`]: the subscription's delivery position |
 
 use holdfast_api::Epoch;
 use holdfast_sdk::model::codec::{self, CodecError};
@@ -16,86 +16,86 @@ use xxhash_rust::xxh3::xxh3_128;
 
 /// The key of the mark.
 pub const MARK: &[u8] = b"c";
-/// What the keys of rows start with.
+/// The key prefix of rows.
 pub const ROWS: u8 = b'r';
-/// What the keys of entries start with.
+/// The key prefix of outbox entries.
 const ENTRIES: u8 = b'o';
-/// What the keys of heads start with.
+/// The key prefix of outbox heads.
 pub const HEADS: u8 = b's';
-/// What the keys of positions start with.
+/// The key prefix of delivery positions.
 const POSITIONS: u8 = b'p';
-/// Stands between the parts of a key; no id has it.
+/// Separates the parts of a key. No ID contains it.
 const NUL: u8 = 0;
-/// The format of an entry, which is not encoded by the codec: its text is copied as it is.
+/// The format byte of an entry. Entries bypass the codec, so that their JSON is copied verbatim.
 const ENTRY_FORMAT: u8 = 1;
 
-/// How far a view is.
+/// The view's checkpoint: its position in the feed and the checksum of its contents.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
-    /// The history that the sequences count: another one after a restore.
+    /// The epoch that the sequence numbers belong to. A restore from backup starts a new epoch.
     pub epoch: Epoch,
-    /// The last record of the feed that is in the view.
+    /// The sequence number of the last feed record applied.
     pub seq: u64,
-    /// When that record was made, as milliseconds of UTC.
+    /// That record's timestamp, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// The record at which the view began: movements up to it are not kept.
+    /// The sequence number of the snapshot that the view was built from. The outboxes hold only later movements.
     pub base: u64,
-    /// Rows in the view.
+    /// The number of rows in the view.
     pub rows: u64,
-    /// The sum of the hashes of all rows and heads, to tell a damaged database from a whole one.
+    /// The wrapping sum of the hashes of all rows and heads, which detects corruption.
     pub checksum: u128,
 }
 
-/// A stock row as the stores see it.
+/// A stock row, with the fields that stores see.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     /// On hand − reserved.
     pub available: i64,
-    /// Held for somebody.
+    /// Units reserved by holds.
     pub reserved: u64,
     /// The row's change counter.
     pub version: u64,
-    /// The row's last movement.
+    /// The sequence number of the row's last movement.
     pub last_seq: u64,
-    /// Units that are never sold to holds.
+    /// Units that holds may not reserve.
     pub safety_stock: u64,
-    /// Units that may be sold before they are there.
+    /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
-    /// The row takes no new holds.
+    /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
 }
 
-/// A movement of a store.
+/// A movement in a store's outbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
-    /// Its sequence.
+    /// The movement's sequence number.
     pub seq: u64,
-    /// The store's movement before it, or where the view began: so a hole is noticed.
+    /// The sequence number of the store's previous movement, or the view's base. Readers use it to detect gaps.
     pub prev: u64,
     /// The movement as JSON.
     pub json: String,
 }
 
-/// The end of a store's movements.
+/// The end and length of a store's outbox.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
-    /// The last one.
+    /// The sequence number of the store's last movement.
     pub last: u64,
-    /// How many are kept.
+    /// The number of entries retained.
     pub count: u64,
 }
 
-/// What the receiver of a subscription has.
+/// A subscription's delivery position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Position {
-    /// Everything up to this sequence.
+    /// Every movement up to this sequence number has been delivered.
     At(u64),
-    /// It is to get the balances of all rows first.
+    /// The receiver needs a reset before any further movements.
     Reset(ResetReason),
 }
 
 impl Position {
-    /// The last sequence that the receiver has; none while it is to get a reset.
+    /// The last sequence number delivered, or `None` while a reset is pending.
     pub const fn seq(self) -> Option<u64> {
         match self {
             Self::At(seq) => Some(seq),
@@ -104,21 +104,21 @@ impl Position {
     }
 }
 
-/// Why a store gets the balances of all of its rows.
+/// Why a store gets a reset, which is a full copy of its balances.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResetReason {
-    /// Nothing was sent before, or what was sent belongs to a view that is gone.
+    /// Nothing has been delivered yet, or the position was lost with an earlier view.
     Start,
-    /// A message could not be delivered, and lies among the dead letters.
+    /// A message could not be delivered and became a dead letter.
     DeadLetter,
-    /// It was further behind than movements are kept.
+    /// The store needed movements that are no longer retained.
     Behind,
-    /// Its cursor is of another history.
+    /// The store's cursor is from another epoch.
     OtherEpoch,
 }
 
 impl ResetReason {
-    /// The reason as it is written.
+    /// The reason as it appears in JSON.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Start => "START",
@@ -130,7 +130,7 @@ impl ResetReason {
 }
 
 impl Entry {
-    /// The value that is kept.
+    /// Encodes the value: the format byte, `prev` in big-endian order, and the JSON.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(9 + self.json.len());
         bytes.push(ENTRY_FORMAT);
@@ -139,10 +139,10 @@ impl Entry {
         bytes
     }
 
-    /// The entry of a key and value.
+    /// Decodes an entry from its key and value.
     ///
     /// # Errors
-    /// When they are not those of an entry, in words.
+    /// Fails if the key or the value is malformed.
     pub fn decode(key: &[u8], value: &[u8]) -> Result<Self, String> {
         let seq = seq_of(key).ok_or("an entry's key is too short")?;
         let (format, rest) = value.split_first().ok_or("an entry is empty")?;
@@ -156,20 +156,20 @@ impl Entry {
     }
 }
 
-/// The sequence at the end of an entry's key.
+/// Extracts the sequence number from the end of an entry's key.
 pub fn seq_of(key: &[u8]) -> Option<u64> {
     key.last_chunk().map(|bytes| u64::from_be_bytes(*bytes))
 }
 
-/// The value of anything but an entry.
+/// Encodes any value other than an entry.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     codec::encode(value)
 }
 
-/// The value of anything but an entry, read.
+/// Decodes any value other than an entry.
 ///
 /// # Errors
-/// When the bytes are not one.
+/// Fails if the bytes are malformed.
 pub fn decode<T: for<'de> Deserialize<'de>>(bytes: &[u8]) -> Result<T, CodecError> {
     codec::decode(bytes)
 }
@@ -181,12 +181,12 @@ pub fn row_key(store: &StoreId, item: &ItemId) -> Vec<u8> {
     key
 }
 
-/// What the keys of a store's rows start with.
+/// The key prefix of a store's rows.
 pub fn rows_of(store: &StoreId) -> Vec<u8> {
     of_store(ROWS, store)
 }
 
-/// The item in the key of a row.
+/// Extracts the item ID from a row's key.
 pub fn item_of(key: &[u8]) -> Option<&str> {
     let place = key.iter().position(|&byte| byte == NUL)?;
     std::str::from_utf8(&key[place + 1..]).ok()
@@ -199,7 +199,7 @@ pub fn entry_key(store: &StoreId, seq: u64) -> Vec<u8> {
     key
 }
 
-/// What the keys of a store's entries start with.
+/// The key prefix of a store's entries.
 pub fn entries_of(store: &StoreId) -> Vec<u8> {
     of_store(ENTRIES, store)
 }
@@ -209,7 +209,7 @@ pub fn head_key(store: &StoreId) -> Vec<u8> {
     [&[HEADS], store.as_str().as_bytes()].concat()
 }
 
-/// The store in the key of a head.
+/// Extracts the store ID from a head's key.
 pub fn store_of_head(key: &[u8]) -> Option<StoreId> {
     let text = std::str::from_utf8(key.get(1..)?).ok()?;
     StoreId::new(text).ok()
@@ -228,9 +228,9 @@ fn of_store(kind: u8, store: &StoreId) -> Vec<u8> {
     key
 }
 
-/// What a record adds to the checksum.
+/// The hash that one key and value add to the view's checksum.
 pub fn checksum(key: &[u8], value: &[u8]) -> u128 {
-    // The key's hash is not the value's, so that two rows that swapped their values are noticed.
+    // The key is hashed together with the value, so that two rows with swapped values change the sum.
     xxh3_128(&[&xxh3_128(key).to_le_bytes(), value].concat())
 }
 

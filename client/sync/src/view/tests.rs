@@ -1,4 +1,4 @@
-//! What a view does with records, crashes, damage and old age.
+//! Tests how a view handles feed records, crashes, corruption and outbox trimming.
 
 use holdfast_api::{Epoch, Movement};
 use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
@@ -253,7 +253,7 @@ fn a_movement_that_is_missing_is_noticed() {
     assert_eq!(entries(&view, 5), None);
 }
 
-/// What is left of a damaged view is a state that it was in, or nothing.
+/// A corrupt view either opens in a state that it once had, or does not open.
 fn assert_whole_or_gone(dir: &TempDir, what: &str) {
     let (views, notes) = Views::open(dir.path()).unwrap();
     match views.current() {

@@ -1,4 +1,4 @@
-//! How a view moves on: a batch of records in one atomic step.
+//! The view's write path, which the follower calls. It loads a snapshot, and applies each batch of feed records atomically.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry as Slot;
@@ -11,37 +11,37 @@ use super::generation::{Generation, WriterState, catch_sled_panic};
 use super::record::{self, Entry, Head, MARK, Mark, Row};
 use crate::config::Outbox;
 
-/// Beyond what is kept, so many of a store's entries gather before they are cut.
+/// An outbox may exceed its retention by this many entries before it is trimmed, so that trimming is done in batches.
 const TRIM_SLACK: u64 = 256;
 
-/// A record of the feed.
+/// A feed record, reduced to what the view needs.
 #[derive(Debug, Clone)]
 pub struct FeedRecord {
-    /// Its number in the feed.
+    /// The record's sequence number.
     pub seq: u64,
-    /// When it was made, as milliseconds of UTC.
+    /// The record's timestamp, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// What it did to a row; none when it is of another kind.
+    /// The movement, or `None` for any other kind of record.
     pub movement: Option<Box<Movement>>,
 }
 
-/// What a batch did.
+/// The result of applying a batch.
 #[derive(Debug, Default)]
 pub struct WriteResult {
-    /// The stores that have new movements, and the last of each.
+    /// The stores that have new movements, each with its last sequence number.
     pub stores: Vec<(StoreId, u64)>,
 }
 
-/// The rows that a batch has touched: what was there, and what is to be.
+/// The rows that a batch changes, by key: the stored bytes and the new row.
 type TouchedRows = BTreeMap<Vec<u8>, (Option<sled::IVec>, Option<Row>)>;
 
 impl Generation {
-    /// Takes the next records of the feed; those that are in the view already are passed over. Blocks.
+    /// Applies the next feed records atomically, skipping those that are already in the view. This call blocks.
     ///
-    /// `needed` says of a store up to which sequence its entries have been delivered to everyone who is to get them.
+    /// `needed` returns the sequence number up to which a store's entries have been delivered to all its subscriptions.
     ///
     /// # Errors
-    /// When a record does not follow from what is there, or the database cannot be written. Nothing was changed then.
+    /// Fails if a record does not follow from the view's state, or the database cannot be written. The view is then unchanged.
     pub fn write(
         &self,
         records: &[FeedRecord],
@@ -100,7 +100,7 @@ impl Generation {
         Ok(())
     }
 
-    /// Cuts a store's oldest entries, as far as they are not kept: delivered ones beyond `keep`, and any beyond `max`.
+    /// Trims a store's oldest entries: delivered ones beyond `keep`, and any beyond `max`.
     fn trim(
         &self,
         batch: &mut sled::Batch,
@@ -114,7 +114,7 @@ impl Generation {
         }
         let (surplus, excess) = (head.count - outbox.keep, head.count.saturating_sub(outbox.max));
         let surplus = usize::try_from(surplus).unwrap_or(usize::MAX);
-        // Only what goes is looked at: behind it may be all that a receiver that is down has not had.
+        // Stop at the first entry that stays. The rest may be the whole backlog of a receiver that is down.
         let goes = |key: &sled::IVec, place: u64| {
             place < excess || record::seq_of(key).is_none_or(|seq| seq <= delivered)
         };
@@ -132,7 +132,7 @@ impl Generation {
         Ok(())
     }
 
-    /// Writes what a batch came to, under one new mark.
+    /// Writes the rows, entries, heads and new mark in one atomic batch, and updates the checksum.
     fn commit(
         &self,
         mut batch: sled::Batch,
@@ -172,10 +172,10 @@ impl Generation {
         Ok(())
     }
 
-    /// Puts rows of a snapshot into a view that is being built. Blocks.
+    /// Adds snapshot rows to a view that is being built. This call blocks.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     pub fn load(&self, rows: &[(StoreId, ItemId, Row)]) -> Result<(), ViewError> {
         let mut batch = sled::Batch::default();
         let mut sum = 0_u128;
@@ -191,12 +191,12 @@ impl Generation {
         Ok(())
     }
 
-    /// Ends the building of a view, which is one that can be opened from now on. Blocks.
+    /// Completes a build by writing the mark, after which the view can be reopened. This call blocks.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     pub fn finish(&self) -> Result<(), ViewError> {
-        // The rows first: the mark says that they are there.
+        // Flush the rows first, because the mark asserts that they are on disk.
         self.flush()?;
         let mark = record::encode(&self.mark());
         catch_sled_panic(|| self.tree().insert(MARK, mark))?;
@@ -205,7 +205,7 @@ impl Generation {
 }
 
 impl WriterState {
-    /// What a batch starts from; heads are read as they are needed.
+    /// Copies the mark for a new batch. Heads are not copied; they are read on demand.
     fn clone_for_write(&self) -> Self {
         Self { mark: self.mark.clone(), heads: BTreeMap::new() }
     }
@@ -218,10 +218,10 @@ fn names(movement: &Movement) -> Result<(StoreId, ItemId), ViewError> {
     Ok((store, ItemId::new(&movement.item_id).map_err(unfit)?))
 }
 
-/// The row after a movement; none when the movement took it away.
+/// Returns the row after a movement, or `None` if the movement removes it.
 ///
 /// # Errors
-/// When the movement is not the row's next one.
+/// Fails if the movement's `prev_seq` is not the row's last movement.
 fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError> {
     let stands_at = row.as_ref().map_or(0, |row| row.last_seq);
     if movement.prev_seq != stands_at {
@@ -247,7 +247,7 @@ fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError
     }))
 }
 
-/// Adds a movement to its store's entries.
+/// Appends a movement to its store's outbox.
 fn push(
     batch: &mut sled::Batch,
     store: &StoreId,

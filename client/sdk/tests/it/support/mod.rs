@@ -1,4 +1,4 @@
-//! Nodes that answer as a test tells them: real sockets, no cluster. Only the sdk's tests use them.
+//! Scripted mock nodes on real sockets, for the SDK's tests.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
@@ -13,13 +13,13 @@ use tokio::net::{TcpListener, TcpStream};
 /// What a node does with one request.
 #[derive(Debug, Clone)]
 pub enum Act {
-    /// Answers with a status, headers and a body.
+    /// Responds with a status, headers and a body.
     Answer(u16, Vec<(&'static str, String)>, Vec<u8>),
-    /// Closes the connection instead of answering.
+    /// Closes the connection without responding.
     Cut,
-    /// Announces more of a body than it sends, and closes the connection.
+    /// Sends a truncated body and closes the connection.
     Half,
-    /// Neither answers nor closes.
+    /// Keeps the connection open and never responds.
     Silent,
 }
 
@@ -40,7 +40,7 @@ impl Act {
         Self::Answer(307, vec![("location", format!("http://{to}/anything"))], Vec::new())
     }
 
-    /// The same answer with a header more.
+    /// Adds a header to the response.
     pub fn with(self, name: &'static str, value: impl Into<String>) -> Self {
         match self {
             Self::Answer(status, mut headers, body) => {
@@ -52,7 +52,7 @@ impl Act {
     }
 }
 
-/// A request as a node saw it.
+/// A request that a mock node received.
 #[derive(Debug, Clone)]
 pub struct RecordedRequest {
     pub path: String,
@@ -74,7 +74,7 @@ impl RecordedRequest {
     }
 }
 
-/// A node that does one act after the other; the last one again and again.
+/// A mock node that performs one act per request, and repeats the last act.
 pub struct Node {
     pub address: String,
     seen: Arc<Mutex<Vec<RecordedRequest>>>,
@@ -113,7 +113,7 @@ impl Node {
         Self { address, seen }
     }
 
-    /// The requests that came, in order.
+    /// The requests received so far, in order.
     pub fn seen(&self) -> Vec<RecordedRequest> {
         self.seen.lock().unwrap().clone()
     }
@@ -183,7 +183,7 @@ pub async fn nobody() -> String {
     listener.local_addr().unwrap().to_string()
 }
 
-/// Gives up soon.
+/// Options with short timeouts.
 pub fn impatient() -> Options {
     Options {
         call_timeout: Duration::from_millis(600),
@@ -193,7 +193,7 @@ pub fn impatient() -> Options {
     }
 }
 
-/// A client of some nodes that gives an attempt more time than even a busy machine takes for an answer.
+/// A client whose timeouts are long enough even for a busy machine.
 pub fn client(endpoints: &[&str]) -> Client {
     let options = Options {
         call_timeout: Duration::from_secs(30),
@@ -204,7 +204,7 @@ pub fn client(endpoints: &[&str]) -> Client {
     Client::new(endpoints, options).unwrap()
 }
 
-/// The same, but an attempt without an answer is soon given up.
+/// A client with a long call timeout but a short attempt timeout, for unresponsive nodes.
 pub fn client_of_silent(endpoints: &[&str]) -> Client {
     let options = Options { call_timeout: Duration::from_secs(30), ..impatient() };
     Client::new(endpoints, options).unwrap()
@@ -215,7 +215,7 @@ pub fn hold() -> NewHold {
     serde_json::from_value(json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]})).unwrap()
 }
 
-/// The answer to [`hold`].
+/// The response to [`hold`].
 pub fn held() -> Value {
     json!({
         "holdId": "H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5", "status": "HELD", "expiresAt": null, "expiresInMs": null,
