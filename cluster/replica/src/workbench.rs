@@ -24,9 +24,9 @@ use crate::types::{LogIdRecord, Proposal, Types, VoteRecord};
 
 /// A log in a directory, to which entries are appended one after another.
 pub struct Workbench {
-    log: Log<Alone>,
+    log: Log<InlineHost>,
     next: u64,
-    prepared: Option<EntryOf<Types<Alone>>>,
+    prepared: Option<EntryOf<Types<InlineHost>>>,
 }
 
 impl Workbench {
@@ -35,14 +35,14 @@ impl Workbench {
     /// # Errors
     /// What the file system says.
     pub fn open(dir: &Path) -> io::Result<Self> {
-        let mut log = Log::open_with(AtOnce(FileDisk::open(dir)?), Limits::default())?;
-        done(log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<Alone>()))?;
+        let mut log = Log::open_with(InlineDisk(FileDisk::open(dir)?), Limits::default())?;
+        expect_ready(log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<InlineHost>()))?;
         Ok(Self { log, next: 1, prepared: None })
     }
 
     /// Makes the entry that is appended next, of these bytes.
     pub fn prepare(&mut self, bytes: Bytes) {
-        let id = LogIdRecord { term: 1, index: self.next }.log_id::<Alone>();
+        let id = LogIdRecord { term: 1, index: self.next }.log_id::<InlineHost>();
         self.next += 1;
         self.prepared = Some(RaftEntry::new(id, EntryPayload::Normal(Proposal { bytes, entry: None })));
     }
@@ -52,32 +52,32 @@ impl Workbench {
     /// # Errors
     /// What the file system says.
     pub fn append(&mut self) -> io::Result<()> {
-        let (sender, receiver) = Types::<Alone>::oneshot();
-        done(self.log.append(self.prepared.take(), IOFlushed::signal(sender)))?;
-        done(receiver).map_err(io::Error::other)?
+        let (sender, receiver) = Types::<InlineHost>::oneshot();
+        expect_ready(self.log.append(self.prepared.take(), IOFlushed::signal(sender)))?;
+        expect_ready(receiver).map_err(io::Error::other)?
     }
 }
 
 /// Nothing here waits for anything but the caller.
-fn done<T>(future: impl Future<Output = T>) -> T {
+fn expect_ready<T>(future: impl Future<Output = T>) -> T {
     future.now_or_never().expect("the lane does every job at once")
 }
 
 /// Files whose lane does a job at once.
 #[derive(Debug, Clone)]
-struct AtOnce(FileDisk);
+struct InlineDisk(FileDisk);
 
-struct Here;
+struct InlineLane;
 
-impl Lane for Here {
+impl Lane for InlineLane {
     fn push(&self, job: Job) {
         job();
     }
 }
 
-impl Disk for AtOnce {
+impl Disk for InlineDisk {
     type File = <FileDisk as Disk>::File;
-    type Lane = Here;
+    type Lane = InlineLane;
 
     fn create(&self, name: &str) -> io::Result<Self::File> {
         self.0.create(name)
@@ -107,8 +107,8 @@ impl Disk for AtOnce {
         self.0.sync_dir()
     }
 
-    fn lane(&self) -> Here {
-        Here
+    fn lane(&self) -> InlineLane {
+        InlineLane
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
@@ -127,10 +127,10 @@ impl Network for NoNetwork {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Alone;
+struct InlineHost;
 
-impl Host for Alone {
+impl Host for InlineHost {
     type Runtime = TokioRuntime;
-    type Disk = AtOnce;
+    type Disk = InlineDisk;
     type Network = NoNetwork;
 }

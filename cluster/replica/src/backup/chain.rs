@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use holdfast_model::Seq;
 
-use super::broken;
 use super::head::{Head, Point};
+use super::invalid_backup;
 use super::record::{self, Counts, Item, StateHead};
 use crate::storage::ledger::Ledger;
 use crate::types::LedgerError;
@@ -34,7 +34,7 @@ pub struct Chain {
 
 /// Every moment from one record of the ledger to another can be had.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Reach {
+pub struct RestorableRange {
     /// The first.
     pub from: Seq,
     /// The last.
@@ -53,7 +53,7 @@ impl Chain {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, "no backup is given"));
         };
         if first.head.base.is_some() {
-            return Err(broken(
+            return Err(invalid_backup(
                 &first.name(),
                 "it is incremental, and the backup that it is based on was not given",
             ));
@@ -61,13 +61,13 @@ impl Chain {
         for pair in files.windows(2) {
             let (one, next) = (&pair[0], &pair[1]);
             if next.head.base.is_none() {
-                return Err(broken(
+                return Err(invalid_backup(
                     &next.name(),
                     format!("it is a full backup, and so is {}: give only one of them", one.name()),
                 ));
             }
             if next.head.cluster != one.head.cluster || next.head.base != Some(one.head.end) {
-                return Err(broken(&next.name(), format!("it is not based on {}", one.name())));
+                return Err(invalid_backup(&next.name(), format!("it is not based on {}", one.name())));
             }
         }
         Ok(Self { files })
@@ -91,14 +91,14 @@ impl Chain {
 
     /// Every state that can be had, by sequence: more than one run where the log did not reach back to the backup before.
     #[must_use]
-    pub fn reach(&self) -> Vec<Reach> {
-        let mut runs: Vec<Reach> = Vec::new();
+    pub fn reach(&self) -> Vec<RestorableRange> {
+        let mut runs: Vec<RestorableRange> = Vec::new();
         for file in &self.files {
             match (&file.state, runs.last_mut()) {
                 (None, Some(run)) => run.upto = file.head.end.seq,
                 (state, _) => {
                     let from = state.as_ref().map_or(Seq(0), |state| state.seq);
-                    runs.push(Reach { from, upto: file.head.end.seq });
+                    runs.push(RestorableRange { from, upto: file.head.end.seq });
                 }
             }
         }
@@ -127,7 +127,7 @@ impl Chain {
 }
 
 fn damaged(name: &str, error: &LedgerError) -> io::Error {
-    broken(name, error)
+    invalid_backup(name, error)
 }
 
 /// Reads one file from beginning to end, and checks that it has what its head says, whatever it goes on from.
@@ -141,16 +141,16 @@ pub fn check_file(path: &Path) -> io::Result<Head> {
 fn scan(path: &Path) -> io::Result<BackupFile> {
     let (head, mut reader) = record::open(path)?;
     let name = path.display().to_string();
-    let mut seen = Seen::new(&head);
+    let mut validator = FileValidator::new(&head);
     while let Some(item) = reader.next()? {
-        seen.take(item).map_err(|what| broken(&name, what))?;
+        validator.take(item).map_err(|what| invalid_backup(&name, what))?;
     }
-    seen.check(&head).map_err(|what| broken(&name, what))?;
-    Ok(BackupFile { path: path.to_owned(), head, state: seen.state })
+    validator.check(&head).map_err(|what| invalid_backup(&name, what))?;
+    Ok(BackupFile { path: path.to_owned(), head, state: validator.state })
 }
 
 /// What was seen of a file so far.
-struct Seen {
+struct FileValidator {
     counts: Counts,
     first_entry: Option<u64>,
     next_entry: u64,
@@ -158,7 +158,7 @@ struct Seen {
     reached: Seq,
 }
 
-impl Seen {
+impl FileValidator {
     fn new(head: &Head) -> Self {
         let before = Seq(head.ledger_start.0.saturating_sub(1));
         let reached = head.base.map_or(before, |base| base.seq);

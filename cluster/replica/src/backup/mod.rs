@@ -21,13 +21,13 @@ mod state;
 
 use std::io;
 
-pub use self::chain::{Chain, Reach, check_file};
+pub use self::chain::{Chain, RestorableRange, check_file};
 pub use self::head::{Head, Point};
 pub use self::restore::{Restored, restore};
 pub use self::source::{Backup, BackupError};
 pub use self::state::{Checked, Target};
 
 /// What is wrong with a backup, with its name.
-fn broken(name: &str, what: impl std::fmt::Display) -> io::Error {
+fn invalid_backup(name: &str, what: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("backup {name}: {what}"))
 }

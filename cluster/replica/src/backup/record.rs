@@ -9,8 +9,8 @@ use bytes::Bytes;
 use holdfast_model::{Digest, Seq, codec};
 use serde::{Deserialize, Serialize};
 
-use super::broken;
 use super::head::{Head, MAX_LINE_BYTES};
+use super::invalid_backup;
 
 /// A record's length and checksum, in bytes.
 const HEADER: usize = 8;
@@ -128,7 +128,7 @@ pub struct Reader<R> {
 /// What the file system says; also when it is no backup.
 pub fn open(path: &Path) -> io::Result<(Head, Reader<BufReader<File>>)> {
     let name = path.display().to_string();
-    let file = File::open(path).map_err(|error| broken(&name, error))?;
+    let file = File::open(path).map_err(|error| invalid_backup(&name, error))?;
     Reader::new(name, BufReader::with_capacity(READ_BYTES, file))
 }
 
@@ -141,7 +141,7 @@ impl<R: BufRead> Reader<R> {
         let mut line = Vec::new();
         input.by_ref().take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut line)?;
         let line = String::from_utf8_lossy(&line);
-        let head = Head::parse(&line).map_err(|error| broken(&name, error))?;
+        let head = Head::parse(&line).map_err(|error| invalid_backup(&name, error))?;
         Ok((head, Self { name, input, is_over: false }))
     }
 
@@ -155,11 +155,11 @@ impl<R: BufRead> Reader<R> {
             return if more.is_empty() {
                 Ok(None)
             } else {
-                Err(broken(&self.name, "there is data after its end record"))
+                Err(invalid_backup(&self.name, "there is data after its end record"))
             };
         }
-        let item =
-            Item::read(&self.body()?).ok_or_else(|| broken(&self.name, "a record cannot be decoded"))?;
+        let item = Item::read(&self.body()?)
+            .ok_or_else(|| invalid_backup(&self.name, "a record cannot be decoded"))?;
         self.is_over = matches!(item, Item::End(_));
         Ok(Some(item))
     }
@@ -168,23 +168,23 @@ impl<R: BufRead> Reader<R> {
         let mut header = [0; HEADER];
         let name = &self.name;
         let short = |error: io::Error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => broken(name, "it ends too early"),
+            io::ErrorKind::UnexpectedEof => invalid_backup(name, "it ends too early"),
             _ => error,
         };
         self.input.read_exact(&mut header).map_err(short)?;
         let length = u32::from_le_bytes([header[0], header[1], header[2], header[3]]) as usize;
         let crc = u32::from_le_bytes([header[4], header[5], header[6], header[7]]);
         if length > MAX_RECORD_BYTES {
-            return Err(broken(name, "a record's length exceeds the maximum"));
+            return Err(invalid_backup(name, "a record's length exceeds the maximum"));
         }
         // What is only said takes no memory.
         let mut body = Vec::with_capacity(length.min(READ_BYTES));
         self.input.by_ref().take(length as u64).read_to_end(&mut body)?;
         if body.len() < length {
-            return Err(broken(name, "it ends too early"));
+            return Err(invalid_backup(name, "it ends too early"));
         }
         if crc32fast::hash(&body) != crc {
-            return Err(broken(name, "a record's checksum is wrong"));
+            return Err(invalid_backup(name, "a record's checksum is wrong"));
         }
         Ok(body.into())
     }

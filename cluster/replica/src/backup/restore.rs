@@ -92,15 +92,15 @@ fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     let start = chain.ledger_start().max(state.ledger_start()).min(upto.next());
     let (ledger, _) = Ledger::open(dir).map_err(io::Error::other)?;
     ledger.note_snapshot(upto, start).map_err(io::Error::other)?;
-    let mut turn = Turn { ledger: &ledger, blocks: Vec::new(), size: 0 };
+    let mut batch = BlockBatch { ledger: &ledger, blocks: Vec::new(), size: 0 };
     chain.blocks(|first, last, bytes| {
         if last < start || first > upto {
             return Ok(());
         }
         let bytes = if last > upto { Ledger::cut(&bytes, upto).map_err(io::Error::other)? } else { bytes };
-        turn.put(first, bytes)
+        batch.put(first, bytes)
     })?;
-    turn.write()?;
+    batch.write()?;
     match ledger.gap() {
         None => ledger.flush().map_err(io::Error::other),
         Some((after, upto)) => {
@@ -111,13 +111,13 @@ fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
 }
 
 /// Blocks that are about to be put into a ledger.
-struct Turn<'a> {
+struct BlockBatch<'a> {
     ledger: &'a Ledger,
     blocks: Vec<(Seq, Bytes)>,
     size: usize,
 }
 
-impl Turn<'_> {
+impl BlockBatch<'_> {
     fn put(&mut self, first: Seq, bytes: Bytes) -> io::Result<()> {
         self.size += bytes.len();
         self.blocks.push((first, bytes));

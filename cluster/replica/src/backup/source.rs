@@ -47,22 +47,22 @@ pub struct Backup<H: Host = ProductionHost> {
     head: Head,
     log: Log<H>,
     ledger: Ledger,
-    state: Option<Source<H>>,
+    state: Option<StateSource<H>>,
     first_entry: u64,
-    next: Next,
+    next: Stage,
     counts: Counts,
 }
 
 /// Where a state comes from.
-enum Source<H: Host> {
+enum StateSource<H: Host> {
     /// It is the one before the first entry.
-    Nothing,
+    Empty,
     /// A snapshot.
     Snapshot(Box<SnapshotHead>, Chunks<<H::Disk as crate::host::disk::Disk>::File>),
 }
 
 /// What comes next.
-enum Next {
+enum Stage {
     Head,
     /// The entry with this index.
     Entry(u64),
@@ -70,7 +70,7 @@ enum Next {
     Chunks,
     /// What comes after this record.
     Blocks(Seq),
-    Nothing,
+    Done,
 }
 
 impl<H: Host> Backup<H> {
@@ -116,13 +116,13 @@ impl<H: Host> Backup<H> {
         };
         let (log, ledger) = (node.files.log.clone(), node.state.ledger.clone());
         let counts = Counts::default();
-        let backup = Backup { head, log, ledger, state, first_entry, next: Next::Head, counts };
+        let backup = Backup { head, log, ledger, state, first_entry, next: Stage::Head, counts };
         backup.check_ledger(after)?;
         Ok(backup)
     }
 
     /// The first entry that is needed, and the state before it, when that is not the base's.
-    fn state_for(node: &RaftNode<H>, base: Option<Point>) -> io::Result<(u64, Option<Source<H>>)> {
+    fn state_for(node: &RaftNode<H>, base: Option<Point>) -> io::Result<(u64, Option<StateSource<H>>)> {
         let files = &node.files;
         for _ in 0..OPEN_TRIES {
             let purged = files.log.last_purged().map(|purged| purged.index);
@@ -131,13 +131,13 @@ impl<H: Host> Backup<H> {
                 return Ok((base.index + 1, None));
             }
             if purged.is_none() {
-                return Ok((0, Some(Source::Nothing)));
+                return Ok((0, Some(StateSource::Empty)));
             }
             let Some(file) = files.snapshots.oldest(|last| reaches(last.index)) else { continue };
             match files.snapshots.chunks(&file.name) {
                 Ok((head, chunks)) => {
                     let first = head.last.map_or(0, |last| last.index + 1);
-                    return Ok((first, Some(Source::Snapshot(Box::new(head), chunks))));
+                    return Ok((first, Some(StateSource::Snapshot(Box::new(head), chunks))));
                 }
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                 Err(error) => return Err(error),
@@ -159,23 +159,23 @@ impl<H: Host> Backup<H> {
         let mut out = Vec::new();
         while out.len() < PART_BYTES {
             match self.next {
-                Next::Head => {
+                Stage::Head => {
                     out.extend_from_slice(format!("{}\n", self.head).as_bytes());
-                    self.next = Next::Entry(self.first_entry);
+                    self.next = Stage::Entry(self.first_entry);
                 }
-                Next::Entry(index) => self.next = self.put_entries(index, &mut out)?,
-                Next::State => self.next = self.put_state(&mut out),
-                Next::Chunks => self.next = self.put_chunk(&mut out)?,
-                Next::Blocks(after) => self.next = self.put_blocks(after, &mut out)?,
-                Next::Nothing => break,
+                Stage::Entry(index) => self.next = self.put_entries(index, &mut out)?,
+                Stage::State => self.next = self.put_state(&mut out),
+                Stage::Chunks => self.next = self.put_chunk(&mut out)?,
+                Stage::Blocks(after) => self.next = self.put_blocks(after, &mut out)?,
+                Stage::Done => break,
             }
         }
         Ok(Some(out).filter(|out| !out.is_empty()))
     }
 
-    fn put_entries(&mut self, index: u64, out: &mut Vec<u8>) -> Result<Next, BackupError> {
+    fn put_entries(&mut self, index: u64, out: &mut Vec<u8>) -> Result<Stage, BackupError> {
         if index > self.head.end.index {
-            return Ok(Next::State);
+            return Ok(Stage::State);
         }
         let entries = self.log.read_blocking(index)?;
         let mut next = index;
@@ -194,38 +194,38 @@ impl<H: Host> Backup<H> {
         if next == index {
             return Err(io::Error::other("the log was compacted during the backup: try again").into());
         }
-        Ok(Next::Entry(next))
+        Ok(Stage::Entry(next))
     }
 
-    fn put_state(&mut self, out: &mut Vec<u8>) -> Next {
-        let nothing = StateHead::nothing();
+    fn put_state(&mut self, out: &mut Vec<u8>) -> Stage {
+        let empty = StateHead::empty();
         let (head, next) = match &self.state {
             None => return self.blocks(),
-            Some(Source::Nothing) => (nothing, self.blocks()),
-            Some(Source::Snapshot(head, _)) => {
+            Some(StateSource::Empty) => (empty, self.blocks()),
+            Some(StateSource::Snapshot(head, _)) => {
                 let SnapshotHead { last, seq, digest, .. } = **head;
-                (StateHead { index: last.map(|last| last.index), seq, digest }, Next::Chunks)
+                (StateHead { index: last.map(|last| last.index), seq, digest }, Stage::Chunks)
             }
         };
         Item::State(Box::new(head)).put(out);
         next
     }
 
-    fn put_chunk(&mut self, out: &mut Vec<u8>) -> Result<Next, BackupError> {
-        let Some(Source::Snapshot(_, chunks)) = &mut self.state else { return Ok(self.blocks()) };
+    fn put_chunk(&mut self, out: &mut Vec<u8>) -> Result<Stage, BackupError> {
+        let Some(StateSource::Snapshot(_, chunks)) = &mut self.state else { return Ok(self.blocks()) };
         if let Some(chunk) = chunks.next() {
             Item::Chunk(chunk.into()).put(out);
             self.counts.chunks += 1;
-            return Ok(Next::Chunks);
+            return Ok(Stage::Chunks);
         }
-        if let Some(Source::Snapshot(_, chunks)) = self.state.take() {
+        if let Some(StateSource::Snapshot(_, chunks)) = self.state.take() {
             chunks.finish()?;
         }
         Ok(self.blocks())
     }
 
-    fn blocks(&self) -> Next {
-        Next::Blocks(self.after())
+    fn blocks(&self) -> Stage {
+        Stage::Blocks(self.after())
     }
 
     /// The last record that its ledger leaves out.
@@ -233,11 +233,11 @@ impl<H: Host> Backup<H> {
         self.head.base.map_or(Seq(self.head.ledger_start.0.saturating_sub(1)), |base| base.seq)
     }
 
-    fn put_blocks(&mut self, after: Seq, out: &mut Vec<u8>) -> Result<Next, BackupError> {
+    fn put_blocks(&mut self, after: Seq, out: &mut Vec<u8>) -> Result<Stage, BackupError> {
         let upto = self.head.end.seq;
         if after >= upto {
             Item::End(self.counts).put(out);
-            return Ok(Next::Nothing);
+            return Ok(Stage::Done);
         }
         self.check_ledger(after)?;
         let mut reached = after;
@@ -253,7 +253,7 @@ impl<H: Host> Backup<H> {
         if reached == after {
             return Err(LedgerError::Compacted { oldest: self.ledger.start() }.into());
         }
-        Ok(Next::Blocks(reached))
+        Ok(Stage::Blocks(reached))
     }
 
     /// Whether the ledger has what is needed after `after`.
@@ -267,7 +267,7 @@ impl<H: Host> Backup<H> {
 
 impl StateHead {
     /// Of the state before the first entry.
-    fn nothing() -> Self {
+    fn empty() -> Self {
         let digest = holdfast_model::Inventory::new().digest();
         Self { index: None, seq: Seq(0), digest }
     }

@@ -6,9 +6,9 @@ use std::iter;
 
 use holdfast_model::{Entry, Frozen, Inventory, Replay, Seq, UtcMillis, codec};
 
-use super::broken;
-use super::chain::{BackupFile, Chain, Reach};
+use super::chain::{BackupFile, Chain, RestorableRange};
 use super::head::Point;
+use super::invalid_backup;
 use super::record::{self, Item};
 use crate::storage::ledger::Ledger;
 
@@ -31,7 +31,7 @@ pub struct Checked {
     /// When it ends, for people.
     pub at: UtcMillis,
     /// What can be had of it.
-    pub reach: Vec<Reach>,
+    pub reach: Vec<RestorableRange>,
     /// Rows of the last state.
     pub rows: u64,
     /// Holds of the last state.
@@ -45,17 +45,17 @@ pub struct Checked {
 }
 
 /// A state that was made again.
-pub(super) struct Rebuilt {
+pub(super) struct RebuiltState {
     pub inventory: Inventory,
     /// The last entry that was applied, the last one in part.
     pub index: u64,
     /// Checksum of the records that its entries made and the backups' ledger has, and the record after which that begins.
-    told: crc32fast::Hasher,
-    told_after: Seq,
+    checksum: crc32fast::Hasher,
+    checksum_after: Seq,
 }
 
 /// Where replaying was broken off.
-struct Stopped {
+struct StopPoint {
     index: u64,
     entry: Entry,
 }
@@ -65,7 +65,7 @@ pub(super) fn at_utc(inventory: &Inventory) -> UtcMillis {
     inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or_default())
 }
 
-fn cannot(text: String) -> io::Error {
+fn invalid_target(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidInput, text)
 }
 
@@ -74,24 +74,24 @@ impl Chain {
     ///
     /// # Errors
     /// When the chain does not have it, or is not what it says.
-    pub(super) fn rebuild(&self, target: Target) -> io::Result<Rebuilt> {
+    pub(super) fn rebuild(&self, target: Target) -> io::Result<RebuiltState> {
         let (start, mut state) = self.begin(target)?;
-        let (is_late, is_over): (Stop, After) = match target {
+        let (is_late, is_over): (StopBefore, StopAfter) = match target {
             Target::End => (&|_, _| false, &|_| false),
             Target::Seq(seq) => (&|_, _| false, &move |inventory| inventory.last_seq() > seq),
             Target::Time(at) => (&move |inventory, entry| time_of(inventory, entry) > at, &|_| false),
         };
-        let stopped = self.play(start, &mut state, u64::MAX, is_late, is_over)?;
+        let stopped = self.replay_log(start, &mut state, u64::MAX, is_late, is_over)?;
         match (target, stopped) {
-            (Target::Seq(seq), Some(Stopped { index, entry })) => {
+            (Target::Seq(seq), Some(StopPoint { index, entry })) => {
                 let mut state = self.load(start)?;
-                self.play(start, &mut state, index, &|_, _| false, &|_| false)?;
+                self.replay_log(start, &mut state, index, &|_, _| false, &|_| false)?;
                 state.apply_part(index, entry, seq);
                 Ok(state)
             }
             // The first entry tells how cluster time and UTC belong together: none was applied.
             (Target::Time(_), Some(_)) if state.inventory.utc_offset_ms().is_none() => {
-                Err(cannot("the cluster in these backups was created after that time".to_owned()))
+                Err(invalid_target("the cluster in these backups was created after that time".to_owned()))
             }
             (_, Some(_)) => Ok(state),
             (_, None) => self.check_reached(start, target, &state).map(|()| state),
@@ -99,7 +99,7 @@ impl Chain {
     }
 
     /// The last state that was saved at or before the moment, and the file that it is in.
-    fn begin(&self, target: Target) -> io::Result<(usize, Rebuilt)> {
+    fn begin(&self, target: Target) -> io::Result<(usize, RebuiltState)> {
         let starts = self.files.iter().enumerate().rev().filter(|(_, file)| file.state.is_some());
         for (start, file) in starts {
             let is_before = match target {
@@ -117,11 +117,13 @@ impl Chain {
             }
         }
         let from = self.reach().first().map_or(Seq(0), |reach| reach.from);
-        Err(cannot(format!("the backups have nothing before record {from}: an older full backup is needed")))
+        Err(invalid_target(format!(
+            "the backups have nothing before record {from}: an older full backup is needed"
+        )))
     }
 
     /// Whether what was played reaches the moment.
-    fn check_reached(&self, start: usize, target: Target, state: &Rebuilt) -> io::Result<()> {
+    fn check_reached(&self, start: usize, target: Target, state: &RebuiltState) -> io::Result<()> {
         let (seq, at) = (state.inventory.last_seq(), at_utc(&state.inventory));
         let is_reached = match target {
             Target::End => true,
@@ -132,11 +134,11 @@ impl Chain {
             return Ok(());
         }
         if self.is_last(start) {
-            return Err(cannot(format!("the backups end at record {seq}")));
+            return Err(invalid_target(format!("the backups end at record {seq}")));
         }
         let next = self.reach().into_iter().map(|reach| reach.from).find(|from| *from > seq);
         let next = next.unwrap_or(self.end().seq);
-        Err(cannot(format!(
+        Err(invalid_target(format!(
             "the backups have nothing between records {seq} and {next}: the log was compacted before the next backup was taken"
         )))
     }
@@ -147,34 +149,35 @@ impl Chain {
     }
 
     /// The state that is saved in a file.
-    fn load(&self, file: usize) -> io::Result<Rebuilt> {
+    fn load(&self, file: usize) -> io::Result<RebuiltState> {
         let file = &self.files[file];
-        let head = file.state.as_ref().ok_or_else(|| broken(&file.name(), "it contains no snapshot"))?;
+        let head =
+            file.state.as_ref().ok_or_else(|| invalid_backup(&file.name(), "it contains no snapshot"))?;
         let inventory = match head.index {
             None => Inventory::new(),
             Some(_) => restore(file)?,
         };
         if inventory.digest() != head.digest || inventory.last_seq() != head.seq {
-            return Err(broken(
+            return Err(invalid_backup(
                 &file.name(),
                 "its snapshot does not match the recorded digest and sequence number",
             ));
         }
         let index = head.index.unwrap_or_default();
-        let told_after = head.seq.max(Seq(self.ledger_start().0.saturating_sub(1)));
-        Ok(Rebuilt { inventory, index, told: crc32fast::Hasher::new(), told_after })
+        let checksum_after = head.seq.max(Seq(self.ledger_start().0.saturating_sub(1)));
+        Ok(RebuiltState { inventory, index, checksum: crc32fast::Hasher::new(), checksum_after })
     }
 
     /// Applies the entries that follow the state of file `start`, as far as they do without a gap, and before `end`. Stops
     /// before the entry that is late, or after the one with which it is over.
-    fn play(
+    fn replay_log(
         &self,
         start: usize,
-        state: &mut Rebuilt,
+        state: &mut RebuiltState,
         end: u64,
-        is_late: Stop<'_>,
-        is_over: After<'_>,
-    ) -> io::Result<Option<Stopped>> {
+        is_late: StopBefore<'_>,
+        is_over: StopAfter<'_>,
+    ) -> io::Result<Option<StopPoint>> {
         for (place, file) in self.files.iter().enumerate().skip(start) {
             if place > start && file.state.is_some() {
                 return Ok(None);
@@ -188,13 +191,14 @@ impl Chain {
                 if bytes.is_empty() {
                     continue;
                 }
-                let entry: Entry = codec::decode_fast(&bytes).map_err(|error| broken(&file.name(), error))?;
+                let entry: Entry =
+                    codec::decode_fast(&bytes).map_err(|error| invalid_backup(&file.name(), error))?;
                 if is_late(&state.inventory, &entry) {
-                    return Ok(Some(Stopped { index, entry }));
+                    return Ok(Some(StopPoint { index, entry }));
                 }
                 state.apply(&entry);
                 if is_over(&state.inventory) {
-                    return Ok(Some(Stopped { index, entry }));
+                    return Ok(Some(StopPoint { index, entry }));
                 }
             }
             state.check(file)?;
@@ -213,11 +217,11 @@ impl Chain {
         let mut last = None;
         for (start, _) in starts {
             let mut state = self.load(start)?;
-            self.play(start, &mut state, u64::MAX, &|_, _| false, &|_| false)?;
+            self.replay_log(start, &mut state, u64::MAX, &|_, _| false, &|_| false)?;
             violations.extend(self.compare(&state)?);
             last = Some(state);
         }
-        let state = last.ok_or_else(|| cannot("no backup is given".to_owned()))?;
+        let state = last.ok_or_else(|| invalid_target("no backup is given".to_owned()))?;
         let (frozen, at) = (state.inventory.freeze(), at_utc(&state.inventory));
         let audit = self.audit(&frozen, &mut violations)?;
         Ok(Checked {
@@ -233,8 +237,8 @@ impl Chain {
     }
 
     /// Whether the ledger has the records that the log makes.
-    fn compare(&self, state: &Rebuilt) -> io::Result<Option<String>> {
-        let (from, upto) = (state.told_after, state.inventory.last_seq());
+    fn compare(&self, state: &RebuiltState) -> io::Result<Option<String>> {
+        let (from, upto) = (state.checksum_after, state.inventory.last_seq());
         let mut kept = crc32fast::Hasher::new();
         self.blocks(|_, last, bytes| {
             if last > from {
@@ -245,7 +249,7 @@ impl Chain {
             }
             Ok(())
         })?;
-        let is_same = kept.finalize() == state.told.clone().finalize();
+        let is_same = kept.finalize() == state.checksum.clone().finalize();
         Ok((!is_same).then(|| format!("between records {from} and {upto} the ledger does not match the log")))
     }
 
@@ -277,10 +281,10 @@ impl Chain {
 }
 
 /// Whether an entry comes after what is wanted.
-type Stop<'a> = &'a dyn Fn(&Inventory, &Entry) -> bool;
+type StopBefore<'a> = &'a dyn Fn(&Inventory, &Entry) -> bool;
 
 /// Whether what was applied is more than what is wanted.
-type After<'a> = &'a dyn Fn(&Inventory) -> bool;
+type StopAfter<'a> = &'a dyn Fn(&Inventory) -> bool;
 
 /// When an entry happens, for people.
 fn time_of(inventory: &Inventory, entry: &Entry) -> UtcMillis {
@@ -310,15 +314,15 @@ fn restore(file: &BackupFile) -> io::Result<Inventory> {
     let restored = Inventory::restore(chunks);
     // What is wrong with the file says more than what could not be made of it.
     failure.map_or(Ok(()), Err)?;
-    restored.map_err(|error| broken(&file.name(), error))
+    restored.map_err(|error| invalid_backup(&file.name(), error))
 }
 
-impl Rebuilt {
+impl RebuiltState {
     fn apply(&mut self, entry: &Entry) {
-        let after = self.told_after;
+        let after = self.checksum_after;
         for record in self.inventory.apply_unasked(entry).records.iter().filter(|record| record.seq() > after)
         {
-            self.told.update(&codec::encode(record));
+            self.checksum.update(&codec::encode(record));
         }
     }
 
@@ -355,6 +359,6 @@ impl Rebuilt {
         if is_same {
             return Ok(());
         }
-        Err(broken(&file.name(), "replaying its log does not produce the end state in its header"))
+        Err(invalid_backup(&file.name(), "replaying its log does not produce the end state in its header"))
     }
 }

@@ -35,7 +35,7 @@ pub struct FileLane {
 }
 
 /// Adds what was done and to which file; keeps the kind, so that a full disk can still be told from others.
-fn named<'a>(doing: &'a str, path: &'a Path) -> impl Fn(io::Error) -> io::Error + use<'a> {
+fn with_context<'a>(doing: &'a str, path: &'a Path) -> impl Fn(io::Error) -> io::Error + use<'a> {
     move |error| io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
 }
 
@@ -45,13 +45,13 @@ impl FileDisk {
     /// # Errors
     /// When it is not a directory that can be read.
     pub fn open(dir: &Path) -> io::Result<Self> {
-        std::fs::read_dir(dir).map_err(named("read directory", dir))?;
+        std::fs::read_dir(dir).map_err(with_context("read directory", dir))?;
         Ok(Self { dir: dir.into() })
     }
 
     fn open_with(&self, name: &str, options: &OpenOptions) -> io::Result<OpenFile> {
         let path = self.dir.join(name);
-        let file = options.open(&path).map_err(named("open", &path))?;
+        let file = options.open(&path).map_err(with_context("open", &path))?;
         Ok(OpenFile { file, path })
     }
 }
@@ -76,8 +76,8 @@ impl Disk for FileDisk {
 
     fn list(&self) -> io::Result<Vec<String>> {
         let mut names = Vec::new();
-        for entry in std::fs::read_dir(&self.dir).map_err(named("read directory", &self.dir))? {
-            let entry = entry.map_err(named("read directory", &self.dir))?;
+        for entry in std::fs::read_dir(&self.dir).map_err(with_context("read directory", &self.dir))? {
+            let entry = entry.map_err(with_context("read directory", &self.dir))?;
             if entry.file_type().is_ok_and(|kind| kind.is_file())
                 && let Ok(name) = entry.file_name().into_string()
             {
@@ -90,17 +90,17 @@ impl Disk for FileDisk {
 
     fn remove(&self, name: &str) -> io::Result<()> {
         let path = self.dir.join(name);
-        std::fs::remove_file(&path).map_err(named("remove", &path))
+        std::fs::remove_file(&path).map_err(with_context("remove", &path))
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         let path = self.dir.join(from);
-        std::fs::rename(&path, self.dir.join(to)).map_err(named("rename", &path))
+        std::fs::rename(&path, self.dir.join(to)).map_err(with_context("rename", &path))
     }
 
     fn sync_dir(&self) -> io::Result<()> {
-        let dir = File::open(&self.dir).map_err(named("open", &self.dir))?;
-        dir.sync_all().map_err(named("sync", &self.dir))
+        let dir = File::open(&self.dir).map_err(with_context("open", &self.dir))?;
+        dir.sync_all().map_err(with_context("sync", &self.dir))
     }
 
     fn lane(&self) -> FileLane {
@@ -187,19 +187,19 @@ impl Drop for FileLane {
 
 impl DiskFile for OpenFile {
     fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
-        self.file.write_all(bytes).map_err(named("write", &self.path))
+        self.file.write_all(bytes).map_err(with_context("write", &self.path))
     }
 
     fn sync(&mut self) -> io::Result<()> {
         // Files only grow, and fdatasync makes the size durable too where it has grown.
-        self.file.sync_data().map_err(named("sync", &self.path))
+        self.file.sync_data().map_err(with_context("sync", &self.path))
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
         let mut filled = 0;
         while filled < buffer.len() {
             let read = self.file.read_at(&mut buffer[filled..], offset + filled as u64);
-            match read.map_err(named("read", &self.path))? {
+            match read.map_err(with_context("read", &self.path))? {
                 0 => break,
                 count => filled += count,
             }
@@ -208,6 +208,6 @@ impl DiskFile for OpenFile {
     }
 
     fn size(&self) -> io::Result<u64> {
-        self.file.metadata().map(|metadata| metadata.len()).map_err(named("stat", &self.path))
+        self.file.metadata().map(|metadata| metadata.len()).map_err(with_context("stat", &self.path))
     }
 }

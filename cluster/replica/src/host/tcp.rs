@@ -50,22 +50,22 @@ pub const MAX_CONNECTIONS: usize = 128;
 
 /// How long one that finds no room waits until another ends. Peers try again and again while a member starts, and all that they
 /// gave up is accepted at once.
-const ROOM_TIMEOUT: Duration = Duration::from_millis(100);
+const SLOT_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// It is told once in as long that members and this one do not trust each other: they try again all the time.
-const TOLD_EVERY: Duration = Duration::from_secs(10);
+const TLS_WARNING_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Messages that are too long for what a connection has to itself share room for so many steps, while they are read and
 /// answered: two of the longest. One that finds no room for long is given up.
 const SHARED_STEPS: usize = 2 * MAX_FRAME_BYTES / READ_STEP_BYTES;
 
-type Connection = Arc<tokio::sync::Mutex<Option<Line>>>;
+type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
 
 type Reader = Box<dyn AsyncRead + Send + Unpin>;
 type Writer = Box<dyn AsyncWrite + Send + Unpin>;
 
 /// A connection to a peer. Answers come in the order of the calls, each of which passes the reading half on to the next.
-struct Line {
+struct PeerConnection {
     writer: Writer,
     /// Gives the reading half once the last call has its answer; nothing when that was given up, and the connection with it.
     reader: oneshot::Receiver<Reader>,
@@ -73,20 +73,20 @@ struct Line {
     secure: Option<Arc<ClientConfig>>,
 }
 
-impl Line {
+impl PeerConnection {
     fn new(
         reader: impl AsyncRead + Send + Unpin + 'static,
         writer: impl AsyncWrite + Send + Unpin + 'static,
         secure: Option<Arc<ClientConfig>>,
     ) -> Self {
-        Self { writer: Box::new(writer), reader: passed_on(Box::new(buffered(reader))), secure }
+        Self { writer: Box::new(writer), reader: ready_reader(Box::new(buffered(reader))), secure }
     }
 
     /// Whether no call was given up.
-    fn is_whole(&mut self) -> bool {
+    fn is_intact(&mut self) -> bool {
         match self.reader.try_recv() {
             Ok(reader) => {
-                self.reader = passed_on(reader);
+                self.reader = ready_reader(reader);
                 true
             }
             Err(error) => error == TryRecvError::Empty,
@@ -100,7 +100,7 @@ fn buffered<R: AsyncRead>(reader: R) -> BufReader<R> {
     BufReader::with_capacity(SHORT_FRAME_BYTES, reader)
 }
 
-fn passed_on(reader: Reader) -> oneshot::Receiver<Reader> {
+fn ready_reader(reader: Reader) -> oneshot::Receiver<Reader> {
     let (sender, receiver) = oneshot::channel();
     let _ = sender.send(reader);
     receiver
@@ -115,18 +115,18 @@ pub type AddressOverrides = BTreeMap<String, String>;
 pub struct TcpNetwork {
     tls: Option<Tls>,
     address_overrides: Arc<AddressOverrides>,
-    connections: Arc<Mutex<BTreeMap<(String, Channel), Connection>>>,
-    distrust: Arc<Distrust>,
+    connections: Arc<Mutex<BTreeMap<(String, Channel), ConnectionSlot>>>,
+    tls_failures: Arc<TlsFailureLog>,
 }
 
 /// Tells now and then that a connection is not secure, and why.
 #[derive(Default)]
-struct Distrust(Mutex<Option<Instant>>);
+struct TlsFailureLog(Mutex<Option<Instant>>);
 
-impl Distrust {
-    fn tell(&self, from: &dyn std::fmt::Display, error: &io::Error) {
+impl TlsFailureLog {
+    fn warn(&self, from: &dyn std::fmt::Display, error: &io::Error) {
         let mut told = self.0.lock();
-        if told.is_none_or(|told| told.elapsed() >= TOLD_EVERY) {
+        if told.is_none_or(|told| told.elapsed() >= TLS_WARNING_INTERVAL) {
             tracing::warn!(with = %from, %error, "no secure connection with a peer");
             *told = Some(Instant::now());
         }
@@ -140,32 +140,32 @@ impl TcpNetwork {
             tls,
             address_overrides: Arc::new(address_overrides),
             connections: Arc::default(),
-            distrust: Arc::default(),
+            tls_failures: Arc::default(),
         }
     }
 
     /// A new connection to the member known as `address`, whose certificate must say so whichever way it is reached.
-    async fn connect(&self, address: &str, channel: Channel) -> io::Result<Line> {
+    async fn connect(&self, address: &str, channel: Channel) -> io::Result<PeerConnection> {
         let dialled = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut stream = TcpStream::connect(dialled).await?;
         stream.set_nodelay(true)?;
         let Some(tls) = &self.tls else {
-            greet(&mut stream, channel).await?;
+            write_preamble(&mut stream, channel).await?;
             let (reader, writer) = stream.into_split();
-            return Ok(Line::new(reader, writer, None));
+            return Ok(PeerConnection::new(reader, writer, None));
         };
         let config = tls.client();
         let secure = tls.connect(address, stream).await;
-        let mut stream = secure.inspect_err(|error| self.distrust.tell(&address, error))?;
-        greet(&mut stream, channel).await?;
+        let mut stream = secure.inspect_err(|error| self.tls_failures.warn(&address, error))?;
+        write_preamble(&mut stream, channel).await?;
         let (reader, writer) = tokio::io::split(stream);
-        Ok(Line::new(reader, writer, Some(config)))
+        Ok(PeerConnection::new(reader, writer, Some(config)))
     }
 
     /// Whether a connection is whole, and made as one would be made now.
-    fn is_good(&self, line: &mut Line) -> bool {
+    fn is_reusable(&self, line: &mut PeerConnection) -> bool {
         let made = line.secure.as_ref().zip(self.tls.as_ref());
-        made.is_none_or(|(config, tls)| Arc::ptr_eq(config, &tls.client())) && line.is_whole()
+        made.is_none_or(|(config, tls)| Arc::ptr_eq(config, &tls.client())) && line.is_intact()
     }
 }
 
@@ -175,13 +175,13 @@ impl Network for TcpNetwork {
         address: &str,
         channel: Channel,
         request: Bytes,
-        patience: Duration,
+        time_limit: Duration,
     ) -> io::Result<Bytes> {
         let connection = self.connections.lock().entry((address.to_owned(), channel)).or_default().clone();
         let exchange = async {
             let mut slot = connection.lock().await;
             // Taken out while it is written to: when this call is given up half-way, the connection goes with it.
-            let mut line = match slot.take_if(|line| self.is_good(line)) {
+            let mut line = match slot.take_if(|line| self.is_reusable(line)) {
                 Some(line) => line,
                 None => self.connect(address, channel).await?,
             };
@@ -205,12 +205,12 @@ impl Network for TcpNetwork {
             }
             Ok(answer)
         };
-        timeout(patience, exchange).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+        timeout(time_limit, exchange).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
     }
 }
 
 /// Says what a connection is for.
-async fn greet(stream: &mut (impl AsyncWrite + Unpin), channel: Channel) -> io::Result<()> {
+async fn write_preamble(stream: &mut (impl AsyncWrite + Unpin), channel: Channel) -> io::Result<()> {
     stream.write_all(PREAMBLE).await?;
     stream.write_all(&[channel as u8]).await?;
     stream.flush().await
@@ -218,18 +218,18 @@ async fn greet(stream: &mut (impl AsyncWrite + Unpin), channel: Channel) -> io::
 
 /// Answers calls that come to `listener` until `shutdown` resolves; over TLS where `tls` is given. Calls of one connection
 /// are answered in order.
-pub async fn serve<F, PeerResponse>(
+pub async fn serve<F, Fut>(
     listener: TcpListener,
     tls: Option<Tls>,
     answer: F,
     shutdown: impl Future<Output = ()>,
 ) where
-    F: Fn(Bytes) -> PeerResponse + Clone + Send + 'static,
-    PeerResponse: Future<Output = Bytes> + Send + 'static,
+    F: Fn(Bytes) -> Fut + Clone + Send + 'static,
+    Fut: Future<Output = Bytes> + Send + 'static,
 {
     let mut connections = tokio::task::JoinSet::new();
-    let room = Arc::new(Semaphore::new(SHARED_STEPS));
-    let distrust = Arc::new(Distrust::default());
+    let budget = Arc::new(Semaphore::new(SHARED_STEPS));
+    let tls_failures = Arc::new(TlsFailureLog::default());
     tokio::pin!(shutdown);
     loop {
         tokio::select! {
@@ -237,21 +237,21 @@ pub async fn serve<F, PeerResponse>(
             accepted = listener.accept() => match accepted {
                 Ok((stream, from)) => {
                     let is_full = connections.len() >= MAX_CONNECTIONS;
-                    if is_full && timeout(ROOM_TIMEOUT, connections.join_next()).await.is_err() {
+                    if is_full && timeout(SLOT_TIMEOUT, connections.join_next()).await.is_err() {
                         tracing::warn!(%from, limit = MAX_CONNECTIONS, "rejected a connection to the peer port: too many connections");
                         continue;
                     }
-                    let (answer, room, tls) = (answer.clone(), room.clone(), tls.clone());
-                    let distrust = distrust.clone();
+                    let (answer, budget, tls) = (answer.clone(), budget.clone(), tls.clone());
+                    let tls_failures = tls_failures.clone();
                     connections.spawn(async move {
                         if stream.set_nodelay(true).is_err() {
                             return;
                         }
                         match tls {
-                            None => serve_connection(stream, answer, room).await,
+                            None => serve_connection(stream, answer, budget).await,
                             Some(tls) => match timeout(PREAMBLE_TIMEOUT, tls.accept(stream)).await {
-                                Ok(Ok(stream)) => serve_connection(stream, answer, room).await,
-                                Ok(Err(error)) => distrust.tell(&from, &error),
+                                Ok(Ok(stream)) => serve_connection(stream, answer, budget).await,
+                                Ok(Err(error)) => tls_failures.warn(&from, &error),
                                 Err(_) => {}
                             },
                         }
@@ -268,11 +268,11 @@ pub async fn serve<F, PeerResponse>(
     }
 }
 
-async fn serve_connection<S, F, PeerResponse>(mut stream: S, answer: F, room: Arc<Semaphore>)
+async fn serve_connection<S, F, Fut>(mut stream: S, answer: F, budget: Arc<Semaphore>)
 where
     S: AsyncRead + AsyncWrite + Unpin,
-    F: Fn(Bytes) -> PeerResponse,
-    PeerResponse: Future<Output = Bytes>,
+    F: Fn(Bytes) -> Fut,
+    Fut: Future<Output = Bytes>,
 {
     let mut preamble = [0; PREAMBLE.len() + 1];
     let greeted = timeout(PREAMBLE_TIMEOUT, stream.read_exact(&mut preamble)).await;
@@ -283,16 +283,16 @@ where
     let (reader, mut writer) = tokio::io::split(stream);
     let mut reader = buffered(reader);
     let Ok(first) = timeout(PREAMBLE_TIMEOUT, read_prefix(&mut reader)).await else { return };
-    let requests = unfold((reader, Some(first), room), move |(mut reader, first, room)| async move {
+    let requests = unfold((reader, Some(first), budget), move |(mut reader, first, budget)| async move {
         let prefix = match first {
             Some(first) => first,
             None => read_prefix(&mut reader).await,
         };
         let length = prefix.ok()??;
         // A connection has a step to itself, for all that is under way on it.
-        let shared = (length > READ_STEP_BYTES / at_once).then_some(&room);
+        let shared = (length > READ_STEP_BYTES / at_once).then_some(&budget);
         let request = read_rest(&mut reader, length, shared).await.ok()?;
-        Some((request, (reader, None, room)))
+        Some((request, (reader, None, budget)))
     });
     // They are taken up in order: none may be held up for having had its share of the processor.
     let answers =
@@ -316,10 +316,10 @@ async fn write_frame(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io
 /// The next frame, and the room that it takes where `room` is shared; none when the connection was closed between two.
 async fn read_frame(
     stream: &mut (impl AsyncRead + Unpin),
-    room: Option<&Arc<Semaphore>>,
+    budget: Option<&Arc<Semaphore>>,
 ) -> io::Result<Option<(Bytes, Vec<OwnedSemaphorePermit>)>> {
     match read_prefix(stream).await? {
-        Some(length) => read_rest(stream, length, room).await.map(Some),
+        Some(length) => read_rest(stream, length, budget).await.map(Some),
         None => Ok(None),
     }
 }
@@ -346,12 +346,12 @@ async fn read_prefix(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
 async fn read_rest(
     stream: &mut (impl AsyncRead + Unpin),
     length: usize,
-    room: Option<&Arc<Semaphore>>,
+    budget: Option<&Arc<Semaphore>>,
 ) -> io::Result<(Bytes, Vec<OwnedSemaphorePermit>)> {
     let (mut frame, mut held) = (BytesMut::new(), Vec::new());
     while frame.len() < length {
-        if let Some(room) = room {
-            let step = timeout(STEP_TIMEOUT, room.clone().acquire_owned()).await?;
+        if let Some(budget) = budget {
+            let step = timeout(STEP_TIMEOUT, budget.clone().acquire_owned()).await?;
             held.push(step.map_err(io::Error::other)?);
         }
         let end = length.min(frame.len() + READ_STEP_BYTES);

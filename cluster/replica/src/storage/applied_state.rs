@@ -38,20 +38,20 @@ pub struct State {
 }
 
 /// What an entry records on its way into the ledger: written and let go of while it is in the processor's cache.
-struct Writing<'a> {
+struct LedgerWriter<'a> {
     ledger: &'a Ledger,
     done: Result<(), LedgerError>,
     /// What was written, where somebody wants it.
     kept: Option<Vec<Record>>,
 }
 
-impl Writing<'_> {
+impl LedgerWriter<'_> {
     /// Takes what can be written before the entry's end.
-    fn begin(&mut self, records: &mut Vec<Record>) {
+    fn write_full_blocks(&mut self, records: &mut Vec<Record>) {
         if self.done.is_err() {
             return;
         }
-        match self.ledger.append_whole(records) {
+        match self.ledger.append_full_blocks(records) {
             Ok(whole) => {
                 let written = records.drain(..whole);
                 if let Some(kept) = &mut self.kept {
@@ -63,7 +63,7 @@ impl Writing<'_> {
     }
 
     /// Writes the last ones; returns all that are wanted.
-    fn end(self, last: Vec<Record>) -> (Result<(), LedgerError>, Vec<Record>) {
+    fn finish(self, last: Vec<Record>) -> (Result<(), LedgerError>, Vec<Record>) {
         let done = self.done.and_then(|()| self.ledger.append(&last));
         let kept = match self.kept {
             None => Vec::new(),
@@ -129,18 +129,20 @@ impl State {
         &self,
         last: LogIdRecord,
         entry: &Entry,
-        (bytes, is_asked): (usize, bool),
+        (bytes, wants_replies): (usize, bool),
     ) -> Result<Applied, LedgerError> {
         let start = Instant::now();
         let mut at = self.at.write();
-        let is_followed = at.fresh.is_followed();
-        let is_kept = is_followed || self.observer.is_some();
-        let mut writing = Writing { ledger: &self.ledger, done: Ok(()), kept: is_kept.then(Vec::new) };
-        let is_asked = is_asked || self.observer.is_some();
-        let mut applied = at.inventory.apply_in_parts(entry, is_asked, &mut |records| writing.begin(records));
-        let (written, records) = writing.end(std::mem::take(&mut applied.records));
+        let has_readers = at.fresh.has_readers();
+        let is_kept = has_readers || self.observer.is_some();
+        let mut writing = LedgerWriter { ledger: &self.ledger, done: Ok(()), kept: is_kept.then(Vec::new) };
+        let wants_replies = wants_replies || self.observer.is_some();
+        let mut applied = at
+            .inventory
+            .apply_in_parts(entry, wants_replies, &mut |records| writing.write_full_blocks(records));
+        let (written, records) = writing.finish(std::mem::take(&mut applied.records));
         at.last = Some(last);
-        self.digests.lock().note(last.index, at.inventory.digest().total());
+        self.digests.lock().record(last.index, at.inventory.digest().total());
         applied.records = records;
         if let Some(observer) = &self.observer {
             observer.applied(last, entry, &applied, &at.inventory);
@@ -148,7 +150,7 @@ impl State {
         // Only now, since a member whose ledger fails is read until it has stopped: it must know how far its state is.
         written?;
         let records = std::mem::take(&mut applied.records);
-        if is_followed {
+        if has_readers {
             at.fresh.add(records);
         }
         drop(at);
@@ -163,7 +165,7 @@ impl State {
     pub fn pass(&self, last: LogIdRecord, membership: Option<MembershipRecord>) {
         let mut at = self.at.write();
         at.last = Some(last);
-        self.digests.lock().note(last.index, at.inventory.digest().total());
+        self.digests.lock().record(last.index, at.inventory.digest().total());
         if let Some(membership) = membership {
             at.membership = membership;
         }

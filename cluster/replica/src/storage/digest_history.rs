@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 /// Digests of so many entries are remembered: a peer that is further behind than that is compared in the next round.
-const REMEMBERED: usize = 4096;
+const CAPACITY: usize = 4096;
 
 /// The digests after the last entries.
 #[derive(Default)]
@@ -11,8 +11,8 @@ pub struct DigestHistory(VecDeque<(u64, u128)>);
 
 impl DigestHistory {
     /// Takes note of the digest after entry `index`.
-    pub fn note(&mut self, index: u64, digest: u128) {
-        if self.0.len() == REMEMBERED {
+    pub fn record(&mut self, index: u64, digest: u128) {
+        if self.0.len() == CAPACITY {
             self.0.pop_front();
         }
         self.0.push_back((index, digest));
@@ -37,13 +37,13 @@ mod tests {
     #[test]
     fn the_last_digests_are_remembered() {
         let mut recent = DigestHistory::default();
-        for index in 0..2 * REMEMBERED as u64 {
-            recent.note(index, u128::from(index));
+        for index in 0..2 * CAPACITY as u64 {
+            recent.record(index, u128::from(index));
         }
-        assert_eq!(recent.at(REMEMBERED as u64), Some(REMEMBERED as u128));
-        assert_eq!(recent.at(REMEMBERED as u64 - 1), None);
-        assert_eq!(recent.at(2 * REMEMBERED as u64), None);
+        assert_eq!(recent.at(CAPACITY as u64), Some(CAPACITY as u128));
+        assert_eq!(recent.at(CAPACITY as u64 - 1), None);
+        assert_eq!(recent.at(2 * CAPACITY as u64), None);
         recent.clear();
-        assert_eq!(recent.at(REMEMBERED as u64), None);
+        assert_eq!(recent.at(CAPACITY as u64), None);
     }
 }

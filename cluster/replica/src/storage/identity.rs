@@ -15,7 +15,7 @@ use crate::types::{ClusterId, NodeId};
 const FILE: &str = "identity";
 
 /// Whoever writes the file makes this one first, which only one can: the other must look again at what was written.
-const NEXT_FILE: &str = "identity.partial";
+const TEMP_FILE: &str = "identity.partial";
 
 const LOCK_FILE: &str = "lock";
 
@@ -34,7 +34,7 @@ pub struct Identity<D: Disk> {
     writing: Mutex<()>,
 }
 
-fn wrong(text: String) -> io::Error {
+fn invalid_data(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, text)
 }
 
@@ -47,16 +47,18 @@ impl<D: Disk> Identity<D> {
     pub fn open(disk: D, node: NodeId) -> io::Result<Self> {
         let names = disk.list()?;
         if !names.iter().any(|name| name == FILE) {
-            return Err(wrong("this is not a member's data directory: it has no identity file".to_owned()));
+            return Err(invalid_data(
+                "this is not a member's data directory: it has no identity file".to_owned(),
+            ));
         }
         let content = read(&disk)?;
         if content.node != node {
             let owner = content.node;
-            return Err(wrong(format!(
+            return Err(invalid_data(format!(
                 "this directory is member {owner}'s, but this node was started as {node}"
             )));
         }
-        remove_next(&disk, &names)?;
+        remove_temp_file(&disk, &names)?;
         Ok(Self::with(disk, content))
     }
 
@@ -76,12 +78,12 @@ impl<D: Disk> Identity<D> {
         let is_data =
             |name: &&String| ["log-", "vote-", "snapshot-"].iter().any(|prefix| name.starts_with(prefix));
         if let Some(name) = names.iter().find(is_data) {
-            return Err(wrong(format!(
+            return Err(invalid_data(format!(
                 "the directory has data ({name}) but no identity file, so its owner is unknown; start with an empty \
                  directory, a new id and --join"
             )));
         }
-        remove_next(&disk, &names)?;
+        remove_temp_file(&disk, &names)?;
         let content = Content { cluster: None, node, incarnation };
         write(&disk, |is_there| if is_there { Err(busy()) } else { Ok(content) })?;
         Ok(Self::with(disk, content))
@@ -105,7 +107,7 @@ impl<D: Disk> Identity<D> {
     pub fn found(&self, cluster: ClusterId) -> io::Result<()> {
         self.write(cluster, |known| match known {
             Some(known) if known != cluster => {
-                Err(wrong(format!("this directory belongs to cluster {known}, not {cluster}")))
+                Err(invalid_data(format!("this directory belongs to cluster {known}, not {cluster}")))
             }
             _ => Ok(()),
         })
@@ -143,7 +145,7 @@ impl<D: Disk> Identity<D> {
 
 /// Writes the file anew with what `content` says, which is told whether there is one. Nobody else writes meanwhile.
 fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -> io::Result<()> {
-    let mut file = disk.create_new(NEXT_FILE).map_err(|error| match error.kind() {
+    let mut file = disk.create_new(TEMP_FILE).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => busy(),
         _ => error,
     })?;
@@ -151,11 +153,11 @@ fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -
     let written = is_there.and_then(content).and_then(|content| {
         file.append(&encode(content))?;
         file.sync()?;
-        disk.rename(NEXT_FILE, FILE)
+        disk.rename(TEMP_FILE, FILE)
     });
     if written.is_err() {
         // When that fails too, the next start removes it; the first error says more.
-        let _ = disk.remove(NEXT_FILE);
+        let _ = disk.remove(TEMP_FILE);
     }
     written?;
     disk.sync_dir()
@@ -165,21 +167,21 @@ fn read<D: Disk>(disk: &D) -> io::Result<Content> {
     let bytes = read_whole(disk, FILE)?;
     let whole = bytes.split_first_chunk().filter(|(crc, body)| **crc == crc32fast::hash(body).to_le_bytes());
     let (_, body) = whole.ok_or_else(|| {
-        wrong(
+        invalid_data(
             "the identity file is damaged: the owner of this directory is unknown; start with an empty directory, a \
              new id and --join"
                 .to_owned(),
         )
     })?;
     codec::decode(body).map_err(|error| {
-        wrong(format!(
+        invalid_data(format!(
             "the identity file was written by another release ({error}): start that release, or a later one"
         ))
     })
 }
 
-fn remove_next<D: Disk>(disk: &D, names: &[String]) -> io::Result<()> {
-    if names.iter().any(|name| name == NEXT_FILE) { disk.remove(NEXT_FILE) } else { Ok(()) }
+fn remove_temp_file<D: Disk>(disk: &D, names: &[String]) -> io::Result<()> {
+    if names.iter().any(|name| name == TEMP_FILE) { disk.remove(TEMP_FILE) } else { Ok(()) }
 }
 
 fn busy() -> io::Error {
@@ -205,13 +207,16 @@ impl DirLock {
     pub fn acquire(dir: &Path) -> io::Result<Self> {
         let path = dir.join(LOCK_FILE);
         let file = OpenOptions::new().create(true).truncate(false).write(true).open(&path);
-        let file = file.map_err(|error| wrong(format!("cannot open {}: {error}", path.display())))?;
+        let file = file.map_err(|error| invalid_data(format!("cannot open {}: {error}", path.display())))?;
         match file.try_lock() {
             Ok(()) => Ok(Self { _file: file }),
-            Err(TryLockError::WouldBlock) => {
-                Err(wrong(format!("the data directory {} is in use by another process", dir.display())))
+            Err(TryLockError::WouldBlock) => Err(invalid_data(format!(
+                "the data directory {} is in use by another process",
+                dir.display()
+            ))),
+            Err(TryLockError::Error(error)) => {
+                Err(invalid_data(format!("cannot lock {}: {error}", path.display())))
             }
-            Err(TryLockError::Error(error)) => Err(wrong(format!("cannot lock {}: {error}", path.display()))),
         }
     }
 }

@@ -35,11 +35,11 @@ pub struct Meters {
     /// Applying an entry, its part of the ledger included.
     pub apply: Histogram,
     round_trips: Mutex<BTreeMap<(NodeId, Channel), Arc<Histogram>>>,
-    refused: Mutex<Refused>,
+    refused: Mutex<RefusalCounts>,
 }
 
 #[derive(Default)]
-struct Refused {
+struct RefusalCounts {
     /// One refusal stands for all of its kind.
     kinds: Vec<(Refusal, u64)>,
     rows: HashMap<RowKey, u64>,
@@ -112,7 +112,7 @@ impl Meters {
     }
 }
 
-impl Refused {
+impl RefusalCounts {
     fn add(&mut self, refusal: &Refusal) {
         match self.kinds.iter_mut().find(|(kind, _)| discriminant(kind) == discriminant(refusal)) {
             Some((_, count)) => *count += 1,

@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use holdfast_model::{Record, Seq};
 
 /// How many are kept: those of the last entry, and of entries before it as long as all together are not more than this.
-const RECORDS: usize = 512;
+const MAX_RECORDS: usize = 512;
 
 /// After so many entries for which nobody has asked, none are kept: to let go of records takes less while they are in the
 /// processor's cache.
-const UNASKED: u32 = 64;
+const MAX_IDLE_ENTRIES: u32 = 64;
 
 /// The records of the last entries, without a hole.
 #[derive(Debug, Default)]
@@ -18,20 +18,21 @@ pub struct TailCache {
     entries: VecDeque<Vec<Record>>,
     count: usize,
     /// Somebody has asked since the last entry was added.
-    asked: AtomicBool,
+    was_read: AtomicBool,
     /// Entries since somebody asked.
-    unasked: u32,
+    idle_entries: u32,
 }
 
 impl TailCache {
     /// Whether what the next entry makes is to be added.
-    pub fn is_followed(&mut self) -> bool {
-        self.unasked = if std::mem::take(self.asked.get_mut()) { 0 } else { self.unasked.saturating_add(1) };
-        if self.unasked > UNASKED {
+    pub fn has_readers(&mut self) -> bool {
+        self.idle_entries =
+            if std::mem::take(self.was_read.get_mut()) { 0 } else { self.idle_entries.saturating_add(1) };
+        if self.idle_entries > MAX_IDLE_ENTRIES {
             self.entries.clear();
             self.count = 0;
         }
-        self.unasked <= UNASKED
+        self.idle_entries <= MAX_IDLE_ENTRIES
     }
 
     /// Adds what the next entry made.
@@ -41,14 +42,14 @@ impl TailCache {
         }
         self.count += records.len();
         self.entries.push_back(records);
-        while self.count > RECORDS && self.entries.len() > 1 {
+        while self.count > MAX_RECORDS && self.entries.len() > 1 {
             self.count -= self.entries.pop_front().map_or(0, |oldest| oldest.len());
         }
     }
 
     /// Records after `after`, at most `limit`, oldest first; none when the next one is not here.
     pub fn after(&self, after: Seq, limit: usize) -> Vec<Record> {
-        self.asked.store(true, Ordering::Relaxed);
+        self.was_read.store(true, Ordering::Relaxed);
         let first = self.entries.front().and_then(|oldest| oldest.first());
         if first.is_none_or(|first| first.seq() > after.next()) {
             return Vec::new();
@@ -106,32 +107,32 @@ mod tests {
 
     #[test]
     fn nothing_is_kept_for_nobody() {
-        let unasked = u64::from(UNASKED);
-        let mut entries = entries(&[1; UNASKED as usize + 2]);
+        let idle_entries = u64::from(MAX_IDLE_ENTRIES);
+        let mut entries = entries(&[1; MAX_IDLE_ENTRIES as usize + 2]);
         let mut fresh = TailCache::default();
         let mut add_next = |fresh: &mut TailCache| {
             let records = entries.next().unwrap();
-            if fresh.is_followed() {
+            if fresh.has_readers() {
                 fresh.add(records);
             }
         };
-        (0..UNASKED).for_each(|_| add_next(&mut fresh));
-        assert_eq!(fresh.entries.len(), UNASKED as usize);
+        (0..MAX_IDLE_ENTRIES).for_each(|_| add_next(&mut fresh));
+        assert_eq!(fresh.entries.len(), MAX_IDLE_ENTRIES as usize);
         add_next(&mut fresh);
-        assert_eq!(seqs(&fresh, unasked, 10), NONE, "nobody had asked");
+        assert_eq!(seqs(&fresh, idle_entries, 10), NONE, "nobody had asked");
         add_next(&mut fresh);
-        assert_eq!(seqs(&fresh, unasked + 1, 10), [unasked + 2], "somebody has");
+        assert_eq!(seqs(&fresh, idle_entries + 1, 10), [idle_entries + 2], "somebody has");
     }
 
     #[test]
     fn the_oldest_go_but_never_the_last_entry() {
-        let few = of_entries(&[1, RECORDS - 1, 1]);
+        let few = of_entries(&[1, MAX_RECORDS - 1, 1]);
         assert_eq!(seqs(&few, 0, 10), NONE, "the first has gone");
         assert_eq!(seqs(&few, 1, 2), [2, 3]);
-        let last = RECORDS as u64 + 1;
+        let last = MAX_RECORDS as u64 + 1;
         assert_eq!(seqs(&few, last - 1, 10), [last]);
-        let many = of_entries(&[1, 2 * RECORDS]);
+        let many = of_entries(&[1, 2 * MAX_RECORDS]);
         assert_eq!(seqs(&many, 0, 1), NONE);
-        assert_eq!(seqs(&many, 1, usize::MAX).len(), 2 * RECORDS);
+        assert_eq!(seqs(&many, 1, usize::MAX).len(), 2 * MAX_RECORDS);
     }
 }

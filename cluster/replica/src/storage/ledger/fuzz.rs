@@ -7,7 +7,7 @@ use holdfast_model::Seq;
 use proptest::prelude::*;
 use tempfile::TempDir;
 
-use super::{Ledger, block, missing::Missing};
+use super::{Ledger, block, missing::MissingRanges};
 use crate::tests::inventory;
 
 /// Memory for each byte of a block.
@@ -84,6 +84,6 @@ proptest! {
             let bytes = damaged(&ledger.store.note(name).unwrap().unwrap(), &edits);
             ledger.store.put_notes(&[(name, bytes)]).unwrap();
         }
-        let _ = Missing::read(&*ledger.store);
+        let _ = MissingRanges::read(&*ledger.store);
     }
 }

@@ -20,14 +20,14 @@ const DROPPED_BLOCKS: usize = 1000;
 
 /// What a ledger lacks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Missing {
+pub(super) struct MissingRanges {
     /// The first movement that is to be had here, now or when the gap is filled.
     start: Seq,
     /// Those after the first and up to the second are being fetched.
     gap: Option<(Seq, Seq)>,
 }
 
-impl Missing {
+impl MissingRanges {
     /// What the notes of a database say.
     pub(super) fn read(store: &dyn Store) -> io::Result<Self> {
         let broken = |error: codec::CodecError| {
@@ -80,16 +80,16 @@ impl Ledger {
             None => Some((last, seq)),
         };
         let gap = gap.filter(|(after, upto)| after < upto);
-        let next = Missing { gap, ..was }.starting_at(start);
+        let next = MissingRanges { gap, ..was }.starting_at(start);
         if next != was {
-            self.note(next)?;
+            self.save_missing(next)?;
             self.drop_before(next.start, usize::MAX)?;
             self.flush()?;
         }
         Ok(())
     }
 
-    fn note(&self, missing: Missing) -> Result<(), LedgerError> {
+    fn save_missing(&self, missing: MissingRanges) -> Result<(), LedgerError> {
         let notes = [(GAP, codec::encode(&missing.gap)), (START, codec::encode(&missing.start))];
         self.store.put_notes(&notes).map_err(failed)?;
         *self.missing.lock() = missing;
@@ -117,7 +117,7 @@ impl Ledger {
         if reached == after {
             return Err(damaged(format!("the received blocks do not continue from record {after}")));
         }
-        self.note(Missing { gap: (reached < upto).then_some((reached, upto)), ..was })?;
+        self.save_missing(MissingRanges { gap: (reached < upto).then_some((reached, upto)), ..was })?;
         self.flush()
     }
 
@@ -139,7 +139,7 @@ impl Ledger {
         let gap = (reached < upto).then_some((reached, upto));
         let is_lost = kept > after.next();
         let start = if is_lost { kept } else { was.start };
-        self.note(Missing { start, gap })?;
+        self.save_missing(MissingRanges { start, gap })?;
         self.drop_before(start, usize::MAX)?;
         self.flush()?;
         Ok(is_lost.then_some((after.next(), before(kept))))
@@ -164,7 +164,7 @@ impl Ledger {
     /// # Errors
     /// When they cannot be read.
     pub fn blocks(&self, after: Seq, upto: Seq, max_bytes: usize) -> Result<Vec<(Seq, Bytes)>, LedgerError> {
-        let Missing { start, gap } = *self.missing.lock();
+        let MissingRanges { start, gap } = *self.missing.lock();
         let first_asked = after.next().max(start);
         let (begin, end) = match gap {
             Some((missing, _)) if first_asked <= missing => (first_asked, missing.min(upto)),
@@ -191,7 +191,7 @@ impl Ledger {
     pub fn trim(&self, before: Seq) -> Result<(), LedgerError> {
         let _turn = self.changing.lock();
         let next = self.missing.lock().starting_at(before);
-        self.note(next)
+        self.save_missing(next)
     }
 
     /// Drops some of what lies before the start of the ledger, as far as whole blocks go. Whether there is more. Blocks.

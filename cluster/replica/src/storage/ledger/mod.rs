@@ -19,9 +19,9 @@ use bytes::Bytes;
 use holdfast_model::{Actor, Movement, OrderEvent, PaymentId, Reason, Record, Reference, Seq, codec};
 use parking_lot::Mutex;
 
-use self::missing::Missing;
+use self::missing::MissingRanges;
 pub use self::sled_store::SledPlace;
-use self::store::is_broken;
+use self::store::is_corrupt;
 pub use self::store::{Blocks, Place, Store};
 use crate::types::LedgerError;
 
@@ -36,7 +36,7 @@ const RECORD_BYTES: usize = 160;
 #[derive(Clone)]
 pub struct Ledger {
     store: Arc<dyn Store>,
-    missing: Arc<Mutex<Missing>>,
+    missing: Arc<Mutex<MissingRanges>>,
     /// Held by whoever changes what is missing. Those who read need not wait for that.
     changing: Arc<Mutex<()>>,
 }
@@ -70,7 +70,7 @@ impl Ledger {
     pub fn open_at(place: &dyn Place) -> Result<(Self, Option<String>), LedgerError> {
         match place.open().and_then(Self::on) {
             Ok(ledger) => Ok((ledger, None)),
-            Err(error) if !is_broken(&error) => Err(failed(error)),
+            Err(error) if !is_corrupt(&error) => Err(failed(error)),
             Err(error) => {
                 let aside = place.set_aside().map_err(|second| damaged(format!("{error}; {second}")))?;
                 let ledger = place.open().and_then(Self::on).map_err(failed)?;
@@ -80,7 +80,7 @@ impl Ledger {
     }
 
     fn on(store: Arc<dyn Store>) -> io::Result<Self> {
-        let missing = Arc::new(Mutex::new(Missing::read(&*store)?));
+        let missing = Arc::new(Mutex::new(MissingRanges::read(&*store)?));
         Ok(Self { store, missing, changing: Arc::default() })
     }
 
@@ -90,7 +90,7 @@ impl Ledger {
     /// # Errors
     /// When the database cannot be written.
     pub fn append(&self, records: &[Record]) -> Result<(), LedgerError> {
-        let written = self.append_whole(records)?;
+        let written = self.append_full_blocks(records)?;
         match records.get(written..) {
             Some(last @ [first, ..]) => self.write_block(first.seq(), last),
             _ => Ok(()),
@@ -102,7 +102,7 @@ impl Ledger {
     ///
     /// # Errors
     /// As [`Self::append`].
-    pub fn append_whole(&self, records: &[Record]) -> Result<usize, LedgerError> {
+    pub fn append_full_blocks(&self, records: &[Record]) -> Result<usize, LedgerError> {
         let mut written = 0;
         while let Some(rest @ [first, ..]) = records.get(written..) {
             let len = block_len(rest);
@@ -327,12 +327,12 @@ fn block_len(records: &[Record]) -> usize {
 }
 
 fn text_bytes(record: &Record) -> usize {
-    let (names, Who { actor, reason, reference }) = match record {
+    let (names, Attribution { actor, reason, reference }) = match record {
         Record::Movement(Movement { store, item, actor, reason, reference, .. }) => {
-            ([Some(store.as_str()), Some(item.as_str())], Who { actor, reason, reference })
+            ([Some(store.as_str()), Some(item.as_str())], Attribution { actor, reason, reference })
         }
         Record::Order(OrderEvent { payment, actor, reason, reference, .. }) => {
-            ([payment.as_ref().map(PaymentId::as_str), None], Who { actor, reason, reference })
+            ([payment.as_ref().map(PaymentId::as_str), None], Attribution { actor, reason, reference })
         }
     };
     let texts = [
@@ -344,7 +344,7 @@ fn text_bytes(record: &Record) -> usize {
 }
 
 /// The texts that every record may have.
-struct Who<'a> {
+struct Attribution<'a> {
     actor: &'a Option<Actor>,
     reason: &'a Option<Reason>,
     reference: &'a Option<Reference>,

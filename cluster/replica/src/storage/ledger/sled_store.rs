@@ -13,7 +13,7 @@ use holdfast_model::Seq;
 use parking_lot::Mutex;
 
 use super::packed::{Group, pack, unpack};
-use super::store::{Blocks, Place, Store, is_broken};
+use super::store::{Blocks, Place, Store, is_corrupt};
 use crate::types::Blob;
 
 /// Memory that sled may keep blocks in, in bytes.
@@ -29,14 +29,14 @@ const LOCK_TRIES: u32 = 200;
 const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
 /// A file beside the database's own that says that it was found damaged while it was in use: it is not used again.
-const DAMAGED: &str = "found-damaged";
+const CORRUPTION_MARKER: &str = "found-damaged";
 
 /// The trees of a database: one of blocks, and one of notes.
 type Trees = [&'static str; 2];
 const TREES: Trees = ["packed-blocks", "packed-notes"];
 /// Those of a database that the release before has made. They stay as they are, so that it can read them when the member goes
 /// back to it; in another database it finds nothing, and fetches everything from the other members.
-const TREES_BEFORE: Trees = ["blocks", "notes"];
+const LEGACY_TREES: Trees = ["blocks", "notes"];
 
 /// A directory with a sled database.
 pub struct SledPlace(PathBuf);
@@ -56,14 +56,14 @@ struct SledStore {
     blocks: sled::Tree,
     notes: sled::Tree,
     /// Held by whoever writes blocks.
-    newest: Arc<Mutex<Newest>>,
+    newest: Arc<Mutex<WriteBuffer>>,
     /// Whether blocks are grouped and compressed.
     is_packed: bool,
 }
 
 /// The newest blocks.
 #[derive(Default)]
-struct Newest {
+struct WriteBuffer {
     /// Those that are not in the database yet.
     open: Group,
     /// No block in the database begins later.
@@ -80,7 +80,7 @@ fn failed(error: sled::Error) -> io::Error {
 
 /// What sled does; it panics on some damage where it should return an error. Each time is logged, since the panic itself
 /// has left a line that looks worse than it is.
-fn caught<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
+fn catch_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
     let done = std::panic::catch_unwind(AssertUnwindSafe(work));
     let panicked = |_| {
         tracing::warn!("a panic of sled was caught: the ledger is damaged");
@@ -95,18 +95,18 @@ fn key(seq: Seq) -> [u8; 8] {
 
 impl Place for SledPlace {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
-        if self.0.join(DAMAGED).exists() {
+        if self.0.join(CORRUPTION_MARKER).exists() {
             return Err(io::Error::new(
                 io::ErrorKind::InvalidData,
                 "it was found damaged while it was in use",
             ));
         }
         let config = sled::Config::new().path(&self.0).cache_capacity(CACHE_BYTES).flush_every_ms(None);
-        let opened = caught(|| {
+        let opened = catch_panic(|| {
             let db = open_unlocked(&config)?;
-            let [old, _] = TREES_BEFORE;
+            let [old, _] = LEGACY_TREES;
             let is_packed = !db.tree_names().iter().any(|name| name == old.as_bytes());
-            let [blocks, notes] = if is_packed { TREES } else { TREES_BEFORE };
+            let [blocks, notes] = if is_packed { TREES } else { LEGACY_TREES };
             let (blocks, notes) = (db.open_tree(blocks)?, db.open_tree(notes)?);
             // Reading both ends finds a database that opens but cannot be read.
             blocks.first()?;
@@ -127,12 +127,12 @@ impl Place for SledPlace {
 impl SledStore {
     /// Does something with the database. Damage that shows only now is noted, so that the next start sets it aside.
     fn run<T>(&self, work: impl FnOnce(&Self) -> sled::Result<T>) -> io::Result<T> {
-        self.noted(caught(|| work(self)))
+        self.mark_if_corrupt(catch_panic(|| work(self)))
     }
 
-    fn noted<T>(&self, done: io::Result<T>) -> io::Result<T> {
-        if done.as_ref().is_err_and(is_broken)
-            && let Err(error) = self.note_damage()
+    fn mark_if_corrupt<T>(&self, done: io::Result<T>) -> io::Result<T> {
+        if done.as_ref().is_err_and(is_corrupt)
+            && let Err(error) = self.write_corruption_marker()
         {
             tracing::error!(%error, "cannot mark the ledger as damaged");
         }
@@ -143,7 +143,7 @@ impl SledStore {
     fn group(&self, (key, value): (sled::IVec, sled::IVec)) -> io::Result<(Seq, Group)> {
         let key = Seq(key.as_ref().try_into().map_or(0, u64::from_be_bytes));
         let alone = |value| vec![(key, Blob(Bytes::from_owner(value)))];
-        Ok((key, if self.is_packed { self.noted(unpack(key, &value))? } else { alone(value) }))
+        Ok((key, if self.is_packed { self.mark_if_corrupt(unpack(key, &value))? } else { alone(value) }))
     }
 
     /// The last group under a key at or before `seq`. Every block of it begins there or later, and before the next key.
@@ -163,7 +163,7 @@ impl SledStore {
     }
 
     /// Writes the newest blocks: before anything else is written, so that a crash loses the newest first.
-    fn close(&self, newest: &mut Newest) -> io::Result<()> {
+    fn write_buffered(&self, newest: &mut WriteBuffer) -> io::Result<()> {
         if let [(first, _), ..] = newest.open[..] {
             self.put(first, &newest.open)?;
             newest.written = newest.open.pop().map(|(last, _)| last);
@@ -172,8 +172,8 @@ impl SledStore {
         Ok(())
     }
 
-    fn note_damage(&self) -> io::Result<()> {
-        File::create(self.dir.join(DAMAGED))?.sync_all()?;
+    fn write_corruption_marker(&self) -> io::Result<()> {
+        File::create(self.dir.join(CORRUPTION_MARKER))?.sync_all()?;
         File::open(&self.dir)?.sync_all()
     }
 }
@@ -233,18 +233,22 @@ impl Store for SledStore {
         if last.is_none_or(|last| last < first) {
             newest.open.push(block);
             let size: usize = newest.open.iter().map(|(_, block)| block.0.len()).sum();
-            return if self.is_packed && size < GROUP_BYTES { Ok(()) } else { self.close(&mut newest) };
+            return if self.is_packed && size < GROUP_BYTES {
+                Ok(())
+            } else {
+                self.write_buffered(&mut newest)
+            };
         }
         // It is applied again after a crash, or fills a gap.
-        self.close(&mut newest)?;
+        self.write_buffered(&mut newest)?;
         let around = self.group_upto(first)?;
         let around = around.filter(|(_, group)| group.last().is_some_and(|(last, _)| *last >= first));
         let (key, mut group) = around.unwrap_or((first, Vec::new()));
-        if place(&mut group, block) { self.put(key, &group) } else { Ok(()) }
+        if upsert_block(&mut group, block) { self.put(key, &group) } else { Ok(()) }
     }
 
     fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()> {
-        self.close(&mut self.newest.lock())?;
+        self.write_buffered(&mut self.newest.lock())?;
         let mut place = Some(*firsts.end());
         while let Some(seq) = place {
             // Whoever applies entries waits for one group, not for all that goes. What is added meanwhile is in the log, should a
@@ -266,7 +270,7 @@ impl Store for SledStore {
     }
 
     fn put_notes(&self, notes: &[(&str, Vec<u8>)]) -> io::Result<()> {
-        self.close(&mut self.newest.lock())?;
+        self.write_buffered(&mut self.newest.lock())?;
         let mut batch = sled::Batch::default();
         for (name, bytes) in notes {
             batch.insert(*name, bytes.as_slice());
@@ -276,7 +280,7 @@ impl Store for SledStore {
 
     /// sled's own flush does not survive a loss of power, so its file is synced too.
     fn flush(&self) -> io::Result<()> {
-        self.close(&mut self.newest.lock())?;
+        self.write_buffered(&mut self.newest.lock())?;
         self.run(|store| store.db.flush())?;
         let sync = |path: &Path| File::open(path)?.sync_all();
         for path in [self.dir.join("db"), self.dir.join("conf"), self.dir.clone()] {
@@ -297,7 +301,7 @@ impl Store for SledStore {
 }
 
 /// Puts a block into a group, in place of the one that begins with the same sequence. False when the same one is there already.
-fn place(group: &mut Group, block: (Seq, Blob)) -> bool {
+fn upsert_block(group: &mut Group, block: (Seq, Blob)) -> bool {
     match group.binary_search_by_key(&block.0, |(first, _)| *first) {
         Ok(at) if group[at] == block => return false,
         Ok(at) => group[at] = block,

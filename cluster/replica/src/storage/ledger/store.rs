@@ -79,7 +79,7 @@ pub trait Place: Send + Sync {
 
 /// Whether a database that did not open with `error` is damaged and can be rebuilt. Otherwise the disk may be full, or its
 /// files may not be read.
-pub fn is_broken(error: &io::Error) -> bool {
+pub fn is_corrupt(error: &io::Error) -> bool {
     use io::ErrorKind::{InvalidData, InvalidInput, IsADirectory, NotADirectory, NotFound, UnexpectedEof};
     matches!(
         error.kind(),

@@ -17,7 +17,7 @@ const SPARE_BYTES: usize = 1 << 20;
 
 /// Where a record is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Place {
+pub struct RecordLocation {
     /// The number of its segment.
     pub segment: u64,
     /// Where it starts.
@@ -32,7 +32,7 @@ pub struct Slot {
     /// Its term and index.
     pub id: LogIdRecord,
     /// Where it is on disk, or will be.
-    pub place: Place,
+    pub place: RecordLocation,
 }
 
 /// A segment file.
@@ -47,7 +47,7 @@ pub struct Segment {
 }
 
 /// What is to be done on disk, in order.
-pub enum Op {
+pub enum DiskOp {
     /// Append to the current segment.
     Write(Vec<u8>),
     /// Start a segment, which these bytes begin.
@@ -66,7 +66,7 @@ pub enum Waiter<H: Host> {
 
 impl<H: Host> Waiter<H> {
     /// Tells them.
-    pub fn tell(self, result: io::Result<()>) {
+    pub fn notify(self, result: io::Result<()>) {
         match self {
             Self::Append(callback) => callback.io_completed(result),
             // The caller may have gone.
@@ -78,7 +78,7 @@ impl<H: Host> Waiter<H> {
 /// All that had gathered when the disk was free again.
 pub struct Batch<H: Host> {
     /// What is done first.
-    pub ops: Vec<Op>,
+    pub ops: Vec<DiskOp>,
     /// Who is told once it is durable.
     pub waiters: Vec<Waiter<H>>,
     /// A segment that is removed then.
@@ -92,19 +92,19 @@ type Position = (u64, u64);
 
 /// The first error of the disk. Nothing is written after it.
 #[derive(Debug, Clone)]
-pub struct Failure {
+pub struct DiskFailure {
     kind: io::ErrorKind,
     text: String,
 }
 
-impl Failure {
+impl DiskFailure {
     /// The error again, for somebody else.
     pub fn error(&self) -> io::Error {
         io::Error::new(self.kind, self.text.clone())
     }
 }
 
-impl From<io::Error> for Failure {
+impl From<io::Error> for DiskFailure {
     fn from(error: io::Error) -> Self {
         Self { kind: error.kind(), text: error.to_string() }
     }
@@ -126,13 +126,13 @@ impl Default for Limits {
 }
 
 /// An entry in memory, and about how many bytes it takes there.
-struct DigestHistory<H: Host> {
+struct CachedEntry<H: Host> {
     entry: EntryOf<Types<H>>,
     bytes: usize,
 }
 
 /// The log in memory.
-pub struct Memory<H: Host> {
+pub struct InMemoryLog<H: Host> {
     /// All entries, in order and without a hole.
     pub slots: VecDeque<Slot>,
     /// All segments, in order and without a hole.
@@ -145,21 +145,21 @@ pub struct Memory<H: Host> {
     pub vote: Option<VoteRecord>,
     written_committed: Option<LogIdRecord>,
     /// The last entries of `slots`.
-    recent: VecDeque<DigestHistory<H>>,
+    recent: VecDeque<CachedEntry<H>>,
     recent_bytes: usize,
-    ops: Vec<Op>,
+    ops: Vec<DiskOp>,
     waiters: Vec<Waiter<H>>,
     /// Segments that no entry needs any more, oldest first.
     unneeded: VecDeque<u64>,
     /// Somebody is at it, or has been called.
     is_scheduled: bool,
     durable: Position,
-    failure: Option<Failure>,
+    failure: Option<DiskFailure>,
     spare: Vec<u8>,
     limits: Limits,
 }
 
-impl<H: Host> Memory<H> {
+impl<H: Host> InMemoryLog<H> {
     /// A log with nothing in it.
     pub fn new(limits: Limits) -> Self {
         Self {
@@ -183,7 +183,7 @@ impl<H: Host> Memory<H> {
     }
 
     /// Takes everything that is there as written and durable.
-    pub fn all_is_durable(&mut self) {
+    pub fn mark_all_durable(&mut self) {
         self.written_committed = self.committed;
         self.durable = self.end();
     }
@@ -206,7 +206,7 @@ impl<H: Host> Memory<H> {
     }
 
     /// An entry's place, and the entry itself when it is in memory.
-    pub fn get(&self, index: u64) -> Option<(Place, Option<&EntryOf<Types<H>>>)> {
+    pub fn get(&self, index: u64) -> Option<(RecordLocation, Option<&EntryOf<Types<H>>>)> {
         let at = usize::try_from(index.checked_sub(self.slots.front()?.id.index)?).ok()?;
         let place = self.slots.get(at)?.place;
         let on_disk_only = self.slots.len() - self.recent.len();
@@ -228,16 +228,16 @@ impl<H: Host> Memory<H> {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
         let place = self.write(|bytes| record::write_entry::<H>(&entry, bytes));
-        self.note(Slot { id, place });
-        let bytes = weight::<H>(&entry);
+        self.add_slot(Slot { id, place });
+        let bytes = cached_size::<H>(&entry);
         self.recent_bytes += bytes;
-        self.recent.push_back(DigestHistory { entry, bytes });
+        self.recent.push_back(CachedEntry { entry, bytes });
         self.trim_recent();
         Ok(())
     }
 
     /// Takes note of where an entry is.
-    pub fn note(&mut self, slot: Slot) {
+    pub fn add_slot(&mut self, slot: Slot) {
         if let Some(segment) = self.segments.back_mut() {
             segment.highest = segment.highest.max(Some(slot.id.index));
         }
@@ -246,18 +246,18 @@ impl<H: Host> Memory<H> {
 
     /// Queues a vote.
     pub fn save_vote(&mut self, vote: VoteRecord) {
-        self.ops.push(Op::Vote(vote));
+        self.ops.push(DiskOp::Vote(vote));
     }
 
     /// Forgets entries after `last`, and queues a record of that.
     pub fn truncate_after(&mut self, last: Option<LogIdRecord>) {
         // The record first: the head of a segment that it may begin tells what was there before.
         self.write(|bytes| record::write_value(Kind::Truncated, &last, bytes));
-        self.forget_after(last.map(|last| last.index));
+        self.remove_after(last.map(|last| last.index));
     }
 
     /// Forgets entries after `last`, in memory alone.
-    pub fn forget_after(&mut self, last: Option<u64>) {
+    pub fn remove_after(&mut self, last: Option<u64>) {
         while self.slots.back().is_some_and(|slot| Some(slot.id.index) > last) {
             self.slots.pop_back();
             self.recent_bytes -= self.recent.pop_back().map_or(0, |recent| recent.bytes);
@@ -270,16 +270,16 @@ impl<H: Host> Memory<H> {
             return;
         }
         self.write(|bytes| record::write_value(Kind::Purged, &Some(upto), bytes));
-        self.forget_upto(upto);
-        let unneeded = self.take_unneeded();
+        self.remove_upto(upto);
+        let unneeded = self.take_obsolete_segments();
         self.unneeded.extend(unneeded);
     }
 
     /// Forgets entries up to `upto`, in memory alone.
-    pub fn forget_upto(&mut self, upto: LogIdRecord) {
+    pub fn remove_upto(&mut self, upto: LogIdRecord) {
         while self.slots.front().is_some_and(|slot| slot.id.index <= upto.index) {
             if self.slots.len() == self.recent.len() {
-                self.forget_oldest_recent();
+                self.evict_oldest();
             }
             self.slots.pop_front();
         }
@@ -288,7 +288,7 @@ impl<H: Host> Memory<H> {
 
     /// The numbers of segments that no entry needs, oldest first; they are no part of the log any more. The last
     /// segment always is.
-    pub fn take_unneeded(&mut self) -> Vec<u64> {
+    pub fn take_obsolete_segments(&mut self) -> Vec<u64> {
         let purged = self.purged.map(|purged| purged.index);
         let mut unneeded = Vec::new();
         while self.segments.len() > 1 && self.segments[0].highest <= purged {
@@ -328,16 +328,16 @@ impl<H: Host> Memory<H> {
     }
 
     /// Takes note that a batch is durable.
-    pub fn note_durable(&mut self, batch: &Batch<H>) {
+    pub fn mark_durable(&mut self, batch: &Batch<H>) {
         self.durable = batch.end;
         self.trim_recent();
     }
 
     /// Takes back the buffers of a batch.
-    pub fn recycle(&mut self, ops: Vec<Op>) {
+    pub fn recycle(&mut self, ops: Vec<DiskOp>) {
         let buffers = ops.into_iter().filter_map(|op| match op {
-            Op::Write(bytes) | Op::Start(_, bytes) => Some(bytes),
-            Op::Vote(_) => None,
+            DiskOp::Write(bytes) | DiskOp::Start(_, bytes) => Some(bytes),
+            DiskOp::Vote(_) => None,
         });
         let fits = |buffer: &Vec<u8>| buffer.capacity() <= SPARE_BYTES;
         if let Some(mut buffer) = buffers.filter(fits).max_by_key(Vec::capacity) {
@@ -347,14 +347,14 @@ impl<H: Host> Memory<H> {
     }
 
     /// Takes note of an error of the disk; the first one stays.
-    pub fn fail(&mut self, failure: Failure) {
+    pub fn fail(&mut self, failure: DiskFailure) {
         if self.failure.is_none() {
             self.failure = Some(failure);
         }
     }
 
     /// The first error of the disk.
-    pub fn failure(&self) -> Option<&Failure> {
+    pub fn failure(&self) -> Option<&DiskFailure> {
         self.failure.as_ref()
     }
 
@@ -370,22 +370,25 @@ impl<H: Host> Memory<H> {
         self.segments.back().map_or((0, 0), |segment| (segment.number, segment.size))
     }
 
-    fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> Place {
+    fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> RecordLocation {
         if self.segments.back().is_none_or(|segment| segment.size >= self.limits.segment_bytes) {
             self.start_segment();
         }
-        if !matches!(self.ops.last(), Some(Op::Write(_) | Op::Start(..))) {
-            self.ops.push(Op::Write(std::mem::take(&mut self.spare)));
+        if !matches!(self.ops.last(), Some(DiskOp::Write(_) | DiskOp::Start(..))) {
+            self.ops.push(DiskOp::Write(std::mem::take(&mut self.spare)));
         }
-        let (Some(Op::Write(bytes) | Op::Start(_, bytes)), Some(segment)) =
+        let (Some(DiskOp::Write(bytes) | DiskOp::Start(_, bytes)), Some(segment)) =
             (self.ops.last_mut(), self.segments.back_mut())
         else {
             unreachable!("a segment was started and a write queued")
         };
         let start = bytes.len();
         write(bytes);
-        let place =
-            Place { segment: segment.number, offset: segment.size, length: (bytes.len() - start) as u64 };
+        let place = RecordLocation {
+            segment: segment.number,
+            offset: segment.size,
+            length: (bytes.len() - start) as u64,
+        };
         segment.size += place.length;
         place
     }
@@ -398,7 +401,7 @@ impl<H: Host> Memory<H> {
         let mut bytes = Vec::new();
         record::write_value(Kind::Head, &head, &mut bytes);
         self.segments.push_back(Segment { number, size: bytes.len() as u64, highest: None });
-        self.ops.push(Op::Start(number, bytes));
+        self.ops.push(DiskOp::Start(number, bytes));
     }
 
     fn trim_recent(&mut self) {
@@ -408,17 +411,17 @@ impl<H: Host> Memory<H> {
             if !self.slots.get(oldest).is_some_and(is_durable) {
                 return;
             }
-            self.forget_oldest_recent();
+            self.evict_oldest();
         }
     }
 
-    fn forget_oldest_recent(&mut self) {
+    fn evict_oldest(&mut self) {
         self.recent_bytes -= self.recent.pop_front().map_or(0, |recent| recent.bytes);
     }
 }
 
 /// About how many bytes an entry takes in memory once it is applied.
-fn weight<H: Host>(entry: &EntryOf<Types<H>>) -> usize {
+fn cached_size<H: Host>(entry: &EntryOf<Types<H>>) -> usize {
     let payload = match &entry.payload {
         EntryPayload::Normal(proposal) => proposal.bytes.len(),
         EntryPayload::Blank | EntryPayload::Membership(_) => 0,

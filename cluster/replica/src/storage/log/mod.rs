@@ -26,7 +26,7 @@ use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use parking_lot::Mutex;
 
 pub use self::memory::Limits;
-use self::memory::{Memory, Waiter};
+use self::memory::{InMemoryLog, Waiter};
 pub use self::recovery::Damage;
 use self::recovery::SUSPECT_FILE;
 use self::writer::Writer;
@@ -61,7 +61,7 @@ struct Inner<H: Host> {
 
 /// What the lane's jobs need.
 struct Shared<H: Host> {
-    memory: Mutex<Memory<H>>,
+    memory: Mutex<InMemoryLog<H>>,
     writer: Mutex<Writer<H::Disk>>,
 }
 
@@ -153,19 +153,19 @@ impl<H: Host> Log<H> {
         Ok(())
     }
 
-    fn memory(&self) -> &Mutex<Memory<H>> {
+    fn memory(&self) -> &Mutex<InMemoryLog<H>> {
         &self.0.shared.memory
     }
 
     /// Changes the log in memory, and sees to it that somebody does on disk what that has queued.
-    fn change(&self, change: impl FnOnce(&mut Memory<H>) -> io::Result<()>) -> io::Result<()> {
+    fn change(&self, change: impl FnOnce(&mut InMemoryLog<H>) -> io::Result<()>) -> io::Result<()> {
         let mut memory = self.memory().lock();
         let done = memory.check().and_then(|()| change(&mut memory));
         let is_due = memory.schedule();
         drop(memory);
         if is_due {
             let shared = self.0.shared.clone();
-            self.0.lane.push(Box::new(move || writer::work::<H>(&shared.memory, &shared.writer)));
+            self.0.lane.push(Box::new(move || writer::drain_queue::<H>(&shared.memory, &shared.writer)));
         }
         done
     }
@@ -179,7 +179,7 @@ impl<H: Host> Log<H> {
     }
 
     /// Changes the log in memory, and waits until that is durable.
-    async fn change_durably(&self, change: impl FnOnce(&mut Memory<H>)) -> io::Result<()> {
+    async fn change_durably(&self, change: impl FnOnce(&mut InMemoryLog<H>)) -> io::Result<()> {
         let (sender, receiver) = tokio::sync::oneshot::channel();
         self.change(|memory| {
             change(memory);

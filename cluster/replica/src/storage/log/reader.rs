@@ -8,7 +8,7 @@ use futures_util::{Stream, TryStreamExt, stream};
 use openraft::alias::{EntryOf, VoteOf};
 use openraft::{OptionalSend, RaftLogReader};
 
-use super::memory::Place;
+use super::memory::RecordLocation;
 use super::record::{self, Kind};
 use super::{Log, segment_name};
 use crate::host::Host;
@@ -24,8 +24,8 @@ const READ_BYTES: u64 = 2 << 20;
 const STEP_BYTES: u64 = 1 << 20;
 
 /// Some entries that follow each other: first those that are on disk alone, then those in memory.
-struct Piece<H: Host> {
-    places: Vec<Place>,
+struct ReadPlan<H: Host> {
+    places: Vec<RecordLocation>,
     entries: Vec<EntryOf<Types<H>>>,
 }
 
@@ -36,7 +36,7 @@ impl<H: Host> Log<H> {
     /// When they cannot be read.
     pub fn read_blocking(&self, first: u64) -> io::Result<Vec<EntryOf<Types<H>>>> {
         let first = first.max(self.memory().lock().first_index());
-        let Piece { places, mut entries } = self.gather(first, u64::MAX)?;
+        let ReadPlan { places, mut entries } = self.plan_read(first, u64::MAX)?;
         let mut all = load::<H>(&self.0.disk, &places)?;
         all.append(&mut entries);
         Ok(all)
@@ -44,7 +44,7 @@ impl<H: Host> Log<H> {
 
     /// Entries from `first` on and before `end`, as far as one reading goes; empty when `first` is not there.
     async fn read(&self, first: u64, end: u64) -> io::Result<Vec<EntryOf<Types<H>>>> {
-        let Piece { places, mut entries } = self.gather(first, end)?;
+        let ReadPlan { places, mut entries } = self.plan_read(first, end)?;
         if places.is_empty() {
             return Ok(entries);
         }
@@ -54,10 +54,10 @@ impl<H: Host> Log<H> {
         Ok(all)
     }
 
-    fn gather(&self, first: u64, end: u64) -> io::Result<Piece<H>> {
+    fn plan_read(&self, first: u64, end: u64) -> io::Result<ReadPlan<H>> {
         let memory = self.memory().lock();
         memory.check()?;
-        let mut piece = Piece { places: Vec::new(), entries: Vec::new() };
+        let mut piece = ReadPlan { places: Vec::new(), entries: Vec::new() };
         let mut bytes = 0;
         for index in first..end {
             let Some((place, entry)) = memory.get(index) else { break };
@@ -87,7 +87,7 @@ impl<H: Host> Log<H> {
 }
 
 /// Reads entries from their segments. Blocks.
-fn load<H: Host>(disk: &H::Disk, places: &[Place]) -> io::Result<Vec<EntryOf<Types<H>>>> {
+fn load<H: Host>(disk: &H::Disk, places: &[RecordLocation]) -> io::Result<Vec<EntryOf<Types<H>>>> {
     let wanted: u64 = places.iter().map(|place| place.length).sum();
     let ahead = usize::try_from(wanted.min(STEP_BYTES)).map_err(io::Error::other)?;
     let mut entries = Vec::with_capacity(places.len());
@@ -105,7 +105,10 @@ fn load<H: Host>(disk: &H::Disk, places: &[Place]) -> io::Result<Vec<EntryOf<Typ
     Ok(entries)
 }
 
-fn load_one<H: Host, F: DiskFile>(window: &mut Window<F>, place: Place) -> io::Result<EntryOf<Types<H>>> {
+fn load_one<H: Host, F: DiskFile>(
+    window: &mut Window<F>,
+    place: RecordLocation,
+) -> io::Result<EntryOf<Types<H>>> {
     let invalid = |what: String| io::Error::new(io::ErrorKind::InvalidData, what);
     let length = usize::try_from(place.length).map_err(io::Error::other)?;
     match record::read(window.fetch(place.offset, length)?) {

@@ -70,10 +70,10 @@ struct EntryMeta {
 
 /// Why bytes are not a record.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Flaw {
+pub enum RecordError {
     /// They are not as they were written.
     #[error("{0} is damaged")]
-    Damaged(&'static str),
+    Corrupt(&'static str),
     /// They are as they were written, and this release does not know what they mean.
     #[error("{0}, which this release does not know: start the release that wrote it, or a later one")]
     Unknown(String),
@@ -123,12 +123,12 @@ impl Header {
     ///
     /// # Errors
     /// When another release wrote it.
-    pub fn kind(self) -> Result<Kind, Flaw> {
+    pub fn kind(self) -> Result<Kind, RecordError> {
         if self.format != FORMAT {
-            return Err(Flaw::Unknown(format!("a record of format {}", self.format)));
+            return Err(RecordError::Unknown(format!("a record of format {}", self.format)));
         }
         let kind = Kind::ALL.into_iter().find(|kind| *kind as u8 == self.kind);
-        kind.ok_or_else(|| Flaw::Unknown(format!("a record of kind {}", self.kind)))
+        kind.ok_or_else(|| RecordError::Unknown(format!("a record of kind {}", self.kind)))
     }
 }
 
@@ -176,9 +176,10 @@ pub fn write_entry<H: Host>(entry: &EntryOf<Types<H>>, out: &mut Vec<u8>) {
 ///
 /// # Errors
 /// When they hold something else, or more than it.
-pub fn read(bytes: &[u8]) -> Result<(Kind, &[u8]), Flaw> {
-    let header = bytes.first_chunk().and_then(Header::read).ok_or(Flaw::Damaged("a record's header"))?;
-    let payload = header.payload(bytes).ok_or(Flaw::Damaged("a record's content"))?;
+pub fn read(bytes: &[u8]) -> Result<(Kind, &[u8]), RecordError> {
+    let header =
+        bytes.first_chunk().and_then(Header::read).ok_or(RecordError::Corrupt("a record's header"))?;
+    let payload = header.payload(bytes).ok_or(RecordError::Corrupt("a record's content"))?;
     Ok((header.kind()?, payload))
 }
 
@@ -186,12 +187,12 @@ pub fn read(bytes: &[u8]) -> Result<(Kind, &[u8]), Flaw> {
 ///
 /// # Errors
 /// When the payload is not one: its checksum was right, so another release wrote it.
-pub fn value<T: DeserializeOwned>(payload: &[u8]) -> Result<T, Flaw> {
-    codec::decode(payload).map_err(|error| Flaw::Unknown(format!("a record's content ({error})")))
+pub fn value<T: DeserializeOwned>(payload: &[u8]) -> Result<T, RecordError> {
+    codec::decode(payload).map_err(|error| RecordError::Unknown(format!("a record's content ({error})")))
 }
 
-fn entry_parts(payload: &[u8]) -> Result<(EntryMeta, &[u8]), Flaw> {
-    let too_short = || Flaw::Unknown("an entry that is too short".to_owned());
+fn entry_parts(payload: &[u8]) -> Result<(EntryMeta, &[u8]), RecordError> {
+    let too_short = || RecordError::Unknown("an entry that is too short".to_owned());
     let (length, rest) = payload.split_first_chunk().ok_or_else(too_short)?;
     let length = u32::from_le_bytes(*length) as usize;
     let (meta, bytes) = rest.split_at_checked(length).ok_or_else(too_short)?;
@@ -202,7 +203,7 @@ fn entry_parts(payload: &[u8]) -> Result<(EntryMeta, &[u8]), Flaw> {
 ///
 /// # Errors
 /// When the payload is not an entry.
-pub fn entry_id(payload: &[u8]) -> Result<LogIdRecord, Flaw> {
+pub fn entry_id(payload: &[u8]) -> Result<LogIdRecord, RecordError> {
     entry_parts(payload).map(|(meta, _)| meta.log_id)
 }
 
@@ -210,7 +211,7 @@ pub fn entry_id(payload: &[u8]) -> Result<LogIdRecord, Flaw> {
 ///
 /// # Errors
 /// When the payload is not an entry.
-pub fn entry<H: Host>(payload: &[u8]) -> Result<EntryOf<Types<H>>, Flaw> {
+pub fn entry<H: Host>(payload: &[u8]) -> Result<EntryOf<Types<H>>, RecordError> {
     let (meta, bytes) = entry_parts(payload)?;
     let payload = match meta.payload {
         PayloadRecord::Blank => EntryPayload::Blank,
@@ -219,7 +220,7 @@ pub fn entry<H: Host>(payload: &[u8]) -> Result<EntryOf<Types<H>>, Flaw> {
         }
         PayloadRecord::Membership(membership) => {
             let membership = membership.membership();
-            EntryPayload::Membership(membership.map_err(|error| Flaw::Unknown(error.to_string()))?)
+            EntryPayload::Membership(membership.map_err(|error| RecordError::Unknown(error.to_string()))?)
         }
     };
     Ok(openraft::entry::RaftEntry::new(meta.log_id.log_id::<H>(), payload))
@@ -244,9 +245,9 @@ mod tests {
     fn a_cut_record_or_a_longer_one_is_none() {
         let bytes = record();
         for kept in 0..bytes.len() {
-            assert!(matches!(read(&bytes[..kept]), Err(Flaw::Damaged(_))), "cut after {kept}");
+            assert!(matches!(read(&bytes[..kept]), Err(RecordError::Corrupt(_))), "cut after {kept}");
         }
-        assert!(matches!(read(&[&bytes[..], &[0]].concat()), Err(Flaw::Damaged(_))));
+        assert!(matches!(read(&[&bytes[..], &[0]].concat()), Err(RecordError::Corrupt(_))));
     }
 
     #[test]
@@ -255,7 +256,7 @@ mod tests {
         for bit in 0..bytes.len() * 8 {
             let mut flipped = bytes.clone();
             flipped[bit / 8] ^= 1 << (bit % 8);
-            assert!(matches!(read(&flipped), Err(Flaw::Damaged(_))), "bit {bit}");
+            assert!(matches!(read(&flipped), Err(RecordError::Corrupt(_))), "bit {bit}");
         }
     }
 
@@ -264,7 +265,7 @@ mod tests {
         for (format, kind) in [(FORMAT + 1, Kind::Head as u8), (FORMAT, 200)] {
             let header = Header { format, kind, length: 0, crc: crc32fast::hash(b"") };
             let bytes = [&header.bytes()[..], &[END_MARK]].concat();
-            assert!(matches!(read(&bytes), Err(Flaw::Unknown(_))), "format {format}, kind {kind}");
+            assert!(matches!(read(&bytes), Err(RecordError::Unknown(_))), "format {format}, kind {kind}");
         }
     }
 }

@@ -7,8 +7,8 @@ use std::io;
 
 use holdfast_model::codec;
 
-use super::memory::{Limits, Memory};
-use super::replay::{Reached, Replay};
+use super::memory::{InMemoryLog, Limits};
+use super::replay::{Replay, ReplayEnd};
 use super::{segment_name, segment_number, vote};
 use crate::host::Host;
 use crate::host::disk::{Disk, DiskFile, read_whole, replace};
@@ -18,7 +18,7 @@ use crate::storage::window::Window;
 pub const SUSPECT_FILE: &str = "suspect";
 
 /// Files under this name and the one that they had are kept for a person to look at, and never read.
-const ASIDE: &str = "damaged-";
+const QUARANTINE_PREFIX: &str = "damaged-";
 
 /// Files that were being written when the member stopped end in this.
 const PARTIAL: &str = ".partial";
@@ -42,44 +42,44 @@ pub struct Damage {
 /// # Errors
 /// When a file cannot be read or written, when another release wrote it, or when the vote is lost: one line that says
 /// what to do.
-pub fn open<H: Host>(disk: &H::Disk, limits: Limits) -> io::Result<(Memory<H>, Option<Damage>)> {
+pub fn open<H: Host>(disk: &H::Disk, limits: Limits) -> io::Result<(InMemoryLog<H>, Option<Damage>)> {
     remove_partial_files(disk)?;
     let vote = vote::load(disk)?;
     let numbers: Vec<u64> = disk.list()?.iter().filter_map(|name| segment_number(name)).collect();
     let mut replay = Replay::<H>::new(limits);
-    let mut reached = Reached::End;
+    let mut reached = ReplayEnd::End;
     let mut last = 0;
     for (place, &number) in numbers.iter().enumerate() {
         let is_last = place + 1 == numbers.len();
         let segment = Window::new(disk.open(&segment_name(number))?, STEP_BYTES)?;
         reached = replay.read_segment(number, segment, is_last)?;
         last = place;
-        if !matches!(reached, Reached::End) {
+        if !matches!(reached, ReplayEnd::End) {
             break;
         }
     }
     let damage = match reached {
         #[cfg(feature = "planted-bugs")]
-        Reached::Damaged(_)
+        ReplayEnd::Corrupt(_)
             if last + 1 == numbers.len()
                 && holdfast_model::planted::is(holdfast_model::planted::Bug::DamageTakenForTorn) =>
         {
-            cut_torn_tail(disk, &numbers, replay.read_bytes()).map(|()| None)?
+            truncate_torn_tail(disk, &numbers, replay.read_bytes()).map(|()| None)?
         }
-        Reached::End => renew_last(disk, &numbers, replay.read_bytes()).map(|()| None)?,
-        Reached::Torn => cut_torn_tail(disk, &numbers, replay.read_bytes()).map(|()| None)?,
-        Reached::Damaged(what) => {
+        ReplayEnd::End => rewrite_last_segment(disk, &numbers, replay.read_bytes()).map(|()| None)?,
+        ReplayEnd::Torn => truncate_torn_tail(disk, &numbers, replay.read_bytes()).map(|()| None)?,
+        ReplayEnd::Corrupt(what) => {
             let lost_from_index = replay.next_index();
             let damage =
                 Damage { file: segment_name(numbers[last]), offset: replay.read_bytes(), lost_from_index };
-            set_aside(disk, &damage, &numbers[last..], &what)?;
+            quarantine(disk, &damage, &numbers[last..], &what)?;
             Some(damage)
         }
     };
     let mut memory = replay.finish(damage.is_some());
     vote::check(vote, memory.last().map_or(0, |last| last.term))?;
     memory.vote = vote;
-    for number in memory.take_unneeded() {
+    for number in memory.take_obsolete_segments() {
         disk.remove(&segment_name(number))?;
         disk.sync_dir()?;
     }
@@ -89,7 +89,7 @@ pub fn open<H: Host>(disk: &H::Disk, limits: Limits) -> io::Result<(Memory<H>, O
 fn remove_partial_files<D: Disk>(disk: &D) -> io::Result<()> {
     for name in disk.list()? {
         let Some(whole) = name.strip_suffix(PARTIAL) else { continue };
-        let segment = whole.strip_prefix(ASIDE).unwrap_or(whole);
+        let segment = whole.strip_prefix(QUARANTINE_PREFIX).unwrap_or(whole);
         let is_ours =
             segment_number(segment).is_some() || whole == SUSPECT_FILE || vote::FILES.contains(&whole);
         if is_ours {
@@ -101,14 +101,14 @@ fn remove_partial_files<D: Disk>(disk: &D) -> io::Result<()> {
 
 /// Writes the last segment anew. What a process that is gone left there may be in the cache of the operating system
 /// alone, and when a sync of it has failed, another sync would say nothing.
-fn renew_last<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
+fn rewrite_last_segment<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
     match numbers.last() {
         Some(&number) => copy(disk, &segment_name(number), &segment_name(number), size),
         None => Ok(()),
     }
 }
 
-fn cut_torn_tail<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
+fn truncate_torn_tail<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
     let Some(&number) = numbers.last() else { return Ok(()) };
     let file = segment_name(number);
     tracing::info!(%file, offset = size, "truncating a torn write at the end of the log");
@@ -120,11 +120,11 @@ fn cut_torn_tail<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()
 }
 
 /// Keeps what comes before the damage, and sets the damaged segment and all after it aside.
-fn set_aside<D: Disk>(disk: &D, damage: &Damage, numbers: &[u64], what: &str) -> io::Result<()> {
+fn quarantine<D: Disk>(disk: &D, damage: &Damage, numbers: &[u64], what: &str) -> io::Result<()> {
     let Damage { file, offset, lost_from_index } = damage;
     tracing::error!(
         %file, offset, what, lost_from_index,
-        "the log is damaged: this member has lost the entries from lost_from_index on; this segment and all later ones are kept as {ASIDE}…"
+        "the log is damaged: this member has lost the entries from lost_from_index on; this segment and all later ones are kept as {QUARANTINE_PREFIX}…"
     );
     // First of all, so that a crash half-way does not make this member forget that it has forgotten.
     mark_suspect(disk, *lost_from_index)?;
@@ -153,7 +153,7 @@ fn mark_suspect<D: Disk>(disk: &D, lost_from_index: u64) -> io::Result<()> {
 
 /// A name for `name` set aside that nothing has.
 fn free_name(taken: &[String], name: &str) -> String {
-    let first = format!("{ASIDE}{name}");
+    let first = format!("{QUARANTINE_PREFIX}{name}");
     let others = (2_u64..).map(|count| format!("{first}-{count}"));
     let mut names = std::iter::once(first.clone()).chain(others);
     names.find(|name| !taken.contains(name)).unwrap_or(first)

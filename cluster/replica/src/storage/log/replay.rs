@@ -2,9 +2,9 @@
 
 use std::io;
 
-use super::memory::{Limits, Memory, Place, Segment, Slot};
-use super::record::{self, Flaw, Head, Kind};
-use super::scan::{Found, Records};
+use super::memory::{InMemoryLog, Limits, RecordLocation, Segment, Slot};
+use super::record::{self, Head, Kind, RecordError};
+use super::scan::{Records, ScanResult};
 use crate::host::Host;
 use crate::host::disk::DiskFile;
 use crate::storage::window::Window;
@@ -12,18 +12,18 @@ use crate::types::LogIdRecord;
 
 /// How far a segment could be read.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Reached {
+pub enum ReplayEnd {
     /// To its end.
     End,
     /// To a record that was being written when the machine stopped.
     Torn,
     /// To something that is not as it was written, in words.
-    Damaged(String),
+    Corrupt(String),
 }
 
 /// The log as far as it has been read.
 pub struct Replay<H: Host> {
-    memory: Memory<H>,
+    memory: InMemoryLog<H>,
     /// The last entry before the first one that is there. Segments are removed once what they hold is purged, and the
     /// record that says so may stand further on.
     before: Option<LogIdRecord>,
@@ -31,28 +31,28 @@ pub struct Replay<H: Host> {
 }
 
 /// Why a record does not follow those before it.
-enum Trouble {
-    Damaged(String),
-    Unknown(Flaw),
+enum ReplayError {
+    Corrupt(String),
+    Unknown(RecordError),
 }
 
-impl From<Flaw> for Trouble {
-    fn from(flaw: Flaw) -> Self {
+impl From<RecordError> for ReplayError {
+    fn from(flaw: RecordError) -> Self {
         match flaw {
-            Flaw::Damaged(_) => Self::Damaged(flaw.to_string()),
-            Flaw::Unknown(_) => Self::Unknown(flaw),
+            RecordError::Corrupt(_) => Self::Corrupt(flaw.to_string()),
+            RecordError::Unknown(_) => Self::Unknown(flaw),
         }
     }
 }
 
-fn damaged<T>(what: impl Into<String>) -> Result<T, Trouble> {
-    Err(Trouble::Damaged(what.into()))
+fn corrupt<T>(what: impl Into<String>) -> Result<T, ReplayError> {
+    Err(ReplayError::Corrupt(what.into()))
 }
 
 impl<H: Host> Replay<H> {
     /// Nothing was read yet.
     pub fn new(limits: Limits) -> Self {
-        Self { memory: Memory::new(limits), before: None, read_bytes: 0 }
+        Self { memory: InMemoryLog::new(limits), before: None, read_bytes: 0 }
     }
 
     /// Bytes of the segment read last that make sense.
@@ -74,23 +74,23 @@ impl<H: Host> Replay<H> {
         number: u64,
         segment: Window<F>,
         is_last: bool,
-    ) -> io::Result<Reached> {
+    ) -> io::Result<ReplayEnd> {
         let mut records = Records::new(segment);
         self.read_bytes = 0;
         loop {
             let taken = match records.next()? {
-                Found::End if self.read_bytes > 0 => return Ok(Reached::End),
-                Found::End | Found::Torn if is_last => return Ok(Reached::Torn),
-                Found::End | Found::Torn => damaged("the file ends too early"),
-                Found::Flawed(flaw) => Err(flaw.into()),
-                Found::Record { kind, payload, offset, length } => {
-                    self.take(kind, payload, Place { segment: number, offset, length })
+                ScanResult::End if self.read_bytes > 0 => return Ok(ReplayEnd::End),
+                ScanResult::End | ScanResult::Torn if is_last => return Ok(ReplayEnd::Torn),
+                ScanResult::End | ScanResult::Torn => corrupt("the file ends too early"),
+                ScanResult::Invalid(flaw) => Err(flaw.into()),
+                ScanResult::Record { kind, payload, offset, length } => {
+                    self.apply_record(kind, payload, RecordLocation { segment: number, offset, length })
                 }
             };
             match taken {
                 Ok(()) => self.read_bytes = records.offset(),
-                Err(Trouble::Damaged(what)) => return Ok(Reached::Damaged(what)),
-                Err(Trouble::Unknown(flaw)) => {
+                Err(ReplayError::Corrupt(what)) => return Ok(ReplayEnd::Corrupt(what)),
+                Err(ReplayError::Unknown(flaw)) => {
                     let text =
                         format!("{} holds, at byte {}, {flaw}", super::segment_name(number), self.read_bytes);
                     return Err(io::Error::new(io::ErrorKind::InvalidData, text));
@@ -103,7 +103,7 @@ impl<H: Host> Replay<H> {
     }
 
     /// The log that was read.
-    pub fn finish(mut self, is_damaged: bool) -> Memory<H> {
+    pub fn finish(mut self, is_damaged: bool) -> InMemoryLog<H> {
         if self.before > self.memory.purged {
             // With damage, the record that said so may be what was lost.
             if !is_damaged {
@@ -113,7 +113,7 @@ impl<H: Host> Replay<H> {
             self.memory.purged = self.before;
         }
         self.memory.committed = self.memory.committed.min(self.memory.last());
-        self.memory.all_is_durable();
+        self.memory.mark_all_durable();
         self.memory
     }
 
@@ -121,13 +121,13 @@ impl<H: Host> Replay<H> {
         self.memory.slots.back().map_or(self.before, |slot| Some(slot.id))
     }
 
-    fn take(&mut self, kind: Kind, payload: &[u8], place: Place) -> Result<(), Trouble> {
+    fn apply_record(&mut self, kind: Kind, payload: &[u8], place: RecordLocation) -> Result<(), ReplayError> {
         if (place.offset == 0) != (kind == Kind::Head) {
-            return damaged("the segment header is missing or misplaced");
+            return corrupt("the segment header is missing or misplaced");
         }
         match kind {
-            Kind::Head => self.take_head(record::value(payload)?, place.segment),
-            Kind::Entry => self.take_entry(record::entry_id(payload)?, place),
+            Kind::Head => self.apply_head(record::value(payload)?, place.segment),
+            Kind::Entry => self.apply_entry(record::entry_id(payload)?, place),
             Kind::Committed => {
                 self.memory.committed = record::value(payload)?;
                 Ok(())
@@ -139,21 +139,21 @@ impl<H: Host> Replay<H> {
                 }
                 Ok(())
             }
-            Kind::Vote => damaged("the segment contains a vote record"),
+            Kind::Vote => corrupt("the segment contains a vote record"),
         }
     }
 
-    fn take_head(&mut self, head: Head, number: u64) -> Result<(), Trouble> {
+    fn apply_head(&mut self, head: Head, number: u64) -> Result<(), ReplayError> {
         if head.segment != number {
-            return damaged(format!("the file holds segment {}", head.segment));
+            return corrupt(format!("the file holds segment {}", head.segment));
         }
         match self.memory.segments.back() {
             None => self.before = head.last,
             Some(before) if before.number + 1 != number => {
-                return damaged(format!("segment {} is missing before it", number - 1));
+                return corrupt(format!("segment {} is missing before it", number - 1));
             }
             Some(_) if self.last() != head.last => {
-                return damaged("the segment does not follow the one before it");
+                return corrupt("the segment does not follow the one before it");
             }
             Some(_) => {}
         }
@@ -165,22 +165,22 @@ impl<H: Host> Replay<H> {
         Ok(())
     }
 
-    fn take_entry(&mut self, id: LogIdRecord, place: Place) -> Result<(), Trouble> {
+    fn apply_entry(&mut self, id: LogIdRecord, place: RecordLocation) -> Result<(), ReplayError> {
         match self.last() {
-            Some(last) if last.index + 1 != id.index || last.term > id.term => damaged(format!(
+            Some(last) if last.index + 1 != id.index || last.term > id.term => corrupt(format!(
                 "entry {} of term {} is out of order after entry {} of term {}",
                 id.index, id.term, last.index, last.term
             )),
             _ => {
-                self.memory.note(Slot { id, place });
+                self.memory.add_slot(Slot { id, place });
                 Ok(())
             }
         }
     }
 
-    fn truncate_after(&mut self, last: Option<LogIdRecord>) -> Result<(), Trouble> {
+    fn truncate_after(&mut self, last: Option<LogIdRecord>) -> Result<(), ReplayError> {
         let index = |id: Option<LogIdRecord>| id.map(|id| id.index);
-        self.memory.forget_after(index(last));
+        self.memory.remove_after(index(last));
         if self.memory.slots.is_empty() && index(self.before) > index(last) {
             // What it goes back to was in a segment that is not there any more.
             self.before = last;
@@ -188,11 +188,11 @@ impl<H: Host> Replay<H> {
         if index(self.last()) == index(last) {
             return Ok(());
         }
-        damaged("a truncation record refers to an entry that is not in the log")
+        corrupt("a truncation record refers to an entry that is not in the log")
     }
 
     fn purge(&mut self, upto: LogIdRecord) {
-        self.memory.forget_upto(upto);
+        self.memory.remove_upto(upto);
         self.before = self.before.max(Some(upto));
     }
 }

@@ -3,13 +3,13 @@
 
 use std::io;
 
-use super::record::{Flaw, HEADER, Header, Kind};
+use super::record::{HEADER, Header, Kind, RecordError};
 use crate::host::disk::DiskFile;
 use crate::storage::window::Window;
 
 /// What stands at a place of a file.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Found<'a> {
+pub enum ScanResult<'a> {
     /// A whole record, where it starts, and its length in bytes.
     Record {
         /// What it says.
@@ -27,7 +27,7 @@ pub enum Found<'a> {
     /// the file.
     Torn,
     /// Something that was written whole and is not as it was written, or not known.
-    Flawed(Flaw),
+    Invalid(RecordError),
 }
 
 /// The records of a file, one after another.
@@ -51,21 +51,21 @@ impl<F: DiskFile> Records<F> {
     ///
     /// # Errors
     /// What the file system says.
-    pub fn next(&mut self) -> io::Result<Found<'_>> {
+    pub fn next(&mut self) -> io::Result<ScanResult<'_>> {
         let offset = self.offset;
         let left = self.window.size() - offset;
         if left == 0 {
-            return Ok(Found::End);
+            return Ok(ScanResult::End);
         }
         if left < HEADER as u64 {
-            return Ok(Found::Torn);
+            return Ok(ScanResult::Torn);
         }
         let Some(header) = self.window.fetch(offset, HEADER)?.first_chunk().and_then(Header::read) else {
             return self.torn_or("a record's header", offset + HEADER as u64);
         };
         let bytes = header.record_bytes();
         if left < bytes {
-            return Ok(Found::Torn);
+            return Ok(ScanResult::Torn);
         }
         let length = usize::try_from(bytes).map_err(io::Error::other)?;
         if header.payload(self.window.fetch(offset, length)?).is_none() {
@@ -74,16 +74,16 @@ impl<F: DiskFile> Records<F> {
         }
         let kind = match header.kind() {
             Ok(kind) => kind,
-            Err(flaw) => return Ok(Found::Flawed(flaw)),
+            Err(flaw) => return Ok(ScanResult::Invalid(flaw)),
         };
         self.offset += bytes;
         let payload = &self.window.fetch(offset, length)?[HEADER..length - 1];
-        Ok(Found::Record { kind, payload, offset, length: bytes })
+        Ok(ScanResult::Record { kind, payload, offset, length: bytes })
     }
 
     /// A record whose bytes are wrong: torn when nothing was written from `unwritten` on.
-    fn torn_or(&mut self, what: &'static str, unwritten: u64) -> io::Result<Found<'static>> {
+    fn torn_or(&mut self, what: &'static str, unwritten: u64) -> io::Result<ScanResult<'static>> {
         let is_torn = self.window.is_zero_from(unwritten)?;
-        Ok(if is_torn { Found::Torn } else { Found::Flawed(Flaw::Damaged(what)) })
+        Ok(if is_torn { ScanResult::Torn } else { ScanResult::Invalid(RecordError::Corrupt(what)) })
     }
 }

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use super::record::{self, Flaw, Kind};
+use super::record::{self, Kind, RecordError};
 use crate::host::disk::{Disk, read_whole, replace};
 use crate::types::VoteRecord;
 
@@ -30,7 +30,7 @@ pub fn load<D: Disk>(disk: &D) -> io::Result<Option<VoteRecord>> {
     for name in FILES.into_iter().filter(|name| names.iter().any(|other| other == name)) {
         match decode(&read_whole(disk, name)?) {
             Ok(vote) => votes.push((name, vote)),
-            Err(Flaw::Damaged(_)) => damaged.push(name),
+            Err(RecordError::Corrupt(_)) => damaged.push(name),
             Err(flaw) => return Err(invalid(format!("{name} holds {flaw}"))),
         }
     }
@@ -74,9 +74,9 @@ fn encode(vote: VoteRecord) -> Vec<u8> {
     bytes
 }
 
-fn decode(bytes: &[u8]) -> Result<VoteRecord, Flaw> {
+fn decode(bytes: &[u8]) -> Result<VoteRecord, RecordError> {
     match record::read(bytes)? {
         (Kind::Vote, payload) => record::value(payload),
-        _ => Err(Flaw::Damaged("a vote")),
+        _ => Err(RecordError::Corrupt("a vote")),
     }
 }

@@ -8,7 +8,7 @@ use std::time::Instant;
 use holdfast_metrics::Histogram;
 use parking_lot::Mutex;
 
-use super::memory::{Batch, Failure, Memory, Op};
+use super::memory::{Batch, DiskFailure, DiskOp, InMemoryLog};
 use super::{segment_name, vote};
 use crate::host::Host;
 use crate::host::disk::{Disk, DiskFile};
@@ -22,7 +22,7 @@ pub struct Writer<D: Disk> {
 }
 
 /// Does everything that is queued, then what has been queued meanwhile, until there is nothing.
-pub fn work<H: Host>(memory: &Mutex<Memory<H>>, writer: &Mutex<Writer<H::Disk>>) {
+pub fn drain_queue<H: Host>(memory: &Mutex<InMemoryLog<H>>, writer: &Mutex<Writer<H::Disk>>) {
     let mut writer = writer.lock();
     loop {
         let mut locked = memory.lock();
@@ -30,9 +30,9 @@ pub fn work<H: Host>(memory: &Mutex<Memory<H>>, writer: &Mutex<Writer<H::Disk>>)
         // What was dirty when a sync failed may be gone for good, so nothing is tried after an error.
         let earlier = locked.failure().cloned();
         drop(locked);
-        let written = earlier.map_or_else(|| writer.write(&batch.ops).map_err(Failure::from), Err);
+        let written = earlier.map_or_else(|| writer.write(&batch.ops).map_err(DiskFailure::from), Err);
         let remove = batch.remove.filter(|_| written.is_ok());
-        settle(memory, batch, written);
+        complete_batch(memory, batch, written);
         if let Some(Err(error)) = remove.map(|number| writer.remove(number)) {
             memory.lock().fail(error.into());
         }
@@ -40,17 +40,21 @@ pub fn work<H: Host>(memory: &Mutex<Memory<H>>, writer: &Mutex<Writer<H::Disk>>)
 }
 
 /// Takes note of how a batch went, and tells everybody who waits for it.
-fn settle<H: Host>(memory: &Mutex<Memory<H>>, mut batch: Batch<H>, written: Result<(), Failure>) {
+fn complete_batch<H: Host>(
+    memory: &Mutex<InMemoryLog<H>>,
+    mut batch: Batch<H>,
+    written: Result<(), DiskFailure>,
+) {
     let waiters = std::mem::take(&mut batch.waiters);
     let mut locked = memory.lock();
     match &written {
-        Ok(()) => locked.note_durable(&batch),
+        Ok(()) => locked.mark_durable(&batch),
         Err(failure) => locked.fail(failure.clone()),
     }
     locked.recycle(batch.ops);
     drop(locked);
     for waiter in waiters {
-        waiter.tell(written.as_ref().copied().map_err(Failure::error));
+        waiter.notify(written.as_ref().copied().map_err(DiskFailure::error));
     }
 }
 
@@ -60,7 +64,7 @@ impl<D: Disk> Writer<D> {
         Self { disk, segment, syncs }
     }
 
-    fn write(&mut self, ops: &[Op]) -> io::Result<()> {
+    fn write(&mut self, ops: &[DiskOp]) -> io::Result<()> {
         let mut is_dirty = false;
         #[cfg(feature = "planted-bugs")]
         let is_put_off = holdfast_model::planted::is(holdfast_model::planted::Bug::AcknowledgedBeforeSync);
@@ -70,20 +74,20 @@ impl<D: Disk> Writer<D> {
         }
         for op in ops {
             match op {
-                Op::Write(bytes) => {
+                DiskOp::Write(bytes) => {
                     let no_segment = || io::Error::other("no segment of the log was started");
                     self.segment.as_mut().ok_or_else(no_segment)?.append(bytes)?;
                     is_dirty = true;
                 }
-                Op::Start(number, bytes) => {
+                DiskOp::Start(number, bytes) => {
                     self.start(*number, bytes)?;
                     is_dirty = true;
                 }
                 #[cfg(feature = "planted-bugs")]
-                Op::Vote(_)
+                DiskOp::Vote(_)
                     if holdfast_model::planted::is(holdfast_model::planted::Bug::VoteNotDurable)
                         && self.disk.list()?.iter().any(|name| name == vote::FILES[0]) => {}
-                Op::Vote(vote) => {
+                DiskOp::Vote(vote) => {
                     // A founder whose vote outlived its first entry would take its cluster for founded, and have none.
                     if std::mem::take(&mut is_dirty) {
                         self.sync()?;

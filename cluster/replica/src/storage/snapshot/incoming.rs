@@ -3,21 +3,21 @@
 use std::io;
 use std::sync::Arc;
 
-use super::partial::Partial;
-use super::{SnapshotFile, Snapshots, broken, name_of};
+use super::partial::PartialFile;
+use super::{SnapshotFile, Snapshots, corrupt, name_of};
 use crate::host::disk::Disk;
 
 /// A snapshot that is being received. Dropped half-way it leaves nothing.
 pub struct Incoming<D: Disk> {
     snapshots: Arc<Snapshots<D>>,
     name: String,
-    partial: Partial<D>,
+    partial: PartialFile<D>,
     size_bytes: u64,
 }
 
 impl<D: Disk> Incoming<D> {
     /// Begins with nothing of snapshot `name`.
-    pub(super) fn new(snapshots: Arc<Snapshots<D>>, name: &str, partial: Partial<D>) -> Self {
+    pub(super) fn new(snapshots: Arc<Snapshots<D>>, name: &str, partial: PartialFile<D>) -> Self {
         Self { snapshots, name: name.to_owned(), partial, size_bytes: 0 }
     }
 
@@ -56,9 +56,9 @@ impl<D: Disk> Incoming<D> {
         let (head, inventory) = self.snapshots.load(self.partial.name())?;
         let file = SnapshotFile { name: self.name, head, size_bytes };
         if file.name != name_of(&file.head) {
-            return Err(broken(&file.name, "its header does not match its name"));
+            return Err(corrupt(&file.name, "its header does not match its name"));
         }
-        let file = self.snapshots.keep(file, self.partial)?;
+        let file = self.snapshots.publish(file, self.partial)?;
         *self.snapshots.loaded.lock() = Some((file.clone(), inventory));
         Ok(file)
     }

@@ -20,7 +20,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 pub use self::incoming::Incoming;
-use self::partial::Partial;
+use self::partial::PartialFile;
 pub use self::records::Chunks;
 use self::records::put;
 use crate::host::disk::{Disk, DiskFile};
@@ -30,7 +30,7 @@ const PREFIX: &str = "snapshot-";
 const MAGIC: &str = "holdfast snapshot";
 
 /// How many snapshots are kept: the log reaches back to the older one, so that a damaged newest one costs nothing.
-const KEPT: usize = 2;
+const RETAINED_SNAPSHOTS: usize = 2;
 
 /// Writes to the file are gathered to about this size, in bytes.
 const WRITE_BYTES: usize = 1 << 20;
@@ -71,14 +71,14 @@ pub struct Snapshots<D: Disk> {
 }
 
 /// A snapshot that is as it was written, by another release: that is no damage, and it stays where it is.
-fn unknown(name: &str, what: impl std::fmt::Display) -> io::Error {
+fn unsupported(name: &str, what: impl std::fmt::Display) -> io::Error {
     let text = format!(
         "snapshot {name} was written by another release ({what}): start that release, or a later one"
     );
     io::Error::new(io::ErrorKind::Unsupported, text)
 }
 
-fn broken(name: &str, what: impl std::fmt::Display) -> io::Error {
+fn corrupt(name: &str, what: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("snapshot {name} is damaged: {what}"))
 }
 
@@ -116,14 +116,14 @@ impl<D: Disk> Snapshots<D> {
                     self.files.lock().insert(0, SnapshotFile { name, head: head.clone(), size_bytes });
                     newest = newest.or(inventory.map(|inventory| (head, inventory)));
                 }
-                Err(error) if error.kind() == io::ErrorKind::InvalidData => self.set_aside(&name, &error)?,
+                Err(error) if error.kind() == io::ErrorKind::InvalidData => self.quarantine(&name, &error)?,
                 Err(error) => return Err(error),
             }
         }
         Ok(newest)
     }
 
-    fn set_aside(&self, name: &str, error: &io::Error) -> io::Result<()> {
+    fn quarantine(&self, name: &str, error: &io::Error) -> io::Result<()> {
         let aside = format!("damaged-{name}");
         tracing::warn!(file = %name, %aside, %error, "a snapshot is damaged; an older one or the log is used");
         self.disk.rename(name, &aside)?;
@@ -145,7 +145,7 @@ impl<D: Disk> Snapshots<D> {
             let is_newest = files.len() > 1 && files.last().is_some_and(|file| file.name == name);
             is_newest && files.pop().is_some()
         };
-        if is_given_up { self.set_aside(name, &error) } else { Ok(()) }
+        if is_given_up { self.quarantine(name, &error) } else { Ok(()) }
     }
 
     /// The state of a snapshot.
@@ -158,11 +158,11 @@ impl<D: Disk> Snapshots<D> {
         // What is wrong with the file says more than what could not be made of it.
         chunks.finish()?;
         let inventory = restored.map_err(|error| match error {
-            RestoreError::Broken(_) => broken(name, error),
-            RestoreError::Unknown(_) => unknown(name, error),
+            RestoreError::Broken(_) => corrupt(name, error),
+            RestoreError::Unknown(_) => unsupported(name, error),
         })?;
         if inventory.digest() != head.digest || inventory.last_seq() != head.seq {
-            return Err(broken(
+            return Err(corrupt(
                 name,
                 "its state does not match the digest and sequence number in its header",
             ));
@@ -220,7 +220,11 @@ impl<D: Disk> Snapshots<D> {
         if holdfast_model::planted::is(holdfast_model::planted::Bug::PurgedBeyondOlderSnapshot) {
             return files.last()?.head.last;
         }
-        if files.len() < KEPT { None } else { files[files.len() - KEPT].head.last }
+        if files.len() < RETAINED_SNAPSHOTS {
+            None
+        } else {
+            files[files.len() - RETAINED_SNAPSHOTS].head.last
+        }
     }
 
     /// Writes a snapshot and makes it durable; older ones than the last two are removed.
@@ -229,7 +233,7 @@ impl<D: Disk> Snapshots<D> {
     /// What the file system says.
     pub fn write(&self, head: SnapshotHead, state: &Frozen) -> io::Result<SnapshotFile> {
         let name = name_of(&head);
-        let mut partial = Partial::create(&self.disk, &name)?;
+        let mut partial = PartialFile::create(&self.disk, &name)?;
         let mut buffer = Vec::with_capacity(2 * WRITE_BYTES);
         put(&codec::encode(&(MAGIC, &head)), &mut buffer);
         let mut count = 0_u64;
@@ -247,16 +251,16 @@ impl<D: Disk> Snapshots<D> {
         put(&codec::encode(&count), &mut buffer);
         partial.append(&buffer)?;
         let size_bytes = partial.sync()?;
-        self.keep(SnapshotFile { name, head, size_bytes }, partial)
+        self.publish(SnapshotFile { name, head, size_bytes }, partial)
     }
 
     /// Puts a finished file in its place.
-    fn keep(&self, file: SnapshotFile, partial: Partial<D>) -> io::Result<SnapshotFile> {
-        partial.place(&file.name)?;
+    fn publish(&self, file: SnapshotFile, partial: PartialFile<D>) -> io::Result<SnapshotFile> {
+        partial.persist(&file.name)?;
         self.note(file.clone());
         let old: Vec<SnapshotFile> = {
             let mut files = self.files.lock();
-            let surplus = files.len().saturating_sub(KEPT);
+            let surplus = files.len().saturating_sub(RETAINED_SNAPSHOTS);
             files.drain(..surplus).collect()
         };
         // Without the lock: to remove a large file takes long, and others look meanwhile at which there are.
@@ -276,8 +280,8 @@ impl<D: Disk> Snapshots<D> {
     ///
     /// # Errors
     /// What the file system says.
-    pub fn open_to_send(&self, name: &str) -> io::Result<Outgoing<D>> {
-        self.disk.open(name).map(Outgoing)
+    pub fn open_to_send(&self, name: &str) -> io::Result<OutgoingSnapshot<D>> {
+        self.disk.open(name).map(OutgoingSnapshot)
     }
 
     /// Begins to receive a snapshot.
@@ -291,15 +295,15 @@ impl<D: Disk> Snapshots<D> {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, "not the name of a snapshot"));
         }
         let number = self.received.fetch_add(1, Ordering::Relaxed);
-        let partial = Partial::create(&self.disk, &format!("{name}-received-{number}"))?;
+        let partial = PartialFile::create(&self.disk, &format!("{name}-received-{number}"))?;
         Ok(Incoming::new(self.clone(), name, partial))
     }
 }
 
 /// A snapshot file that is being sent. Its calls block.
-pub struct Outgoing<D: Disk>(D::File);
+pub struct OutgoingSnapshot<D: Disk>(D::File);
 
-impl<D: Disk> Outgoing<D> {
+impl<D: Disk> OutgoingSnapshot<D> {
     /// Up to `max_bytes` of the file from `offset`; fewer only at its end.
     ///
     /// # Errors

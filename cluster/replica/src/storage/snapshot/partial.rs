@@ -9,14 +9,14 @@ pub const SUFFIX: &str = ".partial";
 
 /// A file that is being written. It is removed when it is dropped before it was put in its place: whatever failed must
 /// not take room from what comes next.
-pub struct Partial<D: Disk> {
+pub struct PartialFile<D: Disk> {
     disk: D,
     name: String,
     file: D::File,
-    is_placed: bool,
+    is_persisted: bool,
 }
 
-impl<D: Disk> Partial<D> {
+impl<D: Disk> PartialFile<D> {
     /// Makes the file.
     ///
     /// # Errors
@@ -24,7 +24,7 @@ impl<D: Disk> Partial<D> {
     pub fn create(disk: &D, stem: &str) -> io::Result<Self> {
         let name = format!("{stem}{SUFFIX}");
         let file = disk.create(&name)?;
-        Ok(Self { disk: disk.clone(), name, file, is_placed: false })
+        Ok(Self { disk: disk.clone(), name, file, is_persisted: false })
     }
 
     /// The name that it has until it is put in its place.
@@ -53,16 +53,16 @@ impl<D: Disk> Partial<D> {
     ///
     /// # Errors
     /// What the file system says.
-    pub fn place(mut self, name: &str) -> io::Result<()> {
+    pub fn persist(mut self, name: &str) -> io::Result<()> {
         self.disk.rename(&self.name, name)?;
-        self.is_placed = true;
+        self.is_persisted = true;
         self.disk.sync_dir()
     }
 }
 
-impl<D: Disk> Drop for Partial<D> {
+impl<D: Disk> Drop for PartialFile<D> {
     fn drop(&mut self) {
-        if !self.is_placed
+        if !self.is_persisted
             && let Err(error) = self.disk.remove(&self.name)
         {
             tracing::warn!(file = %self.name, %error, "cannot remove a partial snapshot file; it will be removed at the next start");

@@ -4,7 +4,7 @@ use std::io;
 
 use holdfast_model::codec;
 
-use super::{MAGIC, SnapshotHead, broken, unknown};
+use super::{MAGIC, SnapshotHead, corrupt, unsupported};
 use crate::host::disk::{Disk, DiskFile};
 use crate::storage::window::Window;
 
@@ -43,8 +43,8 @@ impl<F: DiskFile> Chunks<F> {
         let mut chunks =
             Self { name: name.to_owned(), window, offset: 0, count: 0, is_whole: false, failure: None };
         let (magic, head): (String, SnapshotHead) =
-            codec::decode(chunks.record()?).map_err(|error| unknown(name, error))?;
-        if magic == MAGIC { Ok((head, chunks)) } else { Err(broken(name, "it is not a snapshot file")) }
+            codec::decode(chunks.record()?).map_err(|error| unsupported(name, error))?;
+        if magic == MAGIC { Ok((head, chunks)) } else { Err(corrupt(name, "it is not a snapshot file")) }
     }
 
     /// Reads what was not asked for.
@@ -58,7 +58,7 @@ impl<F: DiskFile> Chunks<F> {
 
     fn record(&mut self) -> io::Result<&[u8]> {
         let name = &self.name;
-        let short = || broken(name, "it ends too early");
+        let short = || corrupt(name, "it ends too early");
         let left = self.window.size() - self.offset;
         let body_left = left.checked_sub(HEADER as u64).ok_or_else(short)?;
         let header = self.window.fetch(self.offset, HEADER)?;
@@ -69,7 +69,7 @@ impl<F: DiskFile> Chunks<F> {
         }
         let record = self.window.fetch(self.offset + HEADER as u64, length as usize)?;
         if crc32fast::hash(record) != crc {
-            return Err(broken(name, "a record's checksum is wrong"));
+            return Err(corrupt(name, "a record's checksum is wrong"));
         }
         self.offset += HEADER as u64 + u64::from(length);
         Ok(record)
@@ -82,9 +82,9 @@ impl<F: DiskFile> Chunks<F> {
             self.count += 1;
             return Ok(Some(record));
         }
-        let told = codec::decode::<u64>(&record).map_err(|error| broken(&self.name, error))?;
+        let told = codec::decode::<u64>(&record).map_err(|error| corrupt(&self.name, error))?;
         self.is_whole = told == self.count;
-        if self.is_whole { Ok(None) } else { Err(broken(&self.name, "records are missing")) }
+        if self.is_whole { Ok(None) } else { Err(corrupt(&self.name, "records are missing")) }
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::mpsc::channel;
 use holdfast_model::{Inventory, Piece, RestoreError};
 
 /// How many chunks the thread that reads has at most, done or not.
-const AHEAD: usize = 8;
+const READ_AHEAD_CHUNKS: usize = 8;
 
 /// As [`Inventory::restore`]. Chunks are taken in the thread of the caller.
 ///
@@ -18,15 +18,15 @@ pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Inventory, Resto
         let (to_read, unread) = channel::<Vec<u8>>();
         let (done, read) = channel();
         scope.spawn(move || unread.iter().try_for_each(|chunk| done.send(Piece::read(&chunk))));
-        let mut under_way = 0_usize;
+        let mut in_flight = 0_usize;
         Inventory::assemble(std::iter::from_fn(move || {
-            while under_way < AHEAD
+            while in_flight < READ_AHEAD_CHUNKS
                 && let Some(chunk) = chunks.next()
             {
                 to_read.send(chunk).ok()?;
-                under_way += 1;
+                in_flight += 1;
             }
-            under_way = under_way.checked_sub(1)?;
+            in_flight = in_flight.checked_sub(1)?;
             read.recv().ok()
         }))
     })
