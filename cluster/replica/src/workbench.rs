@@ -1,5 +1,5 @@
-//! One log by itself, for benchmarks: every job of its disk is done by whoever asks for it, so that all of it is counted.
-//! No member has one.
+//! A standalone Raft log for the benchmarks; a running member never uses it. Its disk jobs run inline on the calling thread, so
+//! that a benchmark measures all of the work.
 
 use std::future::Future;
 use std::io;
@@ -22,7 +22,7 @@ use crate::host::network::{Channel, Network};
 use crate::storage::log::{Limits, Log};
 use crate::types::{LogIdRecord, Proposal, Types, VoteRecord};
 
-/// A log in a directory, to which entries are appended one after another.
+/// A log in a directory, to which a benchmark appends entries one at a time.
 pub struct Workbench {
     log: Log<InlineHost>,
     next: u64,
@@ -30,27 +30,27 @@ pub struct Workbench {
 }
 
 impl Workbench {
-    /// A log in an empty directory.
+    /// Creates a log in an empty directory.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn open(dir: &Path) -> io::Result<Self> {
         let mut log = Log::open_with(InlineDisk(FileDisk::open(dir)?), Limits::default())?;
         expect_ready(log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<InlineHost>()))?;
         Ok(Self { log, next: 1, prepared: None })
     }
 
-    /// Makes the entry that is appended next, of these bytes.
+    /// Builds the next entry from `bytes`, so that this step is not part of the measured append.
     pub fn prepare(&mut self, bytes: Bytes) {
         let id = LogIdRecord { term: 1, index: self.next }.log_id::<InlineHost>();
         self.next += 1;
         self.prepared = Some(RaftEntry::new(id, EntryPayload::Normal(Proposal { bytes, entry: None })));
     }
 
-    /// Appends what was prepared; it is durable when this returns.
+    /// Appends the prepared entry, which is durable when this returns.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn append(&mut self) -> io::Result<()> {
         let (sender, receiver) = Types::<InlineHost>::oneshot();
         expect_ready(self.log.append(self.prepared.take(), IOFlushed::signal(sender)))?;
@@ -58,12 +58,12 @@ impl Workbench {
     }
 }
 
-/// Nothing here waits for anything but the caller.
+/// Returns the output of a future that is ready on its first poll, as all are here because disk jobs run inline.
 fn expect_ready<T>(future: impl Future<Output = T>) -> T {
     future.now_or_never().expect("the lane does every job at once")
 }
 
-/// Files whose lane does a job at once.
+/// A real directory whose jobs run on the calling thread.
 #[derive(Debug, Clone)]
 struct InlineDisk(FileDisk);
 
@@ -116,7 +116,7 @@ impl Disk for InlineDisk {
     }
 }
 
-/// A log calls nobody.
+/// A placeholder network. The log makes no RPCs.
 #[derive(Clone)]
 struct NoNetwork;
 

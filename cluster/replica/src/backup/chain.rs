@@ -1,4 +1,5 @@
-//! Backups that belong together: a full one, and those that go on from it one after another.
+//! Opens and validates a backup chain: one full backup and the incremental backups that follow it. Verification and restore
+//! both start here.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -15,37 +16,37 @@ use crate::types::LedgerError;
 pub(super) struct BackupFile {
     pub path: PathBuf,
     pub head: Head,
-    /// The state in it; none when it goes on with its base's.
+    /// The metadata of the file's snapshot, or `None` if its log continues from its base.
     pub state: Option<StateHead>,
 }
 
 impl BackupFile {
-    /// The name for messages.
+    /// Returns the path for use in messages.
     pub fn name(&self) -> String {
         self.path.display().to_string()
     }
 }
 
-/// A full backup and those that go on from it, each of them whole: every record is as it was written, and nothing is
-/// missing between them.
+/// A validated full backup and its incremental backups. Every record has a valid checksum, and each file continues exactly
+/// where the previous one ends.
 pub struct Chain {
     pub(super) files: Vec<BackupFile>,
 }
 
-/// Every moment from one record of the ledger to another can be had.
+/// An inclusive range of ledger sequence numbers to which a chain can be restored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RestorableRange {
-    /// The first.
+    /// The first sequence number of the range.
     pub from: Seq,
-    /// The last.
+    /// The last sequence number of the range.
     pub upto: Seq,
 }
 
 impl Chain {
-    /// Reads files, in whatever order they are given, and checks that each is whole and that they belong together.
+    /// Reads backup files, given in any order, and checks that each is intact and that together they form one chain.
     ///
     /// # Errors
-    /// When a file cannot be read, is damaged or cut short, or does not go on from the one before it: one line.
+    /// Fails with a one-line message if a file is unreadable, corrupt or truncated, or is not based on the previous one.
     pub fn open(paths: &[PathBuf]) -> io::Result<Self> {
         let mut files: Vec<BackupFile> = paths.iter().map(|path| scan(path)).collect::<io::Result<_>>()?;
         files.sort_by_key(|file| (file.head.end.index, file.head.base.map_or(0, |base| base.index + 1)));
@@ -73,23 +74,24 @@ impl Chain {
         Ok(Self { files })
     }
 
-    /// Where it ends.
+    /// Returns the position at which the last backup ends.
     #[must_use]
     pub fn end(&self) -> Point {
         self.last().head.end
     }
 
-    /// The head of the last file.
+    /// Returns the newest file.
     pub(super) fn last(&self) -> &BackupFile {
         self.files.last().expect("a chain has a file")
     }
 
-    /// The first record that its ledger has.
+    /// Returns the first ledger record in the chain.
     pub(super) fn ledger_start(&self) -> Seq {
         self.files[0].head.ledger_start
     }
 
-    /// Every state that can be had, by sequence: more than one run where the log did not reach back to the backup before.
+    /// Returns the ranges to which the chain can be restored. There are several if the log was compacted past the end of one
+    /// backup before the next was taken.
     #[must_use]
     pub fn reach(&self) -> Vec<RestorableRange> {
         let mut runs: Vec<RestorableRange> = Vec::new();
@@ -105,10 +107,10 @@ impl Chain {
         runs
     }
 
-    /// Gives every block of the ledger, in order, with the last record in it.
+    /// Calls `take` for every ledger block in order, with the block's first and last sequence numbers.
     ///
     /// # Errors
-    /// What `take` or the file system says.
+    /// Returns any error from `take` or from reading the files.
     pub(super) fn blocks(
         &self,
         mut take: impl FnMut(Seq, Seq, bytes::Bytes) -> io::Result<()>,
@@ -130,10 +132,10 @@ fn damaged(name: &str, error: &LedgerError) -> io::Error {
     invalid_backup(name, error)
 }
 
-/// Reads one file from beginning to end, and checks that it has what its head says, whatever it goes on from.
+/// Reads one backup file completely and checks its contents against its header. Its base is not needed.
 ///
 /// # Errors
-/// When it cannot be read, is damaged or cut short: one line.
+/// Fails with a one-line message if the file is unreadable, corrupt or truncated.
 pub fn check_file(path: &Path) -> io::Result<Head> {
     scan(path).map(|file| file.head)
 }
@@ -149,7 +151,7 @@ fn scan(path: &Path) -> io::Result<BackupFile> {
     Ok(BackupFile { path: path.to_owned(), head, state: validator.state })
 }
 
-/// What was seen of a file so far.
+/// Checks the records of one file for order and completeness as they are read.
 struct FileValidator {
     counts: Counts,
     first_entry: Option<u64>,
@@ -200,7 +202,7 @@ impl FileValidator {
         Ok(())
     }
 
-    /// Whether it goes from where it says to where it says.
+    /// Checks that the records read cover exactly the range that the header declares.
     fn check(&self, head: &Head) -> Result<(), String> {
         if self.state.is_some() != head.has_state || (head.base.is_none() && self.state.is_none()) {
             return Err("its snapshot is missing".to_owned());

@@ -1,4 +1,4 @@
-//! Backups that are damaged, or say something else than they should: refused, or read as what they were.
+//! Fuzz tests for backups: a corrupt or inconsistent file must be rejected, or yield the original state.
 
 use bytes::Bytes;
 use holdfast_fuzz::{anything, cases, damaged, edits, peak_bytes};
@@ -13,18 +13,18 @@ use crate::tests::fuzz::{join, split};
 use crate::tests::{entry, inventory};
 use crate::types::ClusterId;
 
-/// Reading takes a window on each file, and a few states of some rows, in bytes.
+/// The memory limit for reading a chain, in bytes. It needs a buffer per file and a few small states.
 const MEMORY_BYTES: u64 = 16 << 20;
 
-/// The state that is saved in a full backup is the one after this entry.
+/// The index of the last entry in the full backup's snapshot.
 const SAVED: u64 = 3;
 
-/// A full backup, and one that goes on from it.
+/// Builds a full backup and an incremental one based on it.
 fn pair() -> [Vec<u8>; 2] {
     [backup(None, Seq(1), 8), backup(Some(8), Seq(1), 12)]
 }
 
-/// A backup that ends with entry `end`, and goes on from the one that ended with `base`. The ledger had been trimmed to
+/// Builds a backup that ends at entry `end` and is based on the one that ends at `base`. Its ledger is trimmed to
 /// `ledger_start`.
 pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> {
     let point = |index: u64| {
@@ -64,7 +64,7 @@ pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> 
     bytes
 }
 
-/// The digest of the state that backups end with, in one number; none when they are refused.
+/// Returns the digest of the chain's final state, or `None` if the chain is rejected.
 fn read(files: &[Vec<u8>; 2]) -> Option<u128> {
     let dir = TempDir::new().unwrap();
     let paths = ["full", "next"].map(|name| dir.path().join(name));
@@ -101,7 +101,7 @@ proptest! {
         }
     }
 
-    /// Whoever wrote it may have erred, or lied.
+    /// Valid checksums are not enough, because the writer may have been buggy or malicious.
     #[test]
     fn a_backup_that_says_something_else_is_refused_whatever_its_checksums(
         edits in edits(),

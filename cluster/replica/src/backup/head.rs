@@ -1,5 +1,5 @@
-//! The first line of a backup: what it is of, and what it goes on from. People can read it, and a node takes it to make
-//! the next one.
+//! The header line of a backup, which says what the backup covers and which backup it is based on. It is human-readable, and a
+//! client passes it to a node to request the next incremental backup.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,46 +9,46 @@ use serde::{Deserialize, Serialize};
 
 use crate::types::{ClusterId, NodeId};
 
-/// What the line begins with.
+/// The first word of the header.
 const MAGIC: &str = "holdfast-backup";
 
-/// The format that this release writes and reads.
+/// The format version that this release writes and reads.
 const VERSION: &str = "1";
 
-/// The line has at most so many bytes; it has about 400.
+/// The maximum length of the header line in bytes. A typical one has about 400.
 pub const MAX_LINE_BYTES: usize = 2048;
 
-/// A position of a cluster's history, and what its state is there.
+/// A position in a cluster's history, with the digest of the state at that position.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Point {
-    /// The last entry of the log in it.
+    /// The index of the last log entry included.
     pub index: u64,
-    /// The last record of the ledger in it.
+    /// The sequence number of the last ledger record included.
     pub seq: Seq,
-    /// The digest of the state, in one number.
+    /// The combined digest of the state.
     pub digest: u128,
 }
 
-/// What a backup says of itself.
+/// The header of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Head {
-    /// The cluster.
+    /// The cluster that was backed up.
     pub cluster: ClusterId,
-    /// The member that made it.
+    /// The member that produced the backup.
     pub member: NodeId,
-    /// When, for people.
+    /// The UTC time of the state at `end`.
     pub at: UtcMillis,
-    /// Where the backup ends that it goes on from; none for a full one.
+    /// The end of the base backup, or `None` for a full backup.
     pub base: Option<Point>,
-    /// Whether it has a state of its own; otherwise its log goes on where its base ends.
+    /// Whether the backup has its own snapshot. Otherwise its log continues where its base ends.
     pub has_state: bool,
-    /// The first record that its ledger has, when it is full.
+    /// The first record of the member's ledger. A full backup has the ledger from this record on.
     pub ledger_start: Seq,
-    /// Where it ends.
+    /// The position at which the backup ends.
     pub end: Point,
 }
 
-/// Why a line is not the head of a backup.
+/// Why a line is not a valid backup header.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct HeadError(String);
@@ -72,10 +72,10 @@ impl Head {
         text
     }
 
-    /// The head that a line tells of.
+    /// Parses a header line.
     ///
     /// # Errors
-    /// When it is none, is damaged, or of a later format.
+    /// Fails if the line is not a backup header, is corrupt, or has an unknown format version.
     pub fn parse(line: &str) -> Result<Self, HeadError> {
         let line = line.trim_end_matches('\n');
         let wrong = |what: &str| HeadError(what.to_owned());

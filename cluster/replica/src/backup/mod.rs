@@ -1,14 +1,15 @@
-//! Backups: files that a cluster can be made of again, whole or as it was at any moment that they reach.
+//! Backup files, from which a new cluster can be restored to the latest state or to any point in time that they cover. The
+//! node's backup route and its backup and restore commands call this module.
 //!
 //! ```text
-//! head line | entries of the log | state, where the log alone does not reach back | blocks of the ledger | end
+//! header line | log entries | snapshot, unless the log continues from the base | ledger blocks | end record
 //! ```
-//! The head is one line of text, the version of the format in it; `record` has what follows. A *full* backup has the
-//! whole ledger, and a state with the log since then. An *incremental* one goes on where another ends: it has the ledger
-//! since then, and the log since then, or, where the log no longer reaches back that far, a state of its own. States are
-//! those of snapshots, blocks and entries are the bytes that members keep: nothing is encoded for a backup alone.
+//! The header is one line of text that includes the format version; `record` defines the rest. A *full* backup has the whole
+//! ledger, a snapshot of the state, and the log since that snapshot. An *incremental* backup continues where its base ends. It
+//! has the ledger and the log since then, or its own snapshot if that part of the log has been compacted. Snapshot chunks,
+//! ledger blocks and log entries are copied as members store them, so nothing is encoded only for backups.
 //!
-//! `source` makes one while the member goes on. `chain`, `state` and `restore` read them, without a cluster.
+//! `source` streams a backup from a running member. `chain`, `state` and `restore` read backups offline.
 
 mod chain;
 #[cfg(test)]
@@ -27,7 +28,7 @@ pub use self::restore::{Restored, restore};
 pub use self::source::{Backup, BackupError};
 pub use self::state::{Checked, Target};
 
-/// What is wrong with a backup, with its name.
+/// Builds an `InvalidData` error that names the backup.
 fn invalid_backup(name: &str, what: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("backup {name}: {what}"))
 }

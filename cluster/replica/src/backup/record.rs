@@ -1,5 +1,5 @@
-//! The records of a backup behind its head: length, CRC-32, kind, and bytes. Written one after another and read likewise:
-//! no more than one is in memory.
+//! The records that follow a backup's header line: length, CRC-32, kind and body. `source` writes them, and `chain` and `state`
+//! read them. They are streamed, so only one is in memory at a time.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
@@ -12,49 +12,49 @@ use serde::{Deserialize, Serialize};
 use super::head::{Head, MAX_LINE_BYTES};
 use super::invalid_backup;
 
-/// A record's length and checksum, in bytes.
+/// The size of a record's length and checksum fields, in bytes.
 const HEADER: usize = 8;
 
-/// No record is longer, in bytes: the largest entry takes a quarter of it.
+/// The maximum size of a record in bytes, four times that of the largest log entry.
 const MAX_RECORD_BYTES: usize = 256 << 20;
 
-/// How much is read at a time, in bytes.
+/// The size of the read buffer, in bytes.
 const READ_BYTES: usize = 1 << 20;
 
-/// Where the state of a backup stands.
+/// The metadata of the snapshot in a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateHead {
-    /// The last entry in it; none for the state before the first.
+    /// The last log entry included, or `None` for the empty state before the first entry.
     pub index: Option<u64>,
-    /// The last record in it.
+    /// The last ledger record included.
     pub seq: Seq,
-    /// Its digest.
+    /// The digest of the state.
     pub digest: Digest,
 }
 
-/// How many records of each kind there were.
+/// The number of records of each kind, which the end record carries so that missing records are detected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
-    /// Entries of the log.
+    /// The number of log entries.
     pub entries: u64,
-    /// Chunks of the state.
+    /// The number of snapshot chunks.
     pub chunks: u64,
-    /// Blocks of the ledger.
+    /// The number of ledger blocks.
     pub blocks: u64,
 }
 
-/// One record.
+/// One record of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Item {
-    /// An entry of the log; without bytes when it carries no commands.
+    /// A log entry. `bytes` is empty if the entry has no commands.
     Entry { index: u64, bytes: Bytes },
-    /// A state begins.
+    /// The start of a snapshot.
     State(Box<StateHead>),
-    /// A chunk of it.
+    /// A chunk of the snapshot.
     Chunk(Bytes),
-    /// A block of the ledger, and the first record in it.
+    /// A ledger block and the sequence number of its first record.
     Block { first: Seq, bytes: Bytes },
-    /// Nothing follows.
+    /// The final record.
     End(Counts),
 }
 
@@ -114,18 +114,18 @@ impl Item {
     }
 }
 
-/// Reads a backup from its beginning.
+/// Reads the records of a backup in order.
 pub struct Reader<R> {
     name: String,
     input: R,
-    /// The end has been read.
+    /// Whether the end record has been read.
     is_over: bool,
 }
 
-/// Opens a backup and reads its head.
+/// Opens a backup file and reads its header.
 ///
 /// # Errors
-/// What the file system says; also when it is no backup.
+/// Fails on an I/O error, or if the file is not a backup.
 pub fn open(path: &Path) -> io::Result<(Head, Reader<BufReader<File>>)> {
     let name = path.display().to_string();
     let file = File::open(path).map_err(|error| invalid_backup(&name, error))?;
@@ -133,10 +133,10 @@ pub fn open(path: &Path) -> io::Result<(Head, Reader<BufReader<File>>)> {
 }
 
 impl<R: BufRead> Reader<R> {
-    /// Reads the head of `input`.
+    /// Reads the header from `input`. `name` identifies the backup in error messages.
     ///
     /// # Errors
-    /// When it is none, or cannot be read.
+    /// Fails on an I/O error, or if the header is invalid.
     pub fn new(name: String, mut input: R) -> io::Result<(Head, Self)> {
         let mut line = Vec::new();
         input.by_ref().take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut line)?;
@@ -145,10 +145,10 @@ impl<R: BufRead> Reader<R> {
         Ok((head, Self { name, input, is_over: false }))
     }
 
-    /// The next record; none after the end.
+    /// Returns the next record, or `None` after the end record.
     ///
     /// # Errors
-    /// When it is damaged or missing, something follows the end, or it cannot be read.
+    /// Fails if a record is corrupt or missing, if data follows the end record, or on an I/O error.
     pub fn next(&mut self) -> io::Result<Option<Item>> {
         if self.is_over {
             let more = self.input.fill_buf()?;
@@ -177,7 +177,7 @@ impl<R: BufRead> Reader<R> {
         if length > MAX_RECORD_BYTES {
             return Err(invalid_backup(name, "a record's length exceeds the maximum"));
         }
-        // What is only said takes no memory.
+        // Grow the buffer as data arrives, so that a corrupt length cannot cause a large allocation.
         let mut body = Vec::with_capacity(length.min(READ_BYTES));
         self.input.by_ref().take(length as u64).read_to_end(&mut body)?;
         if body.len() < length {

@@ -1,5 +1,5 @@
-//! Directories of a new cluster, made of backups. The cluster has another id, so that its feed has another epoch: whoever
-//! followed the old one notices, and starts from a snapshot.
+//! Creates the data directories of a new cluster from a backup chain, for the `restore` command. The cluster gets a new ID and
+//! therefore a new feed epoch, so consumers of the old feed notice the change and restart from a snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -18,28 +18,28 @@ use crate::storage::ledger::Ledger;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer};
 
-/// Blocks are put into a ledger in turns of about so many bytes, each of which is made durable.
+/// Blocks are written to the ledger in batches of about this many bytes, each followed by an fsync.
 const FILL_BYTES: usize = 8 << 20;
 
-/// What was restored.
+/// The result of a restore.
 #[derive(Debug)]
 pub struct Restored {
-    /// The new cluster.
+    /// The ID of the new cluster.
     pub cluster: ClusterId,
-    /// The last record of its ledger.
+    /// The sequence number of the last restored ledger record.
     pub seq: Seq,
-    /// The moment that it was restored to, for people.
+    /// The UTC time of the restored state.
     pub at: UtcMillis,
-    /// Its members' data directories.
+    /// The data directory of each member.
     pub dirs: Vec<PathBuf>,
 }
 
-/// Makes `into/node-ID` for each of `members`: data directories of a new cluster, all alike. `random` makes its id and its
-/// directories'.
+/// Creates a data directory `into/node-ID` for each of `members`, all with the state at `target`. `random` generates the
+/// cluster ID and the incarnation ID of each directory.
 ///
 /// # Errors
-/// When the chain does not have that moment, a directory is there already, or it cannot be written: one line. What was
-/// not finished has another name, and may be removed.
+/// Fails with a one-line message if the chain does not cover the target, or if a directory already exists or cannot be written.
+/// An unfinished directory keeps the extension `.partial` and can be deleted.
 pub fn restore(
     chain: &Chain,
     target: Target,
@@ -58,7 +58,7 @@ pub fn restore(
         .iter()
         .map(|member| (member.id, Peer { member: member.clone(), incarnation: random() }))
         .collect();
-    // No leader of the new cluster has a term as low.
+    // Term 0 is lower than the term of any leader of the new cluster.
     let last = LogIdRecord { term: 0, index: state.index };
     let membership = MembershipRecord {
         log_id: Some(last),
@@ -85,10 +85,10 @@ pub fn restore(
     Ok(Restored { cluster, seq: frozen.last_seq(), at: at_utc(&state.inventory), dirs })
 }
 
-/// Makes the ledger of a state.
+/// Creates the ledger for `state` in `dir` from the chain's blocks.
 fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     let upto = state.last_seq();
-    // What the new cluster makes next belongs to its ledger, even where the backups were trimmed later than that.
+    // The ledger must include the new cluster's next record, even if the backups' ledger was trimmed beyond the target.
     let start = chain.ledger_start().max(state.ledger_start()).min(upto.next());
     let (ledger, _) = Ledger::open(dir).map_err(io::Error::other)?;
     ledger.note_snapshot(upto, start).map_err(io::Error::other)?;
@@ -110,7 +110,7 @@ fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     }
 }
 
-/// Blocks that are about to be put into a ledger.
+/// Collects blocks to write to a ledger in one batch.
 struct BlockBatch<'a> {
     ledger: &'a Ledger,
     blocks: Vec<(Seq, Bytes)>,

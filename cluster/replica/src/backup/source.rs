@@ -1,8 +1,9 @@
-//! How a member makes a backup while it goes on: at one moment it decides where the backup ends; then log, state and
-//! ledger are read bit by bit, as fast as they are taken.
+//! Streams a backup from a running member, for the node's backup route. The end position is fixed at the start. The log, the
+//! snapshot and the ledger are then read incrementally, as fast as the consumer takes them.
 //!
-//! Nothing is held up or kept back for it. The log comes first, since it is what may be cut meanwhile: then the backup
-//! ends in an error, and another one finds a newer state. The state is a snapshot that lies on disk already.
+//! A backup neither blocks writes nor delays compaction. The log is sent first because it may be compacted in the meantime. If
+//! that happens the backup fails, and a retry starts from a newer snapshot. The backup uses an existing snapshot file and does
+//! not take a new one.
 
 use std::io;
 
@@ -18,31 +19,31 @@ use crate::storage::log::Log;
 use crate::storage::snapshot::{Chunks, SnapshotHead};
 use crate::types::LedgerError;
 
-/// About how many bytes are made at a time.
+/// The approximate size of each streamed part, in bytes.
 const PART_BYTES: usize = 1 << 20;
 
-/// A snapshot that was chosen may be removed before it is opened, when two newer ones were taken meanwhile. Looking again
-/// so often is enough.
+/// How many times to try to open a snapshot. The chosen one may be deleted before it is opened, if two newer ones are taken in
+/// between.
 const OPEN_TRIES: usize = 3;
 
-/// Why there is no backup.
+/// Why a backup could not be produced.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
-    /// This member belongs to no cluster yet.
+    /// This member has not yet bootstrapped or joined a cluster.
     #[error("this member belongs to no cluster yet")]
     NoCluster,
-    /// What is to be gone on from makes no sense here, in words.
+    /// The base of an incremental backup is invalid for this cluster. The string says why.
     #[error("{0}")]
     Base(String),
-    /// The ledger is not to be had here.
+    /// This member's ledger cannot supply the required records.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
-    /// What is on disk could not be read.
+    /// The log or the snapshot could not be read.
     #[error("the backup cannot be made: {0}")]
     Disk(#[from] io::Error),
 }
 
-/// A backup in the making. Its calls block.
+/// A backup that is being streamed. Its methods do blocking I/O.
 pub struct Backup<H: Host = ProductionHost> {
     head: Head,
     log: Log<H>,
@@ -53,22 +54,22 @@ pub struct Backup<H: Host = ProductionHost> {
     counts: Counts,
 }
 
-/// Where a state comes from.
+/// The state from which a backup's log starts.
 enum StateSource<H: Host> {
-    /// It is the one before the first entry.
+    /// The empty state before the first entry.
     Empty,
-    /// A snapshot.
+    /// An existing snapshot file.
     Snapshot(Box<SnapshotHead>, Chunks<<H::Disk as crate::host::disk::Disk>::File>),
 }
 
-/// What comes next.
+/// The part of the backup to emit next.
 enum Stage {
     Head,
-    /// The entry with this index.
+    /// The log entries from this index on.
     Entry(u64),
     State,
     Chunks,
-    /// What comes after this record.
+    /// The ledger blocks after this sequence number.
     Blocks(Seq),
     Done,
 }
@@ -121,7 +122,7 @@ impl<H: Host> Backup<H> {
         Ok(backup)
     }
 
-    /// The first entry that is needed, and the state before it, when that is not the base's.
+    /// Returns the first log index that the backup needs, and the state before it unless the base already provides that state.
     fn state_for(node: &RaftNode<H>, base: Option<Point>) -> io::Result<(u64, Option<StateSource<H>>)> {
         let files = &node.files;
         for _ in 0..OPEN_TRIES {
@@ -146,15 +147,16 @@ impl<H: Host> Backup<H> {
         Err(io::Error::other("no snapshot is recent enough to cover the compacted log: try again"))
     }
 
-    /// What it says of itself.
+    /// Returns the backup's header.
     pub fn head(&self) -> &Head {
         &self.head
     }
 
-    /// The next bytes, a mebibyte or so; none when all were given. Blocks.
+    /// Returns the next part, about 1 MiB, or `None` once the backup is complete. Does blocking I/O.
     ///
     /// # Errors
-    /// When what was to come is not there any more, or cannot be read: what was given is no backup then.
+    /// Fails if required data has since been compacted or cannot be read. The parts returned so far are then not a valid
+    /// backup.
     pub fn next_part(&mut self) -> Result<Option<Vec<u8>>, BackupError> {
         let mut out = Vec::new();
         while out.len() < PART_BYTES {
@@ -228,7 +230,7 @@ impl<H: Host> Backup<H> {
         Stage::Blocks(self.after())
     }
 
-    /// The last record that its ledger leaves out.
+    /// Returns the sequence number after which this backup's ledger records start.
     fn after(&self) -> Seq {
         self.head.base.map_or(Seq(self.head.ledger_start.0.saturating_sub(1)), |base| base.seq)
     }
@@ -256,7 +258,7 @@ impl<H: Host> Backup<H> {
         Ok(Stage::Blocks(reached))
     }
 
-    /// Whether the ledger has what is needed after `after`.
+    /// Fails if the ledger has a gap after `after`.
     fn check_ledger(&self, after: Seq) -> Result<(), LedgerError> {
         match self.ledger.gap() {
             Some((missing, upto)) if upto > after => Err(LedgerError::Rebuilding { after: missing, upto }),
@@ -266,7 +268,7 @@ impl<H: Host> Backup<H> {
 }
 
 impl StateHead {
-    /// Of the state before the first entry.
+    /// Returns the metadata of the empty state before the first entry.
     fn empty() -> Self {
         let digest = holdfast_model::Inventory::new().digest();
         Self { index: None, seq: Seq(0), digest }

@@ -1,5 +1,5 @@
-//! The state that a chain of backups tells of, at its end or at a moment before: the state that was saved last before it,
-//! and then the log, entry by entry, as every member has applied it.
+//! Rebuilds the inventory from a backup chain, for restore and verification. It loads the last snapshot before the target and
+//! replays the log from there, just as the members applied it.
 
 use std::io;
 use std::iter;
@@ -12,55 +12,55 @@ use super::invalid_backup;
 use super::record::{self, Item};
 use crate::storage::ledger::Ledger;
 
-/// The moment that is wanted.
+/// The point in time to restore to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Target {
-    /// The last one that there is.
+    /// The end of the last backup.
     End,
-    /// Right after the last command whose records all are at or before this one.
+    /// Just after the last command whose records are all at or before this sequence number.
     Seq(Seq),
-    /// The last one at or before this time.
+    /// The last state at or before this UTC time.
     Time(UtcMillis),
 }
 
-/// What a check of a chain found.
+/// The result of verifying a chain.
 #[derive(Debug)]
 pub struct Checked {
-    /// Where it ends.
+    /// The position at which the chain ends.
     pub end: Point,
-    /// When it ends, for people.
+    /// The UTC time of the final state.
     pub at: UtcMillis,
-    /// What can be had of it.
+    /// The ranges to which the chain can be restored.
     pub reach: Vec<RestorableRange>,
-    /// Rows of the last state.
+    /// The number of rows in the final state.
     pub rows: u64,
-    /// Holds of the last state.
+    /// The number of holds in the final state.
     pub holds: u64,
-    /// Orders of the last state.
+    /// The number of orders in the final state.
     pub orders: u64,
-    /// Records of the ledger.
+    /// The number of ledger records.
     pub records: u64,
-    /// What is wrong; nothing when all is well.
+    /// The violations found. Empty if the chain is consistent.
     pub violations: Vec<String>,
 }
 
-/// A state that was made again.
+/// An inventory rebuilt from a snapshot and the log.
 pub(super) struct RebuiltState {
     pub inventory: Inventory,
-    /// The last entry that was applied, the last one in part.
+    /// The index of the last applied entry, which may have been applied only in part.
     pub index: u64,
-    /// Checksum of the records that its entries made and the backups' ledger has, and the record after which that begins.
+    /// A checksum of the records after `checksum_after` that the replay produced, to compare with the backups' ledger.
     checksum: crc32fast::Hasher,
     checksum_after: Seq,
 }
 
-/// Where replaying was broken off.
+/// The entry at which a replay stopped.
 struct StopPoint {
     index: u64,
     entry: Entry,
 }
 
-/// When, for people, a state is.
+/// Returns the inventory's current time in UTC.
 pub(super) fn at_utc(inventory: &Inventory) -> UtcMillis {
     inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or_default())
 }
@@ -70,10 +70,10 @@ fn invalid_target(text: String) -> io::Error {
 }
 
 impl Chain {
-    /// Makes the state of a moment again.
+    /// Rebuilds the state at `target`.
     ///
     /// # Errors
-    /// When the chain does not have it, or is not what it says.
+    /// Fails if the chain does not cover the target, or if its contents do not match its headers.
     pub(super) fn rebuild(&self, target: Target) -> io::Result<RebuiltState> {
         let (start, mut state) = self.begin(target)?;
         let (is_late, is_over): (StopBefore, StopAfter) = match target {
@@ -89,7 +89,7 @@ impl Chain {
                 state.apply_part(index, entry, seq);
                 Ok(state)
             }
-            // The first entry tells how cluster time and UTC belong together: none was applied.
+            // The first entry sets the offset from cluster time to UTC. It is unset, so no entry was applied.
             (Target::Time(_), Some(_)) if state.inventory.utc_offset_ms().is_none() => {
                 Err(invalid_target("the cluster in these backups was created after that time".to_owned()))
             }
@@ -98,7 +98,7 @@ impl Chain {
         }
     }
 
-    /// The last state that was saved at or before the moment, and the file that it is in.
+    /// Loads the last snapshot at or before the target, and returns it with the index of its file.
     fn begin(&self, target: Target) -> io::Result<(usize, RebuiltState)> {
         let starts = self.files.iter().enumerate().rev().filter(|(_, file)| file.state.is_some());
         for (start, file) in starts {
@@ -122,7 +122,7 @@ impl Chain {
         )))
     }
 
-    /// Whether what was played reaches the moment.
+    /// Fails if the replay ran out of entries before it reached the target.
     fn check_reached(&self, start: usize, target: Target, state: &RebuiltState) -> io::Result<()> {
         let (seq, at) = (state.inventory.last_seq(), at_utc(&state.inventory));
         let is_reached = match target {
@@ -143,12 +143,12 @@ impl Chain {
         )))
     }
 
-    /// Whether no later file has a state of its own.
+    /// Returns whether no later file has its own snapshot.
     fn is_last(&self, start: usize) -> bool {
         self.files[start + 1..].iter().all(|file| file.state.is_none())
     }
 
-    /// The state that is saved in a file.
+    /// Loads the snapshot of a file and checks its digest.
     fn load(&self, file: usize) -> io::Result<RebuiltState> {
         let file = &self.files[file];
         let head =
@@ -168,8 +168,9 @@ impl Chain {
         Ok(RebuiltState { inventory, index, checksum: crc32fast::Hasher::new(), checksum_after })
     }
 
-    /// Applies the entries that follow the state of file `start`, as far as they do without a gap, and before `end`. Stops
-    /// before the entry that is late, or after the one with which it is over.
+    /// Applies the entries that follow the snapshot of file `start`, up to but excluding index `end`, and no further than the
+    /// next file with its own snapshot. Stops early before an entry for which `is_late` holds, or after one that makes
+    /// `is_over` hold, and returns that entry.
     fn replay_log(
         &self,
         start: usize,
@@ -206,11 +207,11 @@ impl Chain {
         Ok(None)
     }
 
-    /// Checks all that can be checked without a cluster: that the log leads from each saved state to the next, with the
-    /// records that the ledger has and the digest that the member had, and that state and ledger satisfy the invariants.
+    /// Verifies the chain offline. Replaying the log from each snapshot must produce the records in the ledger and the digest
+    /// in each header, and the final state and the ledger must satisfy the invariants.
     ///
     /// # Errors
-    /// When a file cannot be read, or does not make sense.
+    /// Fails if a file cannot be read or is inconsistent with its header.
     pub fn verify(&self) -> io::Result<Checked> {
         let starts = self.files.iter().enumerate().filter(|(_, file)| file.state.is_some());
         let mut violations = Vec::new();
@@ -236,7 +237,7 @@ impl Chain {
         })
     }
 
-    /// Whether the ledger has the records that the log makes.
+    /// Compares the ledger with the records that the replay produced, and describes the violation if they differ.
     fn compare(&self, state: &RebuiltState) -> io::Result<Option<String>> {
         let (from, upto) = (state.checksum_after, state.inventory.last_seq());
         let mut kept = crc32fast::Hasher::new();
@@ -253,7 +254,7 @@ impl Chain {
         Ok((!is_same).then(|| format!("between records {from} and {upto} the ledger does not match the log")))
     }
 
-    /// Checks the invariants of the last state, and the state against the ledger.
+    /// Checks the invariants of the final state, and checks that state against the ledger.
     fn audit(&self, frozen: &Frozen, violations: &mut Vec<String>) -> io::Result<holdfast_model::Audit> {
         let start = self.ledger_start().max(frozen.ledger_start());
         let mut replay = Replay::starting_at(start);
@@ -280,19 +281,19 @@ impl Chain {
     }
 }
 
-/// Whether an entry comes after what is wanted.
+/// Returns true if the next entry lies beyond the target, so that the replay must stop before it.
 type StopBefore<'a> = &'a dyn Fn(&Inventory, &Entry) -> bool;
 
-/// Whether what was applied is more than what is wanted.
+/// Returns true if the entry just applied took the state beyond the target.
 type StopAfter<'a> = &'a dyn Fn(&Inventory) -> bool;
 
-/// When an entry happens, for people.
+/// Returns the UTC time at which `entry` takes effect on `inventory`.
 fn time_of(inventory: &Inventory, entry: &Entry) -> UtcMillis {
     let offset = entry.utc_offset_ms.or(inventory.utc_offset_ms()).unwrap_or_default();
     inventory.now().max(entry.stamp).to_utc(offset)
 }
 
-/// The state that is saved in a file, of its chunks.
+/// Restores the inventory from the snapshot chunks in a file.
 fn restore(file: &BackupFile) -> io::Result<Inventory> {
     let (_, mut reader) = record::open(&file.path)?;
     let mut failure = None;
@@ -312,7 +313,7 @@ fn restore(file: &BackupFile) -> io::Result<Inventory> {
         }
     });
     let restored = Inventory::restore(chunks);
-    // What is wrong with the file says more than what could not be made of it.
+    // Report a file error first, because it is the cause of any restore error.
     failure.map_or(Ok(()), Err)?;
     restored.map_err(|error| invalid_backup(&file.name(), error))
 }
@@ -326,8 +327,8 @@ impl RebuiltState {
         }
     }
 
-    /// Applies as many of an entry's commands, in order, as make no record after `seq`; what time did before them alone
-    /// may be more than that, and then nothing.
+    /// Applies the longest prefix of an entry's commands that produces no record after `seq`, found by binary search. Expiries
+    /// that run before the commands may already pass `seq`, and then nothing is applied.
     fn apply_part(&mut self, index: u64, entry: Entry, seq: Seq) {
         let before = self.inventory.freeze();
         let with = |count: usize| {
@@ -344,7 +345,7 @@ impl RebuiltState {
                 None => too_many = middle,
             }
         }
-        // Time that only passes belongs to what comes after.
+        // If the prefix only advances the clock, leave the state as it is: that time belongs to what follows the target.
         let is_part = |made: &Inventory| count > 0 || made.last_seq() > before.last_seq();
         if let Some(inventory) = fits.filter(is_part) {
             self.inventory = inventory;
@@ -352,7 +353,7 @@ impl RebuiltState {
         }
     }
 
-    /// Whether it is what the member had where a file ends.
+    /// Checks that this state matches the end position in the file's header.
     fn check(&self, file: &BackupFile) -> io::Result<()> {
         let end = file.head.end;
         let is_same = self.inventory.digest().total() == end.digest && self.inventory.last_seq() == end.seq;

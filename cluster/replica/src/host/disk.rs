@@ -1,73 +1,73 @@
-//! The files of one data directory, as far as the log, the snapshots and the identity need them: a seam for the
-//! simulator, which puts a disk below that loses, tears and damages what was not synced.
+//! The file system interface used by the log, the snapshots and the identity file. Production uses real files, and the
+//! simulator substitutes a disk that loses, tears and corrupts writes that were not fsynced.
 //!
-//! Every name is a plain file name in the directory: there are no subdirectories.
+//! Every name is a plain file name in one data directory. There are no subdirectories.
 
 use std::future::Future;
 use std::io;
 
-/// Work that runs off the executor, in order with other work of its lane.
+/// Blocking work that runs off the async executor, in order with the other jobs of its lane.
 pub type Job = Box<dyn FnOnce() + Send>;
 
-/// The files of one directory.
+/// The files of one directory, and ways to run blocking work on them.
 pub trait Disk: Clone + Send + Sync + 'static {
     /// An open file.
     type File: DiskFile;
-    /// Runs work one after another.
+    /// A serial queue for blocking jobs.
     type Lane: Lane;
 
-    /// Makes an empty file, or empties the one that is there.
+    /// Creates an empty file, truncating any existing one.
     ///
     /// # Errors
-    /// What the file system says, with the file's name.
+    /// Returns any I/O error, with the file name in its message.
     fn create(&self, name: &str) -> io::Result<Self::File>;
 
-    /// Makes an empty file where there is none. Of two who do so at once, one is refused.
+    /// Creates an empty file that must not exist yet. If two callers race, one of them fails.
     ///
     /// # Errors
-    /// [`io::ErrorKind::AlreadyExists`] when there is one; else what the file system says, with the file's name.
+    /// Returns [`io::ErrorKind::AlreadyExists`] if the file exists, or any other I/O error, with the file name in its message.
     fn create_new(&self, name: &str) -> io::Result<Self::File>;
 
-    /// Opens a file that is there.
+    /// Opens an existing file.
     ///
     /// # Errors
-    /// What the file system says, with the file's name.
+    /// Returns any I/O error, with the file name in its message.
     fn open(&self, name: &str) -> io::Result<Self::File>;
 
-    /// The names of all files, sorted.
+    /// Returns the names of all files, sorted.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     fn list(&self) -> io::Result<Vec<String>>;
 
     /// Removes a file.
     ///
     /// # Errors
-    /// What the file system says, with the file's name.
+    /// Returns any I/O error, with the file name in its message.
     fn remove(&self, name: &str) -> io::Result<()>;
 
-    /// Gives a file another name, replacing what had it.
+    /// Renames a file, replacing any existing file named `to`.
     ///
     /// # Errors
-    /// What the file system says, with the file's name.
+    /// Returns any I/O error, with the file name in its message.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
 
-    /// Makes names durable: files made, renamed and removed before this stay so.
+    /// Fsyncs the directory, which makes earlier creations, renames and removals durable.
     ///
     /// # Errors
-    /// What the file system says. An error means that nothing is known about what is durable.
+    /// Returns any I/O error. After an error it is unknown which changes are durable.
     fn sync_dir(&self) -> io::Result<()>;
 
-    /// A new lane: its jobs run in order, off the executor.
+    /// Creates a lane: a queue whose jobs run in order, off the async executor.
     fn lane(&self) -> Self::Lane;
 
-    /// Runs one piece of work off the executor, at the same time as others.
+    /// Runs blocking work off the async executor, concurrently with other work.
     fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> impl Future<Output = T> + Send;
 
-    /// The same for long work that holds no lock: it lets everything else go first, where that can be arranged.
+    /// Like `run`, but at idle priority where the platform allows it. Use it only for long work that holds no lock.
     fn run_aside<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -76,43 +76,43 @@ pub trait Disk: Clone + Send + Sync + 'static {
     }
 }
 
-/// An open file. Its calls may block: use them in a [`Lane`] or in [`Disk::run`], or before serving starts.
+/// An open file. Its methods may block, so call them in a [`Lane`], in [`Disk::run`], or before serving starts.
 pub trait DiskFile: Send + Sync + 'static {
-    /// Writes at the end.
+    /// Appends to the file.
     ///
     /// # Errors
-    /// What the file system says; a part may have been written.
+    /// Returns any I/O error. Some of the bytes may have been written.
     fn append(&mut self, bytes: &[u8]) -> io::Result<()>;
 
-    /// Makes all that was written durable.
+    /// Fsyncs the file, which makes all earlier writes durable.
     ///
     /// # Errors
-    /// What the file system says. It must never be tried again: the kernel may have dropped the pages.
+    /// Returns any I/O error. Never retry a failed fsync, because the kernel may have dropped the dirty pages.
     fn sync(&mut self) -> io::Result<()>;
 
-    /// Reads up to `buffer.len()` bytes from `offset`; fewer only at the end of the file.
+    /// Fills `buffer` from `offset` and returns the number of bytes read, which is smaller only at the end of the file.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize>;
 
-    /// Bytes in the file.
+    /// Returns the size of the file in bytes.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     fn size(&self) -> io::Result<u64>;
 }
 
-/// Runs work one after another, off the executor.
+/// A serial queue that runs blocking jobs one at a time, off the async executor.
 pub trait Lane: Send + Sync + 'static {
-    /// Queues `job` behind the ones before it.
+    /// Queues `job` to run after all earlier jobs.
     fn push(&self, job: Job);
 }
 
 /// Reads a whole file.
 ///
 /// # Errors
-/// What the file system says.
+/// Returns any I/O error.
 pub fn read_whole<D: Disk>(disk: &D, name: &str) -> io::Result<Vec<u8>> {
     let file = disk.open(name)?;
     let size = usize::try_from(file.size()?).map_err(io::Error::other)?;
@@ -122,10 +122,10 @@ pub fn read_whole<D: Disk>(disk: &D, name: &str) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Writes a small file so that after a crash it has either its old content or its new one.
+/// Atomically and durably replaces a small file. After a crash it has either its old or its new contents.
 ///
 /// # Errors
-/// What the file system says; the old content is still there then.
+/// Returns any I/O error. The file is never left partly written.
 pub fn replace<D: Disk>(disk: &D, name: &str, bytes: &[u8]) -> io::Result<()> {
     let temporary = format!("{name}.partial");
     let mut file = disk.create(&temporary)?;

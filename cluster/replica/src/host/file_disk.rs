@@ -1,5 +1,5 @@
-//! Real files in one directory: what [`crate::ProductionHost`] runs on. Decides nothing about what is written, and when it is
-//! synced.
+//! The `Disk` implementation on real files, which [`crate::ProductionHost`] uses. Its callers decide what to write and when to
+//! fsync.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
@@ -13,37 +13,37 @@ use tokio::sync::oneshot;
 
 use crate::host::disk::{Disk, DiskFile, Job, Lane};
 
-/// The files of one directory of the operating system.
+/// A directory in the real file system.
 #[derive(Debug, Clone)]
 pub struct FileDisk {
     dir: Arc<Path>,
 }
 
-/// An open file, and its path for error texts.
+/// An open file, with its path for error messages.
 #[derive(Debug)]
 pub struct OpenFile {
     file: File,
     path: PathBuf,
 }
 
-/// A thread that runs jobs in order. Dropping the lane waits until its queue is empty and the thread has ended, so that
-/// nothing touches the directory afterwards.
+/// A dedicated thread that runs jobs in order. Dropping the lane drains its queue and joins the thread, so that nothing touches
+/// the directory afterwards.
 #[derive(Debug)]
 pub struct FileLane {
     jobs: Option<Sender<Job>>,
     thread: Option<JoinHandle<()>>,
 }
 
-/// Adds what was done and to which file; keeps the kind, so that a full disk can still be told from others.
+/// Adds the operation and the path to an error. The error kind is preserved, so that callers can still detect a full disk.
 fn with_context<'a>(doing: &'a str, path: &'a Path) -> impl Fn(io::Error) -> io::Error + use<'a> {
     move |error| io::Error::new(error.kind(), format!("cannot {doing} {}: {error}", path.display()))
 }
 
 impl FileDisk {
-    /// The files of `dir`, which must exist.
+    /// Opens `dir`, which must exist.
     ///
     /// # Errors
-    /// When it is not a directory that can be read.
+    /// Fails if it is not a readable directory.
     pub fn open(dir: &Path) -> io::Result<Self> {
         std::fs::read_dir(dir).map_err(with_context("read directory", dir))?;
         Ok(Self { dir: dir.into() })
@@ -61,7 +61,7 @@ impl Disk for FileDisk {
     type Lane = FileLane;
 
     fn create(&self, name: &str) -> io::Result<OpenFile> {
-        // Truncated first, then opened to append: the two do not go together.
+        // `OpenOptions` does not allow truncate and append together, so truncate first and then reopen.
         drop(self.open_with(name, OpenOptions::new().write(true).create(true).truncate(true))?);
         self.open(name)
     }
@@ -120,13 +120,13 @@ impl Disk for FileDisk {
             Ok(done) => done,
             Err(error) => match error.try_into_panic() {
                 Ok(panic) => std::panic::resume_unwind(panic),
-                // The runtime is ending, and with it whoever waits here.
+                // The runtime is shutting down and will drop this future.
                 Err(_) => std::future::pending().await,
             },
         }
     }
 
-    /// In a thread of its own, since only the system's administrator may take back that a thread gives way.
+    /// Uses a new thread, because an unprivileged process cannot raise a thread's priority again after lowering it.
     async fn run_aside<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         let (jobs, handed) = channel::<Job>();
         let aside = move || {
@@ -136,7 +136,7 @@ impl Disk for FileDisk {
         };
         let builder = std::thread::Builder::new().name("holdfast-aside".to_owned());
         let Ok(thread) = builder.spawn(aside) else {
-            // Better among the others than not at all.
+            // No thread could be spawned, so run the work at normal priority.
             return self.run(work).await;
         };
         let (sender, receiver) = oneshot::channel();
@@ -151,7 +151,7 @@ impl Disk for FileDisk {
     }
 }
 
-/// Lets every other thread go before this one. Where that can't be, the work is done all the same.
+/// Gives the current thread idle scheduling priority. This is best effort: if it fails, the work runs at normal priority.
 fn set_idle_priority() {
     #[cfg(target_os = "linux")]
     {
@@ -167,7 +167,7 @@ fn set_idle_priority() {
 impl Lane for FileLane {
     fn push(&self, job: Job) {
         if let Some(jobs) = &self.jobs {
-            // The thread ends only with this sender.
+            // The thread runs until this sender is dropped, so the send fails only if a job has panicked.
             let _ = jobs.send(job);
         }
     }
@@ -176,10 +176,10 @@ impl Lane for FileLane {
 impl Drop for FileLane {
     fn drop(&mut self) {
         drop(self.jobs.take());
-        // A job that drops its own lane must not wait for itself.
+        // A job that drops its own lane must not join its own thread.
         let is_elsewhere = |thread: &JoinHandle<()>| thread.thread().id() != std::thread::current().id();
         if let Some(thread) = self.thread.take().filter(is_elsewhere) {
-            // A job that panicked has said so already.
+            // The panic hook has already reported any panic in a job.
             let _ = thread.join();
         }
     }
@@ -191,7 +191,7 @@ impl DiskFile for OpenFile {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        // Files only grow, and fdatasync makes the size durable too where it has grown.
+        // Files are append-only, and fdatasync also persists a changed size, so a full fsync is not needed.
         self.file.sync_data().map_err(with_context("sync", &self.path))
     }
 

@@ -1,6 +1,6 @@
-//! What a replica runs on: an async runtime, a disk, a network and clocks.
+//! The interfaces between a replica and its environment: an async runtime, a disk, a network and clocks.
 //!
-//! Each is a seam. [`ProductionHost`] fills them with tokio, files and TCP, and the simulator substitutes deterministic versions.
+//! [`ProductionHost`] implements them with tokio, files and TCP, and the simulator substitutes deterministic versions.
 
 pub mod disk;
 pub mod file_disk;

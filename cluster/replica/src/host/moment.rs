@@ -8,18 +8,18 @@ use super::Host;
 
 type Instant<H> = <<H as Host>::Runtime as AsyncRuntime>::Instant;
 
-/// A point in time.
+/// An instant on the host's monotonic clock.
 #[derive(Debug, Clone, Copy)]
 pub struct Moment<H: Host>(Instant<H>);
 
 impl<H: Host> Moment<H> {
-    /// This one.
+    /// Returns the current instant.
     #[must_use]
     pub fn now() -> Self {
         Self(Instant::<H>::now())
     }
 
-    /// The time since then.
+    /// Returns the time elapsed since this instant.
     #[must_use]
     pub fn elapsed(&self) -> Duration {
         self.0.elapsed()

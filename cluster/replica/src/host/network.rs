@@ -1,4 +1,5 @@
-//! Calls to peers: a seam for the simulator, which delays, loses and repeats them.
+//! The RPC interface that `transport` uses to reach peers. Production uses TCP, and the simulator substitutes a network that
+//! delays, drops and duplicates messages.
 
 use std::future::Future;
 use std::io;
@@ -6,29 +7,29 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-/// What a connection is for. Each has its own, so that a snapshot never holds up a heartbeat.
+/// A class of peer traffic. Each has its own connection, so that a snapshot transfer never delays a heartbeat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Channel {
     /// Log entries, in order.
     Entries = 1,
-    /// Heartbeats, votes, read indexes, hand-overs.
+    /// Heartbeats, votes, read-index requests and leadership transfers.
     Control = 2,
     /// Snapshots and ledger blocks.
     Bulk = 3,
 }
 
-/// Calls of [`Channel::Entries`] that are under way to one peer, at most.
+/// The most requests in flight to one peer on [`Channel::Entries`].
 pub const ENTRIES_AT_ONCE: u32 = 16;
 
-/// Calls to peers.
+/// Sends RPCs to peers.
 pub trait Network: Clone + Send + Sync + 'static {
-    /// Sends `request` to `address` and waits for the answer. Of [`Channel::Entries`] the next call may be made before the last
-    /// is answered, and reaches the peer after it.
+    /// Sends `request` to `address` and waits for the response. Requests on [`Channel::Entries`] may be pipelined, and reach
+    /// the peer in the order they were sent.
     ///
     /// # Errors
-    /// When the peer cannot be reached, or did not answer within `timeout`. Nothing is known then about whether
-    /// it took the request.
+    /// Fails if the peer is unreachable or does not respond within `timeout`. The peer may or may not have processed the
+    /// request.
     fn call(
         &self,
         address: &str,

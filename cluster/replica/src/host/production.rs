@@ -1,4 +1,4 @@
-//! The host that production runs on.
+//! The `Host` implementation and the wall clock that the node uses in production.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -9,7 +9,7 @@ use super::Host;
 use super::file_disk::FileDisk;
 use super::tcp::TcpNetwork;
 
-/// Tokio, files and TCP.
+/// The host that runs on tokio, real files and TCP.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProductionHost;
 

@@ -1,9 +1,10 @@
-//! Peers over TCP: length-prefixed frames, one connection for each peer and channel. Entries follow each other on theirs without
-//! waiting for answers; on the others there is one call at a time.
+//! The production peer network: length-prefixed frames over TCP, with one connection per peer and channel. `TcpNetwork` is the
+//! client, and `serve` is the server that a replica runs. Log entries are pipelined; the other channels carry one request at a
+//! time.
 //!
-//! A connection starts with a preamble, so that whatever else finds the port is turned away with the first bytes
-//! that it sends. Frames are read in steps, so that a false length allocates nothing. Where there are certificates, all of
-//! that goes over TLS, and each end must show one of the members' authority before anything is said.
+//! A connection starts with a preamble, so that a client of any other protocol is rejected on its first bytes. Frames are read
+//! in steps, so that a false length causes no large allocation. If certificates are configured, everything runs over mutual
+//! TLS, and each end must first present a certificate from the cluster's certificate authority.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -26,37 +27,38 @@ use tokio::time::{Instant, timeout};
 
 use crate::host::network::{Channel, ENTRIES_AT_ONCE, Network};
 
-/// What a connection starts with: the name of the protocol and its version. The channel's number follows.
+/// The first bytes of a connection: the protocol's name and version. The channel number follows.
 const PREAMBLE: &[u8; 9] = b"HOLDFAST\x01";
 
-/// No message is longer than this, in bytes: the largest batch, encoded, with room to spare.
+/// The maximum size of a frame in bytes. It fits the largest encoded batch with a margin.
 pub const MAX_FRAME_BYTES: usize = 256 << 20;
 
-/// How much is read, and allocated, in one step, in bytes.
+/// A frame is read and allocated in steps of this many bytes.
 const READ_STEP_BYTES: usize = 1 << 20;
 
-/// What is read ahead on a connection, in bytes: an entry of some hundred commands.
+/// The size of a connection's read buffer in bytes, enough for an entry of a few hundred commands.
 const SHORT_FRAME_BYTES: usize = 16 << 10;
 
-/// How long a new connection may take to send its preamble, and then to begin its first message: a peer connects when it
-/// has something to say.
+/// How long a new connection may take to send its preamble, and then again to start its first request. A peer connects only
+/// when it has a request to send.
 const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How long one step of a message that has begun may take.
+/// The timeout for each step of a frame once its length has arrived.
 const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Connections of peers at the same time: each peer has one for each channel, and now and then one that is about to end.
+/// The most concurrent inbound connections. Each peer needs one per channel, and sometimes another that is about to close.
 pub const MAX_CONNECTIONS: usize = 128;
 
-/// How long one that finds no room waits until another ends. Peers try again and again while a member starts, and all that they
-/// gave up is accepted at once.
+/// How long a connection beyond the limit waits for another one to close. Peers keep reconnecting while a member starts, and
+/// all of the connections that they abandoned are then accepted at once.
 const SLOT_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// It is told once in as long that members and this one do not trust each other: they try again all the time.
+/// The minimum interval between warnings about failed TLS handshakes, which peers retry continuously.
 const TLS_WARNING_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Messages that are too long for what a connection has to itself share room for so many steps, while they are read and
-/// answered: two of the longest. One that finds no room for long is given up.
+/// The memory budget, in read steps, that all connections share for requests too large for a connection's own allowance. It
+/// fits two frames of the maximum size, and a request holds its share until its response is written. A request that waits too
+/// long for the budget fails.
 const SHARED_STEPS: usize = 2 * MAX_FRAME_BYTES / READ_STEP_BYTES;
 
 type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
@@ -64,12 +66,13 @@ type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
 type Reader = Box<dyn AsyncRead + Send + Unpin>;
 type Writer = Box<dyn AsyncWrite + Send + Unpin>;
 
-/// A connection to a peer. Answers come in the order of the calls, each of which passes the reading half on to the next.
+/// An outbound connection. Responses arrive in request order, so each call passes the read half on to the next call.
 struct PeerConnection {
     writer: Writer,
-    /// Gives the reading half once the last call has its answer; nothing when that was given up, and the connection with it.
+    /// Yields the read half once the latest call has its response. If that call was cancelled, the read half is dropped and the
+    /// connection is unusable.
     reader: oneshot::Receiver<Reader>,
-    /// What it was made secure with: after a change of certificates another connection is made.
+    /// The TLS configuration used to connect. When the certificates change, the connection is replaced.
     secure: Option<Arc<ClientConfig>>,
 }
 
@@ -82,7 +85,7 @@ impl PeerConnection {
         Self { writer: Box::new(writer), reader: ready_reader(Box::new(buffered(reader))), secure }
     }
 
-    /// Whether no call was given up.
+    /// Returns whether the connection is still usable, which it is unless a call on it was cancelled or failed.
     fn is_intact(&mut self) -> bool {
         match self.reader.try_recv() {
             Ok(reader) => {
@@ -94,8 +97,8 @@ impl PeerConnection {
     }
 }
 
-/// Reads a short frame with one call of the kernel. Without a buffer it takes three: for its length, for the rest, and to learn that
-/// nothing follows.
+/// Buffers a reader, so that a short frame takes one system call. Without a buffer it takes three: one for the length, one for
+/// the body, and one to learn that nothing follows.
 fn buffered<R: AsyncRead>(reader: R) -> BufReader<R> {
     BufReader::with_capacity(SHORT_FRAME_BYTES, reader)
 }
@@ -106,11 +109,10 @@ fn ready_reader(reader: Reader) -> oneshot::Receiver<Reader> {
     receiver
 }
 
-/// Where another address is dialled than the one under which a member is known: there is a proxy or a translation of
-/// addresses in between.
+/// Maps a member's advertised address to the address to dial instead, for when a proxy or NAT lies in between.
 pub type AddressOverrides = BTreeMap<String, String>;
 
-/// Calls to peers over TCP.
+/// The `Network` that sends RPCs to peers over TCP.
 #[derive(Clone)]
 pub struct TcpNetwork {
     tls: Option<Tls>,
@@ -119,7 +121,7 @@ pub struct TcpNetwork {
     tls_failures: Arc<TlsFailureLog>,
 }
 
-/// Tells now and then that a connection is not secure, and why.
+/// Logs failed TLS handshakes, with a rate limit.
 #[derive(Default)]
 struct TlsFailureLog(Mutex<Option<Instant>>);
 
@@ -134,7 +136,7 @@ impl TlsFailureLog {
 }
 
 impl TcpNetwork {
-    /// A network without a connection yet; over TLS where `tls` is given.
+    /// Creates a network that connects on demand, using TLS if `tls` is given.
     pub fn new(address_overrides: AddressOverrides, tls: Option<Tls>) -> Self {
         Self {
             tls,
@@ -144,7 +146,8 @@ impl TcpNetwork {
         }
     }
 
-    /// A new connection to the member known as `address`, whose certificate must say so whichever way it is reached.
+    /// Connects to the member that advertises `address`. Its certificate must match that address even if an override is
+    /// dialled.
     async fn connect(&self, address: &str, channel: Channel) -> io::Result<PeerConnection> {
         let dialled = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut stream = TcpStream::connect(dialled).await?;
@@ -162,7 +165,7 @@ impl TcpNetwork {
         Ok(PeerConnection::new(reader, writer, Some(config)))
     }
 
-    /// Whether a connection is whole, and made as one would be made now.
+    /// Returns whether a connection is intact and uses the current TLS configuration.
     fn is_reusable(&self, line: &mut PeerConnection) -> bool {
         let made = line.secure.as_ref().zip(self.tls.as_ref());
         made.is_none_or(|(config, tls)| Arc::ptr_eq(config, &tls.client())) && line.is_intact()
@@ -180,7 +183,7 @@ impl Network for TcpNetwork {
         let connection = self.connections.lock().entry((address.to_owned(), channel)).or_default().clone();
         let exchange = async {
             let mut slot = connection.lock().await;
-            // Taken out while it is written to: when this call is given up half-way, the connection goes with it.
+            // Take the connection out of its slot while writing, so that cancelling this call mid-frame closes it.
             let mut line = match slot.take_if(|line| self.is_reusable(line)) {
                 Some(line) => line,
                 None => self.connect(address, channel).await?,
@@ -188,8 +191,8 @@ impl Network for TcpNetwork {
             write_frame(&mut line.writer, &request).await?;
             let (done, next) = oneshot::channel();
             let turn = std::mem::replace(&mut line.reader, next);
-            // The next entries may follow. Other calls wait for this one, and when it is given up its connection is closed: the
-            // peer may be sending a long answer.
+            // Entries are pipelined, so release the connection now. On other channels, hold it until the response arrives, so
+            // that cancelling the call closes it: the peer may be sending a long response.
             let alone = if channel == Channel::Entries {
                 *slot = Some(line);
                 drop(slot);
@@ -209,15 +212,15 @@ impl Network for TcpNetwork {
     }
 }
 
-/// Says what a connection is for.
+/// Sends the preamble and the channel number.
 async fn write_preamble(stream: &mut (impl AsyncWrite + Unpin), channel: Channel) -> io::Result<()> {
     stream.write_all(PREAMBLE).await?;
     stream.write_all(&[channel as u8]).await?;
     stream.flush().await
 }
 
-/// Answers calls that come to `listener` until `shutdown` resolves; over TLS where `tls` is given. Calls of one connection
-/// are answered in order.
+/// Serves peer requests on `listener` until `shutdown` resolves, using TLS if `tls` is given. Responses on a connection are
+/// sent in request order.
 pub async fn serve<F, Fut>(
     listener: TcpListener,
     tls: Option<Tls>,
@@ -259,7 +262,7 @@ pub async fn serve<F, Fut>(
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot accept a connection on the peer port");
-                    // Out of descriptors, most likely: give those in use the time to end.
+                    // The likely cause is running out of file descriptors, so give open connections time to close.
                     tokio::time::sleep(Duration::from_millis(100)).await;
                 }
             },
@@ -289,12 +292,13 @@ where
             None => read_prefix(&mut reader).await,
         };
         let length = prefix.ok()??;
-        // A connection has a step to itself, for all that is under way on it.
+        // Each connection has an allowance of one step, split among its in-flight requests. Larger requests use the shared
+        // budget.
         let shared = (length > READ_STEP_BYTES / at_once).then_some(&budget);
         let request = read_rest(&mut reader, length, shared).await.ok()?;
         Some((request, (reader, None, budget)))
     });
-    // They are taken up in order: none may be held up for having had its share of the processor.
+    // Requests must start in order, so `unconstrained` stops tokio's cooperative scheduling from deferring one of them.
     let answers =
         requests.map(move |(request, held)| unconstrained(answer(request).map(|answer| (answer, held))));
     let mut answers = pin!(answers.buffered(at_once));
@@ -313,7 +317,8 @@ async fn write_frame(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> io
     stream.flush().await
 }
 
-/// The next frame, and the room that it takes where `room` is shared; none when the connection was closed between two.
+/// Reads the next frame, with the permits that it took from `budget` if one is given. Returns `None` if the connection closed
+/// between frames.
 async fn read_frame(
     stream: &mut (impl AsyncRead + Unpin),
     budget: Option<&Arc<Semaphore>>,
@@ -324,7 +329,7 @@ async fn read_frame(
     }
 }
 
-/// How long the next frame is, in bytes; none when the connection was closed before it.
+/// Reads the length of the next frame in bytes. Returns `None` if the connection closed before it.
 async fn read_prefix(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option<usize>> {
     let mut prefix = [0; 4];
     match stream.read_exact(&mut prefix).await {
@@ -342,7 +347,7 @@ async fn read_prefix(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
     Ok(Some(length))
 }
 
-/// What follows the length of a frame.
+/// Reads the body of a frame, taking one permit from `budget`, if given, for each step.
 async fn read_rest(
     stream: &mut (impl AsyncRead + Unpin),
     length: usize,

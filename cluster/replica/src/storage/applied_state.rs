@@ -1,4 +1,5 @@
-//! What a member has applied, shared between the one task that changes it and the many that look.
+//! The applied state of a member: the inventory, its position in the log and the ledger. The Raft state machine is its only
+//! writer, and many tasks read it concurrently.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -14,16 +15,16 @@ use crate::storage::meters::Meters;
 use crate::storage::tail_cache::TailCache;
 use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
 
-/// Sees what a member applies, as it happens: a seam for the simulator, which checks every step.
+/// Observes every change to a member's applied state. The simulator implements it to check each step.
 pub trait ApplyObserver: Send + Sync {
-    /// An entry of commands was applied; `state` is what came of it.
+    /// Called after an entry of commands is applied. `state` is the resulting inventory.
     fn applied(&self, at: LogIdRecord, entry: &Entry, applied: &Applied, state: &Inventory);
 
-    /// A state was put in place as a whole: the one that was recovered, or a snapshot of the leader.
+    /// Called when the whole state is replaced, either by recovery at start-up or by a snapshot from the leader.
     fn replaced(&self, at: Option<LogIdRecord>, state: &Inventory);
 }
 
-/// The state of one member and how far it is.
+/// One member's applied state and its progress through the log.
 pub struct State {
     at: RwLock<At>,
     progress: Notify,
@@ -31,22 +32,23 @@ pub struct State {
     log_bytes: AtomicU64,
     digests: Mutex<DigestHistory>,
     observer: Option<Arc<dyn ApplyObserver>>,
-    /// Every record that was applied.
+    /// The ledger records of all applied entries.
     pub ledger: Ledger,
-    /// What is counted and measured.
+    /// The member's metrics.
     pub meters: Meters,
 }
 
-/// What an entry records on its way into the ledger: written and let go of while it is in the processor's cache.
+/// Streams an entry's records into the ledger while the entry is being applied, so that they are written and freed while still
+/// in the CPU cache.
 struct LedgerWriter<'a> {
     ledger: &'a Ledger,
     done: Result<(), LedgerError>,
-    /// What was written, where somebody wants it.
+    /// The records written so far, if the tail cache or an observer needs them.
     kept: Option<Vec<Record>>,
 }
 
 impl LedgerWriter<'_> {
-    /// Takes what can be written before the entry's end.
+    /// Writes the records that already fill complete blocks, and removes them from `records`.
     fn write_full_blocks(&mut self, records: &mut Vec<Record>) {
         if self.done.is_err() {
             return;
@@ -62,7 +64,7 @@ impl LedgerWriter<'_> {
         }
     }
 
-    /// Writes the last ones; returns all that are wanted.
+    /// Writes the remaining records. Returns the result of all writes, and all of the entry's records if they are being kept.
     fn finish(self, last: Vec<Record>) -> (Result<(), LedgerError>, Vec<Record>) {
         let done = self.done.and_then(|()| self.ledger.append(&last));
         let kept = match self.kept {
@@ -77,27 +79,27 @@ impl LedgerWriter<'_> {
     }
 }
 
-/// The state at one position of the log.
+/// The state as of one position in the log.
 pub struct At {
-    /// What the model made of the log so far.
+    /// The inventory after applying the log up to `last`.
     pub inventory: Inventory,
-    /// The last entry applied; none before the first.
+    /// The last applied entry, or `None` before the first.
     pub last: Option<LogIdRecord>,
-    /// The last membership applied.
+    /// The last applied membership.
     pub membership: MembershipRecord,
-    /// The newest records of the ledger.
+    /// The cache of the newest ledger records.
     pub fresh: TailCache,
 }
 
 impl At {
-    /// A state that did not come about here.
+    /// Wraps a recovered or received state. The tail cache starts empty.
     pub fn new(inventory: Inventory, last: Option<LogIdRecord>, membership: MembershipRecord) -> Self {
         Self { inventory, last, membership, fresh: TailCache::default() }
     }
 }
 
 impl State {
-    /// The state as it was recovered.
+    /// Creates the shared state from the one that was recovered at start-up.
     pub fn new(at: At, ledger: Ledger, observer: Option<Arc<dyn ApplyObserver>>) -> Self {
         let index = at.last.map_or(0, |last| last.index);
         if let Some(observer) = &observer {
@@ -115,16 +117,17 @@ impl State {
         }
     }
 
-    /// Looks at the state, which does not change meanwhile.
+    /// Runs `look` on the state under the read lock.
     pub fn look<T>(&self, look: impl FnOnce(&At) -> T) -> T {
         look(&self.at.read())
     }
 
-    /// Applies one entry of commands. A movement can be found in the ledger as soon as the state shows it. The entry's records
-    /// stay here: what is returned has none. Where nobody is asked for replies, it has only refusals, unless there is a observer.
+    /// Applies one entry of commands. Its records are in the ledger by the time readers can see the new state, and are not
+    /// included in the result. If `wants_replies` is false and there is no observer, the result has replies only for rejected
+    /// commands.
     ///
     /// # Errors
-    /// When the ledger cannot be written: the member must stop.
+    /// Fails if the ledger cannot be written. The member must then stop.
     pub fn apply(
         &self,
         last: LogIdRecord,
@@ -147,7 +150,8 @@ impl State {
         if let Some(observer) = &self.observer {
             observer.applied(last, entry, &applied, &at.inventory);
         }
-        // Only now, since a member whose ledger fails is read until it has stopped: it must know how far its state is.
+        // Return a ledger error only after updating `last`: the member serves reads until it has stopped, so its position must
+        // match its state.
         written?;
         let records = std::mem::take(&mut applied.records);
         if has_readers {
@@ -161,7 +165,7 @@ impl State {
         Ok(applied)
     }
 
-    /// Takes note of an entry that carries no commands.
+    /// Applies an entry without commands: a blank entry or a membership change.
     pub fn pass(&self, last: LogIdRecord, membership: Option<MembershipRecord>) {
         let mut at = self.at.write();
         at.last = Some(last);
@@ -173,7 +177,7 @@ impl State {
         self.advance(last.index);
     }
 
-    /// Puts another state in place of this one, which is returned.
+    /// Replaces the whole state and returns the old one.
     #[must_use = "dropping the old state is slow"]
     pub fn replace(&self, with: At) -> At {
         let index = with.last.map_or(0, |last| last.index);
@@ -194,37 +198,38 @@ impl State {
         self.progress.notify_waiters();
     }
 
-    /// Missing parts of the ledger have come: who waits for them looks again.
+    /// Wakes the waiters after part of a ledger gap has been filled from a peer.
     pub fn ledger_filled(&self) {
         self.progress.notify_waiters();
     }
 
-    /// The last index applied.
+    /// Returns the index of the last applied entry.
     pub fn applied_index(&self) -> u64 {
         self.applied_index.load(Ordering::Acquire)
     }
 
-    /// The digest of the state after entry `index`, in one number; none when that is too long ago, or was not applied here.
+    /// Returns the combined state digest after entry `index`. Returns `None` if the entry is too old or this member did not
+    /// apply it itself.
     pub fn digest_at(&self, index: u64) -> Option<u128> {
         self.digests.lock().at(index)
     }
 
-    /// The last movement applied.
+    /// Returns the sequence number of the last applied ledger record.
     pub fn applied_seq(&self) -> Seq {
         self.look(|at| at.inventory.last_seq())
     }
 
-    /// Bytes of commands that were applied since the last snapshot.
+    /// Returns the size of the entries applied since the last snapshot.
     pub fn log_bytes_since_snapshot(&self) -> u64 {
         self.log_bytes.load(Ordering::Relaxed)
     }
 
-    /// A snapshot of the state was begun after which `log_bytes` more had been applied.
+    /// Resets the count of applied bytes. Called when a snapshot starts.
     pub fn snapshot_begun(&self) {
         self.log_bytes.store(0, Ordering::Relaxed);
     }
 
-    /// Waits until `ready` says so; it is asked now and after every step.
+    /// Waits until `ready` returns true. It is evaluated immediately and after every change to the state.
     pub async fn wait_until(&self, ready: impl Fn(&Self) -> bool) {
         loop {
             let step = self.progress.notified();

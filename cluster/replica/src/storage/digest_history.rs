@@ -2,15 +2,15 @@
 
 use std::collections::VecDeque;
 
-/// Digests of so many entries are remembered: a peer that is further behind than that is compared in the next round.
+/// The number of digests kept. A peer that lags by more entries than this is compared in the next round instead.
 const CAPACITY: usize = 4096;
 
-/// The digests after the last entries.
+/// Pairs of log index and state digest for the most recently applied entries.
 #[derive(Default)]
 pub struct DigestHistory(VecDeque<(u64, u128)>);
 
 impl DigestHistory {
-    /// Takes note of the digest after entry `index`.
+    /// Records the digest after entry `index`.
     pub fn record(&mut self, index: u64, digest: u128) {
         if self.0.len() == CAPACITY {
             self.0.pop_front();
@@ -18,12 +18,12 @@ impl DigestHistory {
         self.0.push_back((index, digest));
     }
 
-    /// Another state has taken the place of the one that these are of.
+    /// Discards all digests. Called when a snapshot replaces the state.
     pub fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// The digest after entry `index`, if it is remembered.
+    /// Returns the digest after entry `index`, if it is still kept.
     pub fn at(&self, index: u64) -> Option<u128> {
         let place = self.0.binary_search_by_key(&index, |(index, _)| *index).ok()?;
         self.0.get(place).map(|(_, digest)| *digest)

@@ -1,5 +1,5 @@
-//! Who a data directory belongs to: cluster, member, and the directory's own incarnation. And the lock that keeps two
-//! processes from using it at once.
+//! The identity file, which ties a data directory to a cluster, a member ID and a random incarnation ID, and the lock that
+//! stops two processes from using the directory at once. Start-up, bootstrap and restore use them.
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io;
@@ -14,7 +14,8 @@ use crate::types::{ClusterId, NodeId};
 
 const FILE: &str = "identity";
 
-/// Whoever writes the file makes this one first, which only one can: the other must look again at what was written.
+/// A writer creates this file exclusively and then renames it to `FILE`, so it also acts as a lock. A concurrent writer fails
+/// and must read the identity again.
 const TEMP_FILE: &str = "identity.partial";
 
 const LOCK_FILE: &str = "lock";
@@ -30,7 +31,7 @@ struct Content {
 pub struct Identity<D: Disk> {
     disk: D,
     content: Mutex<Content>,
-    /// Held by whoever writes, so that of two tasks the later one sees what the earlier one wrote.
+    /// Serialises writers, so that the second of two tasks sees what the first one wrote.
     writing: Mutex<()>,
 }
 
@@ -39,11 +40,11 @@ fn invalid_data(text: String) -> io::Error {
 }
 
 impl<D: Disk> Identity<D> {
-    /// The identity of a directory that has one, and that nobody else uses: what is left of a writing that was cut short
-    /// is removed.
+    /// Opens the identity of an existing data directory and deletes any temporary file left by an interrupted write. Nothing
+    /// else may be using the directory.
     ///
     /// # Errors
-    /// When it has none, is another member's, or is damaged: one line.
+    /// Fails with a one-line message if the identity file is missing, is corrupt, or belongs to another member.
     pub fn open(disk: D, node: NodeId) -> io::Result<Self> {
         let names = disk.list()?;
         if !names.iter().any(|name| name == FILE) {
@@ -66,10 +67,10 @@ impl<D: Disk> Identity<D> {
         Self { disk, content: Mutex::new(content), writing: Mutex::default() }
     }
 
-    /// The identity of a directory; a new one, with `incarnation`, when the directory is empty.
+    /// Opens the identity of a directory, or creates one with `incarnation` if the directory has no data.
     ///
     /// # Errors
-    /// As [`Self::open`], and when there is data without an identity.
+    /// Fails like [`Self::open`], and also if the directory has data but no identity file.
     pub fn open_or_create(disk: D, node: NodeId, incarnation: u128) -> io::Result<Self> {
         let names = disk.list()?;
         if names.iter().any(|name| name == FILE) {
@@ -89,21 +90,21 @@ impl<D: Disk> Identity<D> {
         Ok(Self::with(disk, content))
     }
 
-    /// The cluster; none while there is none.
+    /// Returns the cluster ID, or `None` until this member has bootstrapped or joined a cluster.
     pub fn cluster(&self) -> Option<ClusterId> {
         self.content.lock().cluster
     }
 
-    /// The directory's own number.
+    /// Returns the random ID of this data directory, by which peers detect that it was wiped or replaced.
     pub fn incarnation(&self) -> u128 {
         self.content.lock().incarnation
     }
 
-    /// Writes down the cluster that this member belongs to from now on. Of two who do so at once with different clusters,
-    /// one is refused. Blocks.
+    /// Durably records the cluster that this member belongs to. If two callers race with different clusters, one of them fails.
+    /// Does blocking I/O.
     ///
     /// # Errors
-    /// When it belongs to another, or the file cannot be written.
+    /// Fails if the directory already belongs to another cluster, or if the file cannot be written.
     pub fn found(&self, cluster: ClusterId) -> io::Result<()> {
         self.write(cluster, |known| match known {
             Some(known) if known != cluster => {
@@ -113,10 +114,10 @@ impl<D: Disk> Identity<D> {
         })
     }
 
-    /// Writes down another cluster in place of the one that was lost. Blocks.
+    /// Replaces the cluster ID, when a new cluster is forced from the data of a lost one. Does blocking I/O.
     ///
     /// # Errors
-    /// When the file cannot be written.
+    /// Fails if the file cannot be written.
     pub fn refound(&self, cluster: ClusterId) -> io::Result<()> {
         self.write(cluster, |_| Ok(()))
     }
@@ -134,7 +135,7 @@ impl<D: Disk> Identity<D> {
         }
         let content = Content { cluster: Some(cluster), ..*self.content.lock() };
         write(&self.disk, |_| {
-            // What another one who opened this directory has written counts, not what is remembered here.
+            // Check the file as well as the cached value, because another handle to this directory may have written it.
             check(read(&self.disk)?.cluster)?;
             Ok(content)
         })?;
@@ -143,7 +144,8 @@ impl<D: Disk> Identity<D> {
     }
 }
 
-/// Writes the file anew with what `content` says, which is told whether there is one. Nobody else writes meanwhile.
+/// Atomically replaces the identity file with the result of `content`, whose argument says whether the file exists. Other
+/// writers are excluded while it runs.
 fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -> io::Result<()> {
     let mut file = disk.create_new(TEMP_FILE).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => busy(),
@@ -156,7 +158,7 @@ fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -
         disk.rename(TEMP_FILE, FILE)
     });
     if written.is_err() {
-        // When that fails too, the next start removes it; the first error says more.
+        // If this fails too, the next start deletes the file. The original error is the more useful one.
         let _ = disk.remove(TEMP_FILE);
     }
     written?;
@@ -193,17 +195,17 @@ fn encode(content: Content) -> Vec<u8> {
     [&crc32fast::hash(&body).to_le_bytes()[..], &body].concat()
 }
 
-/// Holds a data directory for this process.
+/// An exclusive lock on a data directory, held until it is dropped.
 #[derive(Debug)]
 pub struct DirLock {
     _file: File,
 }
 
 impl DirLock {
-    /// Takes the directory, which must exist.
+    /// Locks the directory, which must exist.
     ///
     /// # Errors
-    /// When another process has it: one line.
+    /// Fails with a one-line message if another process holds the lock or the lock file cannot be opened.
     pub fn acquire(dir: &Path) -> io::Result<Self> {
         let path = dir.join(LOCK_FILE);
         let file = OpenOptions::new().create(true).truncate(false).write(true).open(&path);

@@ -1,5 +1,5 @@
-//! What a member counts and measures of its own work, for operators. Nothing here decides anything, and times are those
-//! of the machine, whatever the replica runs on.
+//! The replica's metrics, which the node exports to operators. They never influence behaviour, and durations use the machine's
+//! real clock even under simulation.
 
 use std::collections::{BTreeMap, HashMap};
 use std::mem::discriminant;
@@ -13,26 +13,28 @@ use parking_lot::Mutex;
 use crate::host::network::Channel;
 use crate::types::NodeId;
 
-/// Rows whose refusals stay counted when there are twice as many: enough to tell those that are refused most from the others.
+/// Rejections are counted for at most twice this many rows, and then pruned to at most this many. That is enough to find the
+/// rows that are rejected most often.
 const REFUSED_ROWS: usize = 1024;
 
-/// What a member counts and measures.
+/// The counters and histograms of one member.
 pub struct Meters {
-    /// Commands that were handed to the log and applied.
+    /// Commands that this member proposed and that were applied.
     pub applied_here: AtomicU64,
-    /// Commands that were not handed to the log, since this member did not lead, or not safely; they were tried again.
+    /// Commands that were not appended to the log because this member was not the leader, or could not be sure that it was.
+    /// They were retried.
     pub not_handed: AtomicU64,
-    /// Commands that were handed to the log, and whose fate is not known.
+    /// Commands that were proposed and whose outcome is unknown.
     pub unknown: AtomicU64,
-    /// Commands of all entries that were applied, whoever proposed them.
+    /// Commands in all applied entries, whichever member proposed them.
     pub commands: AtomicU64,
-    /// How often this member learned of another leader.
+    /// The number of leader changes that this member has observed.
     pub leader_changes: AtomicU64,
-    /// Commands in an entry.
+    /// The number of commands per entry.
     pub entry_commands: Histogram,
-    /// From when an entry is handed to the log until it is applied, on the leader.
+    /// The time from proposing an entry to applying it, measured on the leader.
     pub commit: Histogram,
-    /// Applying an entry, its part of the ledger included.
+    /// The time to apply an entry, including its ledger writes.
     pub apply: Histogram,
     round_trips: Mutex<BTreeMap<(NodeId, Channel), Arc<Histogram>>>,
     refused: Mutex<RefusalCounts>,
@@ -40,10 +42,10 @@ pub struct Meters {
 
 #[derive(Default)]
 struct RefusalCounts {
-    /// One refusal stands for all of its kind.
+    /// A count per `Refusal` variant, with the first occurrence as its representative.
     kinds: Vec<(Refusal, u64)>,
     rows: HashMap<RowKey, u64>,
-    /// No row that is not counted was refused more often.
+    /// An upper bound on the count of any row that has been pruned from `rows`.
     dropped: u64,
 }
 
@@ -65,7 +67,7 @@ impl Default for Meters {
 }
 
 impl Meters {
-    /// Takes note of what an entry of so many commands did.
+    /// Counts the commands and rejections of an applied entry.
     pub(crate) fn applied(&self, commands: usize, applied: &Applied) {
         self.commands.fetch_add(commands as u64, Ordering::Relaxed);
         let refusals = || applied.replies.iter().filter_map(|reply| reply.result.as_ref().err());
@@ -76,13 +78,13 @@ impl Meters {
         refusals().for_each(|refusal| refused.add(refusal));
     }
 
-    /// The histogram of the calls to a peer.
+    /// Returns the RPC latency histogram for a peer and channel, creating it on first use.
     pub(crate) fn round_trips_to(&self, peer: NodeId, channel: Channel) -> Arc<Histogram> {
         let new = || Arc::new(Histogram::of_times());
         self.round_trips.lock().entry((peer, channel)).or_insert_with(new).clone()
     }
 
-    /// Calls that were answered, by peer and by what they were for.
+    /// Returns the latency histograms of completed RPCs, by peer and channel name.
     #[must_use]
     pub fn round_trips(&self) -> Vec<(NodeId, &'static str, Arc<Histogram>)> {
         let name = |channel| match channel {
@@ -94,14 +96,14 @@ impl Meters {
         calls.iter().map(|((peer, channel), times)| (*peer, name(*channel), times.clone())).collect()
     }
 
-    /// Commands that were refused since this member started, a refusal for each kind, and how many of it there were. It is
-    /// the same on members that have applied the same since.
+    /// Returns one example and a count for each kind of rejection since this member started. Members that have applied the same
+    /// entries since they started report the same counts.
     #[must_use]
     pub fn refusals(&self) -> Vec<(Refusal, u64)> {
         self.refused.lock().kinds.clone()
     }
 
-    /// The rows of which there was too little most often since this member started, at most `limit`, most refused first.
+    /// Returns up to `limit` rows with the most insufficient-stock rejections since this member started, highest count first.
     #[must_use]
     pub fn most_refused(&self, limit: usize) -> Vec<(RowKey, u64)> {
         let mut rows: Vec<(RowKey, u64)> =
@@ -123,8 +125,8 @@ impl RefusalCounts {
         }
     }
 
-    /// A row that is new begins with as much as any that was dropped had: so no row is counted too low, and those that are refused
-    /// often stay.
+    /// Counts a rejection for a row. A new row starts from the highest count that was pruned, so no row is undercounted and
+    /// frequently rejected rows survive pruning.
     fn add_row(&mut self, row: &RowKey) {
         if let Some(count) = self.rows.get_mut(row) {
             *count += 1;
@@ -136,7 +138,7 @@ impl RefusalCounts {
         self.rows.insert(row.clone(), self.dropped + 1);
     }
 
-    /// Drops the half that was refused least, and all that were refused no more often than one of it.
+    /// Prunes every row whose count is at or below the median.
     fn drop_rows(&mut self) {
         let mut counts: Vec<u64> = self.rows.values().copied().collect();
         let (_, most, _) = counts.select_nth_unstable(REFUSED_ROWS);

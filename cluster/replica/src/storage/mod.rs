@@ -1,4 +1,5 @@
-//! A member's data: the Raft log, snapshots, the ledger, its identity, and the applied state that they persist.
+//! A member's durable data (the Raft log, snapshots, the ledger and the identity file) and the applied state built from it.
+//! Start-up code opens these, and the `raft`, `transport` and `backup` modules use them.
 
 pub(crate) mod applied_state;
 mod digest_history;
@@ -20,7 +21,7 @@ use crate::host::Host;
 /// The ledger's subdirectory of the data directory.
 pub(crate) const LEDGER_DIR: &str = "ledger";
 
-/// What a replica keeps on disk.
+/// Handles to the files in a replica's data directory, other than the ledger.
 pub(crate) struct Files<H: Host> {
     pub disk: H::Disk,
     pub identity: Arc<Identity<H::Disk>>,

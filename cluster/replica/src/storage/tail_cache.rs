@@ -1,30 +1,32 @@
-//! The newest records of the ledger, as they were made: who follows it closely need not read it.
+//! An in-memory cache of the newest ledger records, so that feed readers that are caught up need not read the ledger. The
+//! applied state fills it, and `tail` reads it.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use holdfast_model::{Record, Seq};
 
-/// How many are kept: those of the last entry, and of entries before it as long as all together are not more than this.
+/// The most records cached. The records of the newest entry are always kept, even if they alone exceed this.
 const MAX_RECORDS: usize = 512;
 
-/// After so many entries for which nobody has asked, none are kept: to let go of records takes less while they are in the
-/// processor's cache.
+/// Caching stops after this many entries without a read, because freeing records is cheaper while they are still in the CPU
+/// cache.
 const MAX_IDLE_ENTRIES: u32 = 64;
 
-/// The records of the last entries, without a hole.
+/// The ledger records of the most recent log entries, without gaps.
 #[derive(Debug, Default)]
 pub struct TailCache {
     entries: VecDeque<Vec<Record>>,
     count: usize,
-    /// Somebody has asked since the last entry was added.
+    /// Whether the cache has been read since the last entry was applied.
     was_read: AtomicBool,
-    /// Entries since somebody asked.
+    /// The number of entries applied since the last read.
     idle_entries: u32,
 }
 
 impl TailCache {
-    /// Whether what the next entry makes is to be added.
+    /// Returns whether the next entry's records should be cached, and clears the cache if it has been idle for too long. Call
+    /// it once per entry.
     pub fn has_readers(&mut self) -> bool {
         self.idle_entries =
             if std::mem::take(self.was_read.get_mut()) { 0 } else { self.idle_entries.saturating_add(1) };
@@ -35,7 +37,7 @@ impl TailCache {
         self.idle_entries <= MAX_IDLE_ENTRIES
     }
 
-    /// Adds what the next entry made.
+    /// Adds the records of the next entry and evicts the oldest entries beyond the limit.
     pub fn add(&mut self, records: Vec<Record>) {
         if records.is_empty() {
             return;
@@ -47,7 +49,7 @@ impl TailCache {
         }
     }
 
-    /// Records after `after`, at most `limit`, oldest first; none when the next one is not here.
+    /// Returns up to `limit` records after `after`, oldest first. The result is empty if the next record is not cached.
     pub fn after(&self, after: Seq, limit: usize) -> Vec<Record> {
         self.was_read.store(true, Ordering::Relaxed);
         let first = self.entries.front().and_then(|oldest| oldest.first());
@@ -66,7 +68,7 @@ mod tests {
 
     use super::*;
 
-    /// What entries make that each make so many rows.
+    /// The records of a series of entries that each create the given number of rows.
     fn entries(sizes: &[usize]) -> impl Iterator<Item = Vec<Record>> {
         let (mut inventory, mut row) = (Inventory::new(), 0..);
         sizes.iter().map(move |&size| {

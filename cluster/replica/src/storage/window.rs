@@ -1,11 +1,11 @@
-//! Reads a file a piece at a time, so that memory stays bounded by the largest record in it. The log and the snapshots
-//! are read through it.
+//! A buffered, positional file reader whose memory is bounded by the largest record in the file. The log and the snapshots are
+//! read through it.
 
 use std::io;
 
 use crate::host::disk::DiskFile;
 
-/// A piece of a file in memory.
+/// A file and the range of it that is currently buffered.
 pub struct Window<F> {
     file: F,
     size: u64,
@@ -15,19 +15,19 @@ pub struct Window<F> {
 }
 
 impl<F: DiskFile> Window<F> {
-    /// A window on `file` that reads `ahead` bytes or more at a time.
+    /// Wraps `file` with a read-ahead of `ahead` bytes.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn new(file: F, ahead: usize) -> io::Result<Self> {
         let size = file.size()?;
         Ok(Self { file, size, ahead, start: 0, bytes: Vec::new() })
     }
 
-    /// The `length` bytes at `offset`.
+    /// Returns the `length` bytes at `offset`, reading from the file if they are not buffered.
     ///
     /// # Errors
-    /// What the file system says; also when the file ends before that.
+    /// Fails on an I/O error, or if the range extends beyond the end of the file.
     pub fn fetch(&mut self, offset: u64, length: usize) -> io::Result<&[u8]> {
         let too_short = || io::Error::new(io::ErrorKind::UnexpectedEof, "the file ends too early");
         let end = self.start + self.bytes.len() as u64;
@@ -44,15 +44,15 @@ impl<F: DiskFile> Window<F> {
         self.bytes.get(from..from + length).ok_or_else(too_short)
     }
 
-    /// Bytes in the file, as it was when this was made.
+    /// Returns the size that the file had when the window was created.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// Whether everything from `offset` to the end of the file reads as zeros.
+    /// Returns whether every byte from `offset` to the end of the file is zero.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn is_zero_from(&mut self, mut offset: u64) -> io::Result<bool> {
         while offset < self.size {
             let length =

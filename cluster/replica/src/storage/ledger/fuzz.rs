@@ -1,5 +1,5 @@
-//! Blocks and notes that are not as they were written, or not what another member should have sent: refused, or read
-//! without a panic.
+//! Fuzz tests for the ledger: corrupt blocks and metadata, and invalid blocks from a peer, must be rejected or read without a
+//! panic.
 
 use bytes::Bytes;
 use holdfast_fuzz::{anything, cases, damaged, edits, within};
@@ -10,10 +10,10 @@ use tempfile::TempDir;
 use super::{Ledger, block, missing::MissingRanges};
 use crate::tests::inventory;
 
-/// Memory for each byte of a block.
+/// The bytes of memory that decoding may allocate per byte of a block.
 const FACTOR: u64 = 64;
 
-/// A ledger with movements 1 to 20, in blocks of one.
+/// Creates a ledger with movements 1 to 20, one per block.
 fn filled() -> (TempDir, Ledger) {
     let dir = TempDir::new().unwrap();
     let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();

@@ -1,5 +1,5 @@
-//! What a ledger lacks: movements that are being fetched from other members, and those that are lost or trimmed away
-//! before its start.
+//! Tracks the records that a ledger does not have: a gap that is being fetched from peers, and everything before its start,
+//! which was trimmed or lost. Snapshot installation, ledger repair, trimming and restore call these methods.
 
 use std::io;
 
@@ -9,26 +9,26 @@ use holdfast_model::{Record, Seq, codec};
 use super::{Ledger, Store, block, damaged, failed, last_of};
 use crate::types::LedgerError;
 
-/// In the tree of notes: the movements that are being fetched, as (after, up to).
+/// The name of the note that stores the gap, as `(after, upto)`.
 const GAP: &str = "gap";
 
-/// In the tree of notes: where the ledger starts.
+/// The name of the note that stores the ledger's first sequence number.
 const START: &str = "start";
 
-/// So many blocks are dropped in one go after a trim: whoever trims next waits for that, some milliseconds.
+/// The most blocks deleted in one step after a trim. A concurrent trim waits for the step, which takes a few milliseconds.
 const DROPPED_BLOCKS: usize = 1000;
 
-/// What a ledger lacks.
+/// The ranges of records that a ledger does not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MissingRanges {
-    /// The first movement that is to be had here, now or when the gap is filled.
+    /// The first record that is available here, or will be once the gap is filled.
     start: Seq,
-    /// Those after the first and up to the second are being fetched.
+    /// The records that are being fetched, as `(after, upto)`: exclusive at the start and inclusive at the end.
     gap: Option<(Seq, Seq)>,
 }
 
 impl MissingRanges {
-    /// What the notes of a database say.
+    /// Reads the ranges from the store's notes.
     pub(super) fn read(store: &dyn Store) -> io::Result<Self> {
         let broken = |error: codec::CodecError| {
             io::Error::new(io::ErrorKind::InvalidData, format!("invalid ledger metadata: {error}"))
@@ -38,7 +38,7 @@ impl MissingRanges {
         Ok(Self { start: start.unwrap_or(Seq(1)), gap })
     }
 
-    /// The same of a ledger that starts at `start`, if it did not start later.
+    /// Moves the start forward to `start`, never backward, and shrinks the gap to match.
     fn starting_at(self, start: Seq) -> Self {
         let start = self.start.max(start);
         let gap = self.gap.map(|(after, upto)| (after.max(before(start)), upto));
@@ -51,30 +51,30 @@ fn before(seq: Seq) -> Seq {
 }
 
 impl Ledger {
-    /// The first movement that is to be had here, now or when what is missing has been fetched: later than in the state
-    /// when a part was lost.
+    /// Returns the first record that is available here, or will be once the gap is filled. It is later than the inventory's
+    /// ledger start if records were lost.
     #[must_use]
     pub fn start(&self) -> Seq {
         self.missing.lock().start
     }
 
-    /// The movements that are missing: those after the first and up to the second.
+    /// Returns the records that are still to be fetched, as `(after, upto)`: exclusive at the start and inclusive at the end.
     #[must_use]
     pub fn gap(&self) -> Option<(Seq, Seq)> {
         self.missing.lock().gap
     }
 
-    /// Takes note of a state at `seq` that did not come from movements seen here: those that are missing between what is
-    /// there and that state are to be fetched. The ledger of that state starts at `start`.
+    /// Records that the state jumped to `seq` through a snapshot. The records between the last stored one and `seq` become a
+    /// gap to fetch from peers. `start` is the ledger start according to the snapshot.
     ///
     /// # Errors
-    /// When the database cannot be read or written.
+    /// Fails if the database cannot be read or written.
     pub fn note_snapshot(&self, seq: Seq, start: Seq) -> Result<(), LedgerError> {
         let _turn = self.changing.lock();
         let was = *self.missing.lock();
         let last = self.last_seq()?;
         let gap = match was.gap {
-            // What was applied since is behind the gap.
+            // The records applied since the gap opened already reach `seq`, so the gap does not grow.
             Some(gap) if last >= seq => Some(gap),
             Some((after, _)) => Some((after, seq)),
             None => Some((last, seq)),
@@ -96,10 +96,11 @@ impl Ledger {
         Ok(())
     }
 
-    /// Takes blocks that another member sent, the first of which must be the next that is missing: as many as follow.
+    /// Fills the start of the gap with blocks from a peer. It stores blocks for as long as they are valid and contiguous, so on
+    /// success the gap, if there was one, has shrunk.
     ///
     /// # Errors
-    /// When not even the first follows, or the database cannot be written. Otherwise less is missing than before.
+    /// Fails if the first block does not continue at the start of the gap, or if the database cannot be written.
     pub fn fill(&self, blocks: &[(Seq, Bytes)]) -> Result<(), LedgerError> {
         let _turn = self.changing.lock();
         let was = *self.missing.lock();
@@ -121,12 +122,12 @@ impl Ledger {
         self.flush()
     }
 
-    /// Gives up the next of the missing movements, since no member has them: all before `next`, which one of them has, or
-    /// all that are missing. What comes before them goes as well, and the ledger starts after them. Returns the first and
-    /// the last that were given up; none when they are here after all.
+    /// Abandons the start of the gap because no member has those records. `next` is the first record that some member does
+    /// have; without it, the gap is abandoned up to the next block stored here. Earlier records are deleted too, so the ledger
+    /// starts after the lost range. Returns the first and last record lost, or `None` if they were here after all.
     ///
     /// # Errors
-    /// When the database cannot be read or written.
+    /// Fails if the database cannot be read or written.
     pub fn give_up(&self, next: Option<Seq>) -> Result<Option<(Seq, Seq)>, LedgerError> {
         let _turn = self.changing.lock();
         let was = *self.missing.lock();
@@ -145,7 +146,7 @@ impl Ledger {
         Ok(is_lost.then_some((after.next(), before(kept))))
     }
 
-    /// The last of the movements that are here without a hole from `first` on; the one before it when it is not here.
+    /// Returns the last record of the contiguous run that starts at `first`, or the one before `first` if it is not stored.
     fn end_of_run(&self, first: Seq) -> Result<Seq, LedgerError> {
         let mut end = before(first);
         for entry in self.store.from(first) {
@@ -158,11 +159,11 @@ impl Ledger {
         Ok(end)
     }
 
-    /// Blocks with movements after `after` and up to `upto`, as they are, about `max_bytes` of them and without a hole. When
-    /// the next one is not here, those that come after it. Blocks.
+    /// Returns about `max_bytes` of contiguous encoded blocks with the records after `after` and up to `upto`. If the first
+    /// requested record is not stored here, the result starts at the next one that is. Does blocking I/O.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Fails if the database cannot be read.
     pub fn blocks(&self, after: Seq, upto: Seq, max_bytes: usize) -> Result<Vec<(Seq, Bytes)>, LedgerError> {
         let MissingRanges { start, gap } = *self.missing.lock();
         let first_asked = after.next().max(start);
@@ -183,27 +184,28 @@ impl Ledger {
         Ok(found)
     }
 
-    /// From now on movements before `before` are not to be had any more, and those that are missing of them need not be
-    /// fetched. Their blocks stay until [`Self::drop_trimmed`]. It need not be durable: the log tells of it again.
+    /// Moves the start of the ledger to `before`. Earlier records become unavailable and are no longer fetched, but their
+    /// blocks stay on disk until [`Self::drop_trimmed`]. No flush is needed, because replaying the log repeats the trim.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     pub fn trim(&self, before: Seq) -> Result<(), LedgerError> {
         let _turn = self.changing.lock();
         let next = self.missing.lock().starting_at(before);
         self.save_missing(next)
     }
 
-    /// Drops some of what lies before the start of the ledger, as far as whole blocks go. Whether there is more. Blocks.
+    /// Deletes a limited number of blocks that lie entirely before the start of the ledger. Returns whether more may remain.
+    /// Does blocking I/O.
     ///
     /// # Errors
-    /// When the database cannot be read or written.
+    /// Fails if the database cannot be read or written.
     pub fn drop_trimmed(&self) -> Result<bool, LedgerError> {
         let _turn = self.changing.lock();
         self.drop_before(self.start(), DROPPED_BLOCKS)
     }
 
-    /// Drops up to so many blocks before `start`. Whether there may be more.
+    /// Deletes up to `max_blocks` blocks that lie entirely before `start`. Returns whether more may remain.
     fn drop_before(&self, start: Seq, max_blocks: usize) -> Result<bool, LedgerError> {
         let (mut last, mut count) = (None, 0);
         for entry in self.store.from(Seq(0)).take(max_blocks) {
@@ -219,16 +221,16 @@ impl Ledger {
         Ok(count == max_blocks)
     }
 
-    /// Drops movements after `last`, when what made them is not to count any more. Blocks.
+    /// Deletes the blocks after `last`, because the log entries that produced them are being discarded. Does blocking I/O.
     ///
     /// # Errors
-    /// When the database cannot be read or written.
+    /// Fails if the database cannot be read or written.
     pub fn drop_after(&self, last: Seq) -> Result<(), LedgerError> {
         self.store.remove(last.next()..=Seq(u64::MAX)).map_err(failed)
     }
 }
 
-/// The last movement of a block that begins with `first`; none when it is not such a block.
+/// Returns the last sequence number of a block, or `None` unless it decodes to consecutive records that start at `first`.
 fn end_of(first: Seq, bytes: &[u8]) -> Option<Seq> {
     let records = block(bytes).ok()?;
     let follows = |(place, record): (u64, &Record)| record.seq().0 == first.0 + place;

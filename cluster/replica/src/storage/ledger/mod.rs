@@ -1,8 +1,10 @@
-//! Every movement and order event, in order: small blocks of one entry's records in a sled database, found by their first sequence.
+//! The ledger: every movement and order event, in sequence order. The applied state appends to it, and history queries, the
+//! feed, backups and ledger repair read it. Records are stored in sled in small blocks, each holding records of one log entry
+//! and keyed by its first sequence number.
 //!
-//! It holds nothing that cannot be had again: what was applied after the last flush is replayed from the log, and a
-//! database that will not open is set aside and fetched from the other members. Blocks are the same bytes under the same
-//! keys whoever writes them. It is one run of records without holes, but for one that is being filled: see `missing`.
+//! Everything here can be recovered. Records applied after the last flush are replayed from the Raft log, and a database that
+//! does not open is quarantined and fetched again from peers. Every member writes identical blocks under identical keys. The
+//! records are contiguous, except for at most one gap that is being filled: see `missing`.
 
 #[cfg(test)]
 mod fuzz;
@@ -25,19 +27,19 @@ use self::store::is_corrupt;
 pub use self::store::{Blocks, Place, Store};
 use crate::types::LedgerError;
 
-/// A block is cut before it passes about this size, in bytes. sled keeps pages above 128 KiB in files of their own, which
-/// it never syncs: a block must be far too small for that.
+/// The approximate size limit of a block, in bytes. sled stores pages above 128 KiB in separate files that it never fsyncs, so
+/// blocks must stay far below that.
 const BLOCK_BYTES: usize = 7 << 10;
 
-/// What a record takes beside its texts, in bytes, at most.
+/// An upper bound on the encoded size of a record without its strings, in bytes.
 const RECORD_BYTES: usize = 160;
 
-/// The ledger of one member. Cheap to clone: a handle.
+/// A cheaply cloneable handle to one member's ledger.
 #[derive(Clone)]
 pub struct Ledger {
     store: Arc<dyn Store>,
     missing: Arc<Mutex<MissingRanges>>,
-    /// Held by whoever changes what is missing. Those who read need not wait for that.
+    /// Serialises changes to `missing`. Readers do not take it, so they never wait for a change's I/O.
     changing: Arc<Mutex<()>>,
 }
 
@@ -45,7 +47,7 @@ fn damaged(error: impl std::fmt::Display) -> LedgerError {
     LedgerError::Damaged(error.to_string())
 }
 
-/// What the database says.
+/// Converts an error from the store, keeping a full disk distinct from other failures.
 fn failed(error: io::Error) -> LedgerError {
     match error.kind() {
         io::ErrorKind::StorageFull => LedgerError::Full(error.to_string()),
@@ -54,19 +56,20 @@ fn failed(error: io::Error) -> LedgerError {
 }
 
 impl Ledger {
-    /// Opens the sled database in `dir`: see [`Self::open_at`].
+    /// Opens the sled database in `dir`. See [`Self::open_at`].
     ///
     /// # Errors
-    /// As [`Self::open_at`].
+    /// See [`Self::open_at`].
     pub fn open(dir: &Path) -> Result<(Self, Option<String>), LedgerError> {
         Self::open_at(&SledPlace::new(dir))
     }
 
-    /// Opens a database. A damaged one is set aside, and a new one made; then where it was put is returned too.
+    /// Opens a database. A corrupt one is quarantined and replaced by an empty one, and the returned string then says where it
+    /// was moved and why.
     ///
     /// # Errors
-    /// When it cannot be opened for another reason, such as a full disk or somebody else who keeps it open, or a new one
-    /// cannot be made either.
+    /// Fails if the database does not open for another reason, such as a full disk or a lock held by another process, or if its
+    /// replacement cannot be created.
     pub fn open_at(place: &dyn Place) -> Result<(Self, Option<String>), LedgerError> {
         match place.open().and_then(Self::on) {
             Ok(ledger) => Ok((ledger, None)),
@@ -84,11 +87,11 @@ impl Ledger {
         Ok(Self { store, missing, changing: Arc::default() })
     }
 
-    /// Writes the records of one entry, without making them durable. An entry is cut into blocks by what is in it alone,
-    /// so that a replay writes the same bytes under the same keys.
+    /// Writes the records of one entry without making them durable. Block boundaries depend only on the records, so replaying
+    /// the entry writes the same bytes under the same keys.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     pub fn append(&self, records: &[Record]) -> Result<(), LedgerError> {
         let written = self.append_full_blocks(records)?;
         match records.get(written..) {
@@ -97,11 +100,11 @@ impl Ledger {
         }
     }
 
-    /// Writes those blocks of an entry that are whole whatever it records after these, and returns how many records that are. The
-    /// others are still to be appended, with what comes after them.
+    /// Writes the leading blocks of an entry that are already full, so that later records cannot change them, and returns the
+    /// number of records written. The caller must append the rest together with the entry's later records.
     ///
     /// # Errors
-    /// As [`Self::append`].
+    /// See [`Self::append`].
     pub fn append_full_blocks(&self, records: &[Record]) -> Result<usize, LedgerError> {
         let mut written = 0;
         while let Some(rest @ [first, ..]) = records.get(written..) {
@@ -119,18 +122,18 @@ impl Ledger {
         self.store.insert(first, &codec::encode_fast(records)).map_err(failed)
     }
 
-    /// Makes everything durable. Blocks.
+    /// Makes all writes durable. Does blocking I/O.
     ///
     /// # Errors
-    /// What the file system says; it is never tried again.
+    /// Returns any I/O error. A failed flush is never retried.
     pub fn flush(&self) -> Result<(), LedgerError> {
         self.store.flush().map_err(failed)
     }
 
-    /// The last movement that is there, 0 when there is none.
+    /// Returns the sequence number of the last stored record, or 0 if there is none.
     ///
     /// # Errors
-    /// When the database cannot be read.
+    /// Fails if the database cannot be read.
     pub fn last_seq(&self) -> Result<Seq, LedgerError> {
         match self.store.upto(Seq(u64::MAX)).map_err(failed)? {
             Some((_, bytes)) => last_of(&bytes),
@@ -138,10 +141,10 @@ impl Ledger {
         }
     }
 
-    /// Records after `after`, at most `limit`, oldest first.
+    /// Returns up to `limit` records after `after`, oldest first.
     ///
     /// # Errors
-    /// When they are compacted, missing, or cannot be read.
+    /// Fails if the records have been trimmed, are still being fetched from peers, or cannot be read.
     pub fn movements(&self, after: Seq, limit: usize) -> Result<Vec<Record>, LedgerError> {
         self.check_kept(after.next())?;
         self.check_gap(after.next(), Seq(after.0.saturating_add(limit as u64)))?;
@@ -157,10 +160,10 @@ impl Ledger {
         Ok(found)
     }
 
-    /// The record `seq`, when it has happened.
+    /// Returns the record `seq`, or `None` if it does not exist yet.
     ///
     /// # Errors
-    /// As [`Self::movements`].
+    /// See [`Self::movements`].
     pub fn movement(&self, seq: Seq) -> Result<Option<Record>, LedgerError> {
         if seq == Seq(0) {
             return Ok(None);
@@ -169,10 +172,10 @@ impl Ledger {
         Ok(found.into_iter().next().filter(|record| record.seq() == seq))
     }
 
-    /// The last `limit` movements of a row at or before `from`, which is one of its movements; newest first. Blocks.
+    /// Returns up to `limit` movements of one row, newest first, starting at its movement `from`. Does blocking I/O.
     ///
     /// # Errors
-    /// When one cannot be read. A history that goes back further than the ledger simply ends.
+    /// Fails if a movement cannot be read. Reaching the trimmed part of the ledger is not an error: the history ends there.
     pub fn history(&self, from: Seq, limit: usize) -> Result<Vec<Movement>, LedgerError> {
         let mut found: Vec<Movement> = Vec::new();
         let mut reader = Reader::new(self);
@@ -190,11 +193,11 @@ impl Ledger {
         Ok(found)
     }
 
-    /// The newest movement of a row at or before `seq`, given the row's last movement; none when the row came later.
-    /// Blocks.
+    /// Returns a row's newest movement at or before `seq` by walking back from `last`, its latest movement. Returns `None` if
+    /// the row was created after `seq`. Does blocking I/O.
     ///
     /// # Errors
-    /// When the ledger no longer, or not yet again, reaches back that far.
+    /// Fails if a movement on the way has been trimmed, is still being fetched from peers, or cannot be read.
     pub fn at(&self, last: Seq, seq: Seq) -> Result<Option<Movement>, LedgerError> {
         let mut reader = Reader::new(self);
         let mut next = last;
@@ -208,39 +211,39 @@ impl Ledger {
         Ok(None)
     }
 
-    /// The records of a block.
+    /// Decodes the records of a block.
     ///
     /// # Errors
-    /// When it is damaged.
+    /// Fails if the block is corrupt.
     pub fn records_in(bytes: &[u8]) -> Result<Vec<Record>, LedgerError> {
         block(bytes)
     }
 
-    /// The last record of a block.
+    /// Returns the sequence number of a block's last record.
     ///
     /// # Errors
-    /// When it is damaged.
+    /// Fails if the block is corrupt.
     pub fn last_in(bytes: &[u8]) -> Result<Seq, LedgerError> {
         last_of(bytes)
     }
 
-    /// A block without its records after `upto`.
+    /// Re-encodes a block without the records after `upto`.
     ///
     /// # Errors
-    /// When it is damaged.
+    /// Fails if the block is corrupt.
     pub fn cut(bytes: &[u8], upto: Seq) -> Result<Bytes, LedgerError> {
         let mut records = block(bytes)?;
         records.retain(|record| record.seq() <= upto);
         Ok(codec::encode_fast(&records).into())
     }
 
-    /// Bytes on disk.
+    /// Returns the size of the database on disk.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         self.store.size_bytes()
     }
 
-    /// Blocks from the one that holds `seq` on.
+    /// Iterates over the blocks, starting with the one that contains `seq`.
     fn from(
         &self,
         seq: Seq,
@@ -252,7 +255,7 @@ impl Ledger {
         Ok(self.store.from(first).map(|entry| entry.map_err(failed)))
     }
 
-    /// Whether the ledger reaches back to `first`.
+    /// Fails with `Compacted` if `first` is before the start of the ledger.
     fn check_kept(&self, first: Seq) -> Result<(), LedgerError> {
         let start = self.start();
         let is_open = self.gap().is_some();
@@ -261,7 +264,7 @@ impl Ledger {
         if first < oldest { Err(LedgerError::Compacted { oldest }) } else { Ok(()) }
     }
 
-    /// Whether any of the movements `first` to `last` are missing.
+    /// Fails with `Rebuilding` if any record in `first..=last` is in the gap.
     fn check_gap(&self, first: Seq, last: Seq) -> Result<(), LedgerError> {
         match self.gap() {
             Some((after, upto)) if first <= upto && last > after => {
@@ -283,10 +286,10 @@ impl<'a> Reader<'a> {
         Self { ledger, block: Vec::new() }
     }
 
-    /// The record `seq`, which this member must have applied. Blocks.
+    /// Reads the record `seq`, which this member must have applied. Does blocking I/O.
     ///
     /// # Errors
-    /// When the record is trimmed, still being fetched from a peer, or corrupt.
+    /// Fails if the record is trimmed, still being fetched from a peer, or corrupt.
     pub fn read(&mut self, seq: Seq) -> Result<Record, LedgerError> {
         self.record(seq)?.cloned().ok_or_else(|| damaged(format!("record {seq} is missing")))
     }
@@ -304,7 +307,7 @@ impl<'a> Reader<'a> {
             let found = self.ledger.store.upto(seq).map_err(failed)?;
             self.block = found.map_or(Ok(Vec::new()), |(_, bytes)| block(&bytes))?;
         }
-        // A block that does not begin where its key says was not written like that.
+        // A block that does not start where its key says is corrupt.
         let first = self.block.first().map_or(Ok(seq), |first| {
             if first.seq() <= seq {
                 Ok(first.seq())
@@ -316,7 +319,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// How many of `records` make the next block: as many as fit, and at least one.
+/// Returns how many of `records` go into the next block: as many as fit, and at least one.
 fn block_len(records: &[Record]) -> usize {
     let mut size = 0;
     let fits = records.iter().take_while(|record| {
@@ -343,7 +346,7 @@ fn text_bytes(record: &Record) -> usize {
     names.into_iter().chain(texts).flatten().map(str::len).sum()
 }
 
-/// The texts that every record may have.
+/// The optional strings that both kinds of record have.
 struct Attribution<'a> {
     actor: &'a Option<Actor>,
     reason: &'a Option<Reason>,
@@ -354,7 +357,7 @@ fn block(bytes: &[u8]) -> Result<Vec<Record>, LedgerError> {
     codec::decode_fast(bytes).map_err(|error| damaged(format!("a block: {error}")))
 }
 
-/// The last record of a block.
+/// Returns the sequence number of a block's last record.
 fn last_of(bytes: &[u8]) -> Result<Seq, LedgerError> {
     Ok(block(bytes)?.last().map_or(Seq(0), Record::seq))
 }

@@ -1,5 +1,5 @@
-//! Blocks as they lie in the database: some that follow each other under one key, since sled takes about as long for a small
-//! value as for a large one. They are compressed together, since they say much of the same.
+//! The value format of `sled_store`: several consecutive blocks under one key, because sled takes about as long to write a
+//! small value as a large one. The blocks are compressed together, because their contents are repetitive.
 
 use std::io;
 
@@ -9,29 +9,30 @@ use lz4_flex::block::{compress_prepend_size, decompress_size_prepended};
 
 use crate::types::Blob;
 
-/// Blocks that follow each other, each with its first sequence.
+/// Consecutive blocks, each with the sequence number of its first record.
 pub type Group = Vec<(Seq, Blob)>;
 
-/// The first byte: LZ4, with the length of what was compressed before it. That is one block, which begins with the key.
+/// The format byte of a value that holds a single block, whose first sequence number is the key. The uncompressed length and
+/// the LZ4 data follow.
 const BLOCK: u8 = 1;
-/// The same of a group.
+/// The format byte of a value that holds a group, in the same layout.
 const GROUP: u8 = 2;
 
-/// What a group comes to at most, in bytes. It has one record at least, and that is far smaller: a length above this is damage,
-/// and no memory is taken for it.
+/// The largest uncompressed size of a group, in bytes. A group must hold at least one record, and a record is far smaller than
+/// this. A greater length is treated as corruption before any memory is allocated.
 const MAX_BYTES: u32 = 1 << 20;
 
-/// A group, compressed.
+/// Encodes and compresses a group.
 pub fn pack(group: &[(Seq, Blob)]) -> Vec<u8> {
     let mut packed = compress_prepend_size(&codec::encode(group));
     packed.insert(0, GROUP);
     packed
 }
 
-/// The group that was compressed and lies under `key`.
+/// Decompresses and decodes the value stored under `key`.
 ///
 /// # Errors
-/// When it is damaged.
+/// Fails if the value is corrupt.
 pub fn unpack(key: Seq, packed: &[u8]) -> io::Result<Group> {
     let Some((&format, rest)) = packed.split_first() else { return Err(damaged("it is empty")) };
     let length = rest.first_chunk().map(|length| u32::from_le_bytes(*length));

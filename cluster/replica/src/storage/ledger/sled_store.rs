@@ -1,4 +1,4 @@
-//! A ledger's database on real files: sled, with the syncs that it lacks.
+//! The production `Store` below `Ledger`: a sled database, plus the fsyncs that sled omits.
 
 use std::fs::File;
 use std::io;
@@ -16,33 +16,35 @@ use super::packed::{Group, pack, unpack};
 use super::store::{Blocks, Place, Store, is_corrupt};
 use crate::types::Blob;
 
-/// Memory that sled may keep blocks in, in bytes.
+/// The size of sled's page cache, in bytes.
 const CACHE_BYTES: u64 = 64 << 20;
 
-/// The newest blocks gather until they have so many bytes, and are then written together. Whoever looks for one record reads as
-/// much.
+/// New blocks are buffered until they reach this many bytes, and are then written as one group. Looking up a single record
+/// reads a whole group.
 const GROUP_BYTES: usize = 12 << 10;
 
-/// How often a lock that somebody else has is tried, and the pause between: 2 s in all. Threads of sled's own let go of it
-/// a moment after its last handle, and a process a moment after it was ended.
+/// How many times to try sled's file lock, and the pause between tries: 2 s in total. sled's background threads release the
+/// lock shortly after its last handle is dropped, and a killed process shortly after the signal.
 const LOCK_TRIES: u32 = 200;
 const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
-/// A file beside the database's own that says that it was found damaged while it was in use: it is not used again.
+/// A marker file in the database's directory, written when corruption is found at run time. A marked database is never opened
+/// again.
 const CORRUPTION_MARKER: &str = "found-damaged";
 
-/// The trees of a database: one of blocks, and one of notes.
+/// The names of a database's two trees: one for blocks and one for notes.
 type Trees = [&'static str; 2];
 const TREES: Trees = ["packed-blocks", "packed-notes"];
-/// Those of a database that the release before has made. They stay as they are, so that it can read them when the member goes
-/// back to it; in another database it finds nothing, and fetches everything from the other members.
+/// The trees of a database created by the previous release. Such a database keeps its uncompressed format, so that the previous
+/// release can read it after a downgrade. In a database of the new format that release finds nothing, and fetches the whole
+/// ledger from peers.
 const LEGACY_TREES: Trees = ["blocks", "notes"];
 
-/// A directory with a sled database.
+/// The directory of a sled ledger database.
 pub struct SledPlace(PathBuf);
 
 impl SledPlace {
-    /// The database in `dir`.
+    /// Refers to the database in `dir` without opening it.
     #[must_use]
     pub fn new(dir: &Path) -> Self {
         Self(dir.to_owned())
@@ -55,18 +57,18 @@ struct SledStore {
     db: sled::Db,
     blocks: sled::Tree,
     notes: sled::Tree,
-    /// Held by whoever writes blocks.
+    /// The write buffer. Its lock also serialises block writes.
     newest: Arc<Mutex<WriteBuffer>>,
     /// Whether blocks are grouped and compressed.
     is_packed: bool,
 }
 
-/// The newest blocks.
+/// Buffers the newest blocks until they fill a group.
 #[derive(Default)]
 struct WriteBuffer {
-    /// Those that are not in the database yet.
+    /// The blocks that are not yet in the database.
     open: Group,
-    /// No block in the database begins later.
+    /// An upper bound on the first sequence number of every block in the database.
     written: Option<Seq>,
 }
 
@@ -78,8 +80,8 @@ fn failed(error: sled::Error) -> io::Error {
     }
 }
 
-/// What sled does; it panics on some damage where it should return an error. Each time is logged, since the panic itself
-/// has left a line that looks worse than it is.
+/// Runs a sled operation and converts a panic into an error, because sled panics on some kinds of corruption. Each panic is
+/// logged, to explain the alarming line that the panic hook has already printed.
 fn catch_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
     let done = std::panic::catch_unwind(AssertUnwindSafe(work));
     let panicked = |_| {
@@ -108,7 +110,7 @@ impl Place for SledPlace {
             let is_packed = !db.tree_names().iter().any(|name| name == old.as_bytes());
             let [blocks, notes] = if is_packed { TREES } else { LEGACY_TREES };
             let (blocks, notes) = (db.open_tree(blocks)?, db.open_tree(notes)?);
-            // Reading both ends finds a database that opens but cannot be read.
+            // Reading both ends detects a database that opens but cannot be read.
             blocks.first()?;
             Ok(SledStore { dir: self.0.clone(), db, blocks, notes, newest: Arc::default(), is_packed })
         })?;
@@ -125,7 +127,7 @@ impl Place for SledPlace {
 }
 
 impl SledStore {
-    /// Does something with the database. Damage that shows only now is noted, so that the next start sets it aside.
+    /// Runs a database operation. If it reveals corruption, the database is marked so that the next start quarantines it.
     fn run<T>(&self, work: impl FnOnce(&Self) -> sled::Result<T>) -> io::Result<T> {
         self.mark_if_corrupt(catch_panic(|| work(self)))
     }
@@ -139,20 +141,21 @@ impl SledStore {
         done
     }
 
-    /// What lies under a key, and the key.
+    /// Decodes a sled entry into its key and its group of blocks.
     fn group(&self, (key, value): (sled::IVec, sled::IVec)) -> io::Result<(Seq, Group)> {
         let key = Seq(key.as_ref().try_into().map_or(0, u64::from_be_bytes));
         let alone = |value| vec![(key, Blob(Bytes::from_owner(value)))];
         Ok((key, if self.is_packed { self.mark_if_corrupt(unpack(key, &value))? } else { alone(value) }))
     }
 
-    /// The last group under a key at or before `seq`. Every block of it begins there or later, and before the next key.
+    /// Returns the last group whose key is at or before `seq`. All of its blocks start at or after that key, and before the
+    /// next key.
     fn group_upto(&self, seq: Seq) -> io::Result<Option<(Seq, Group)>> {
         let last = self.run(|store| store.blocks.range(..=key(seq)).next_back().transpose())?;
         last.map(|entry| self.group(entry)).transpose()
     }
 
-    /// Puts a group there, or takes away what was there when it is empty.
+    /// Stores a group under the key `place`, or removes the key if the group is empty.
     fn put(&self, place: Seq, group: &[(Seq, Blob)]) -> io::Result<()> {
         let insert = |value: &[u8]| self.run(|store| store.blocks.insert(key(place), value)).map(drop);
         match group {
@@ -162,7 +165,7 @@ impl SledStore {
         }
     }
 
-    /// Writes the newest blocks: before anything else is written, so that a crash loses the newest first.
+    /// Writes the buffered blocks to sled. It must precede any other write, so that a crash loses only the newest writes.
     fn write_buffered(&self, newest: &mut WriteBuffer) -> io::Result<()> {
         if let [(first, _), ..] = newest.open[..] {
             self.put(first, &newest.open)?;
@@ -187,7 +190,7 @@ impl Store for SledStore {
         let last = |group: &[(Seq, Blob)]| group.iter().rfind(|(first, _)| *first <= seq).cloned();
         let mut found = last(&self.newest.lock().open);
         let mut place = Some(seq);
-        // The first blocks of a group may have been taken away.
+        // A group's first blocks may have been removed, so the block may be in an earlier group.
         while found.is_none()
             && let Some((key, group)) = place.map(|place| self.group_upto(place)).transpose()?.flatten()
         {
@@ -198,7 +201,7 @@ impl Store for SledStore {
     }
 
     fn from(&self, seq: Seq) -> Blocks {
-        // Looked at first: what is written from now on is found in the database.
+        // Copy the buffer first: any block that leaves it from now on is found in the database.
         let newest = self.newest.lock().open.clone();
         let start = self.run(|store| store.blocks.range(..=key(seq)).next_back().transpose());
         let start = start.map(|found| found.map_or(sled::IVec::from(&key(seq)), |(key, _)| key));
@@ -239,7 +242,7 @@ impl Store for SledStore {
                 self.write_buffered(&mut newest)
             };
         }
-        // It is applied again after a crash, or fills a gap.
+        // This is not an append: the block is being replayed after a crash, or fills a gap.
         self.write_buffered(&mut newest)?;
         let around = self.group_upto(first)?;
         let around = around.filter(|(_, group)| group.last().is_some_and(|(last, _)| *last >= first));
@@ -251,8 +254,8 @@ impl Store for SledStore {
         self.write_buffered(&mut self.newest.lock())?;
         let mut place = Some(*firsts.end());
         while let Some(seq) = place {
-            // Whoever applies entries waits for one group, not for all that goes. What is added meanwhile is in the log, should a
-            // crash lose it.
+            // Lock per group, so that applying entries waits for one group and not for the whole removal. Blocks appended in
+            // between are replayed from the log if a crash loses them.
             let _held = self.newest.lock();
             let Some((key, mut group)) = self.group_upto(seq)? else { break };
             if group.last().is_none_or(|(last, _)| last < firsts.start()) {
@@ -278,7 +281,7 @@ impl Store for SledStore {
         self.run(|store| store.notes.apply_batch(batch))
     }
 
-    /// sled's own flush does not survive a loss of power, so its file is synced too.
+    /// sled's own flush does not survive a power failure, so its files and directory are fsynced too.
     fn flush(&self) -> io::Result<()> {
         self.write_buffered(&mut self.newest.lock())?;
         self.run(|store| store.db.flush())?;
@@ -300,7 +303,8 @@ impl Store for SledStore {
     }
 }
 
-/// Puts a block into a group, in place of the one that begins with the same sequence. False when the same one is there already.
+/// Inserts a block into a group, replacing any that starts at the same sequence number. Returns false if an identical block was
+/// already there.
 fn upsert_block(group: &mut Group, block: (Seq, Blob)) -> bool {
     match group.binary_search_by_key(&block.0, |(first, _)| *first) {
         Ok(at) if group[at] == block => return false,
@@ -310,7 +314,7 @@ fn upsert_block(group: &mut Group, block: (Seq, Blob)) -> bool {
     true
 }
 
-/// Opens a database, once nobody else has it.
+/// Opens a database, retrying while its lock is held elsewhere.
 fn open_unlocked(config: &sled::Config) -> sled::Result<sled::Db> {
     let mut opened = config.open();
     for _ in 1..LOCK_TRIES {
@@ -325,7 +329,7 @@ fn open_unlocked(config: &sled::Config) -> sled::Result<sled::Db> {
     opened
 }
 
-/// A name beside `dir` that nothing has yet.
+/// Returns an unused quarantine path next to `dir`.
 fn free_name(dir: &Path) -> PathBuf {
     let name = |number: u32| dir.with_extension(format!("damaged-{number}"));
     (1..).map(name).find(|path| !path.exists()).unwrap_or_else(|| name(0))

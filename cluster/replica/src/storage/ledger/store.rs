@@ -1,5 +1,5 @@
-//! What a ledger is kept in: blocks by their first sequence, and a few notes. A seam for the simulator, which puts a
-//! database below that loses and damages what it should keep.
+//! The storage interface below `Ledger`: blocks keyed by their first sequence number, plus a few metadata values called notes.
+//! Production uses sled, and the simulator substitutes a store that loses and corrupts data.
 
 use std::io;
 use std::ops::RangeInclusive;
@@ -8,77 +8,78 @@ use std::sync::Arc;
 use bytes::Bytes;
 use holdfast_model::Seq;
 
-/// Blocks in order, or what went wrong with them.
+/// An iterator over blocks in sequence order, each with its first sequence number.
 pub type Blocks = Box<dyn Iterator<Item = io::Result<(Seq, Bytes)>> + Send>;
 
-/// A database of blocks and notes. What was written may be lost in a crash until it was flushed, the newest first.
+/// A database of ledger blocks and notes (named metadata values). A crash may lose writes made since the last flush, but only a
+/// suffix of them.
 pub trait Store: Send + Sync {
-    /// The block with the lowest sequence.
+    /// Returns the block with the lowest sequence number.
     ///
     /// # Errors
-    /// When the database cannot be read.
+    /// Fails if the database cannot be read.
     fn first(&self) -> io::Result<Option<(Seq, Bytes)>>;
 
-    /// The last block that begins at or before `seq`.
+    /// Returns the last block that starts at or before `seq`.
     ///
     /// # Errors
-    /// When the database cannot be read.
+    /// Fails if the database cannot be read.
     fn upto(&self, seq: Seq) -> io::Result<Option<(Seq, Bytes)>>;
 
-    /// Blocks that begin at `seq` or later, in order.
+    /// Iterates over the blocks that start at or after `seq`, in order.
     fn from(&self, seq: Seq) -> Blocks;
 
-    /// Puts a block there, in place of the one that begins with the same sequence.
+    /// Inserts a block, replacing any that starts at the same sequence number.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     fn insert(&self, first: Seq, block: &[u8]) -> io::Result<()>;
 
-    /// Takes the blocks away that begin in a range, the newest first: a crash leaves no hole in what comes before them.
+    /// Removes the blocks that start in a range. The newest go first, so that a crash leaves no gap after the earlier blocks.
     ///
     /// # Errors
-    /// When the database cannot be read or written.
+    /// Fails if the database cannot be read or written.
     fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()>;
 
-    /// A note.
+    /// Reads the note with this name.
     ///
     /// # Errors
-    /// When the database cannot be read.
+    /// Fails if the database cannot be read.
     fn note(&self, name: &str) -> io::Result<Option<Bytes>>;
 
-    /// Writes notes, all of them or none.
+    /// Writes several notes atomically.
     ///
     /// # Errors
-    /// When the database cannot be written.
+    /// Fails if the database cannot be written.
     fn put_notes(&self, notes: &[(&str, Vec<u8>)]) -> io::Result<()>;
 
-    /// Makes everything durable. Blocks.
+    /// Makes all writes durable. Does blocking I/O.
     ///
     /// # Errors
-    /// What the file system says; it is never tried again.
+    /// Returns any I/O error. A failed flush is never retried.
     fn flush(&self) -> io::Result<()>;
 
-    /// Bytes on disk.
+    /// Returns the size of the database on disk.
     fn size_bytes(&self) -> u64;
 }
 
-/// Where a member's database is.
+/// The location of a member's ledger database.
 pub trait Place: Send + Sync {
-    /// Opens the database, or makes one.
+    /// Opens the database, creating it if it does not exist.
     ///
     /// # Errors
-    /// Of a kind that says so when it is damaged (see `is_broken`), and of another when it may be whole.
+    /// The error's kind tells whether the database is corrupt (see `is_corrupt`) or may still be intact.
     fn open(&self) -> io::Result<Arc<dyn Store>>;
 
-    /// Moves a damaged database out of the way; returns where to.
+    /// Moves a corrupt database out of the way and returns its new path.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     fn set_aside(&self) -> io::Result<String>;
 }
 
-/// Whether a database that did not open with `error` is damaged and can be rebuilt. Otherwise the disk may be full, or its
-/// files may not be read.
+/// Returns whether `error` means that the database is corrupt and should be rebuilt. Other errors, such as a full disk or
+/// denied access, may leave it intact.
 pub fn is_corrupt(error: &io::Error) -> bool {
     use io::ErrorKind::{InvalidData, InvalidInput, IsADirectory, NotADirectory, NotFound, UnexpectedEof};
     matches!(

@@ -1,4 +1,4 @@
-//! Segments and votes that are not as they were written: what is read of them is what was written, or nothing.
+//! Fuzz tests for log recovery: a corrupt segment or vote must yield only data that was really written, or an error.
 
 use holdfast_fuzz::{anything, cases, damaged, edits, peak_bytes};
 use openraft::EntryPayload;
@@ -15,10 +15,10 @@ use crate::host::disk::Disk;
 use crate::host::file_disk::FileDisk;
 use crate::types::{LogIdRecord, Proposal, Types, VoteRecord};
 
-/// Entries in the segment.
+/// The number of entries in the test segment.
 const ENTRIES: u64 = 12;
 
-/// Reading takes a window on a file, copies of the last segment, and little else, in bytes.
+/// The memory limit for recovery, in bytes. It needs a read buffer, copies of the last segment, and little else.
 const MEMORY_BYTES: u64 = 8 << 20;
 
 const VOTE: VoteRecord = VoteRecord { term: 3, node: 1, committed: true };
@@ -44,8 +44,8 @@ fn segment() -> Vec<u8> {
     bytes
 }
 
-/// Opens a log whose only segment is `bytes`, and checks that what it holds are the first of the entries that were
-/// written. Returns how many.
+/// Opens a log whose only segment is `bytes` and checks that it holds a prefix of the entries written. Returns the length of
+/// that prefix, or `None` if the log does not open.
 fn kept(bytes: &[u8]) -> Option<usize> {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
@@ -53,7 +53,7 @@ fn kept(bytes: &[u8]) -> Option<usize> {
     std::fs::write(dir.path().join(segment_name(1)), bytes).unwrap();
     let (opened, taken) = peak_bytes(|| Log::<ProductionHost>::open(disk.clone()));
     assert!(taken < MEMORY_BYTES, "{taken} bytes of memory");
-    // Another release may have written it; then nothing is touched.
+    // Opening may fail, leaving the files untouched, if the bytes look like another release's format.
     let mut log = opened.ok()?;
     let reading = async {
         let state = log.get_log_state().await.unwrap();

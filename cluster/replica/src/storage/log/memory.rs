@@ -1,5 +1,5 @@
-//! The log in memory: where each entry is on disk, the recent ones themselves, and what is still to be written. It
-//! touches no file: [`super::writer`] does what is queued here.
+//! The in-memory part of the log: the location of every entry, a cache of recent entries, and the queue of pending writes.
+//! `Log` updates it and [`super::writer`] drains the queue. This module does no I/O.
 
 use std::collections::VecDeque;
 use std::io;
@@ -12,85 +12,85 @@ use super::record::{self, Head, Kind};
 use crate::host::Host;
 use crate::types::{LogIdRecord, Types, VoteRecord};
 
-/// A buffer of at most this many bytes is used again for the next batch.
+/// The largest write buffer, in bytes, that is reused for the next batch.
 const SPARE_BYTES: usize = 1 << 20;
 
-/// Where a record is.
+/// The location of a record on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecordLocation {
     /// The number of its segment.
     pub segment: u64,
-    /// Where it starts.
+    /// The byte offset of the record in the segment.
     pub offset: u64,
-    /// Bytes that it takes.
+    /// The size of the record in bytes.
     pub length: u64,
 }
 
-/// One entry of the log.
+/// The index item for one log entry.
 #[derive(Debug, Clone, Copy)]
 pub struct Slot {
-    /// Its term and index.
+    /// The entry's term and index.
     pub id: LogIdRecord,
-    /// Where it is on disk, or will be.
+    /// Where the entry is on disk, or will be once it is written.
     pub place: RecordLocation,
 }
 
-/// A segment file.
+/// Metadata of a segment file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
-    /// Its number, one more than that of the segment before.
+    /// Segments are numbered consecutively.
     pub number: u64,
-    /// Bytes in it, or soon to be.
+    /// The size in bytes, including queued writes.
     pub size: u64,
-    /// The highest index that was ever written to it; none when it has no entry.
+    /// The highest index ever written to the segment, even if it was truncated later. `None` if it has no entries.
     pub highest: Option<u64>,
 }
 
-/// What is to be done on disk, in order.
+/// A queued disk operation. The writer performs them in order.
 pub enum DiskOp {
-    /// Append to the current segment.
+    /// Appends bytes to the current segment.
     Write(Vec<u8>),
-    /// Start a segment, which these bytes begin.
+    /// Starts the segment with this number and writes these bytes to it.
     Start(u64, Vec<u8>),
-    /// Save a vote.
+    /// Saves a vote.
     Vote(VoteRecord),
 }
 
-/// Somebody who is told once everything queued before is durable, or never will be.
+/// A party to notify once everything queued before it is durable or has failed.
 pub enum Waiter<H: Host> {
-    /// The consensus library, which goes on meanwhile.
+    /// openraft's callback for an append. openraft keeps running while the write is in flight.
     Append(IOFlushed<Types<H>>),
-    /// A caller who does not.
+    /// A caller that awaits the result.
     Caller(tokio::sync::oneshot::Sender<io::Result<()>>),
 }
 
 impl<H: Host> Waiter<H> {
-    /// Tells them.
+    /// Delivers the result of the write.
     pub fn notify(self, result: io::Result<()>) {
         match self {
             Self::Append(callback) => callback.io_completed(result),
-            // The caller may have gone.
+            // The caller may have been cancelled.
             Self::Caller(sender) => drop(sender.send(result)),
         }
     }
 }
 
-/// All that had gathered when the disk was free again.
+/// One group commit: everything that was queued when the writer became free.
 pub struct Batch<H: Host> {
-    /// What is done first.
+    /// The operations to perform, in order.
     pub ops: Vec<DiskOp>,
-    /// Who is told once it is durable.
+    /// The waiters to notify once the operations are durable.
     pub waiters: Vec<Waiter<H>>,
-    /// A segment that is removed then.
+    /// An obsolete segment to delete after that.
     pub remove: Option<u64>,
-    /// Everything before here is durable, then.
+    /// The end of the log after this batch. Everything before it is durable once the batch completes.
     end: Position,
 }
 
-/// A segment, and an offset in it.
+/// A segment number and a byte offset in that segment.
 type Position = (u64, u64);
 
-/// The first error of the disk. Nothing is written after it.
+/// A cloneable copy of the first disk error. Nothing is written after it.
 #[derive(Debug, Clone)]
 pub struct DiskFailure {
     kind: io::ErrorKind,
@@ -98,7 +98,7 @@ pub struct DiskFailure {
 }
 
 impl DiskFailure {
-    /// The error again, for somebody else.
+    /// Recreates the error for another caller.
     pub fn error(&self) -> io::Error {
         io::Error::new(self.kind, self.text.clone())
     }
@@ -110,12 +110,12 @@ impl From<io::Error> for DiskFailure {
     }
 }
 
-/// Sizes that the log keeps to, in bytes.
+/// Size limits of the log, in bytes.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// A segment is closed when it has reached this size.
+    /// A new segment is started once the current one reaches this size.
     pub segment_bytes: u64,
-    /// Entries of about this size in sum are kept in memory, and always those that are not durable yet.
+    /// The approximate size of the entry cache. Entries that are not yet durable stay cached even beyond this limit.
     pub cache_bytes: usize,
 }
 
@@ -125,33 +125,33 @@ impl Default for Limits {
     }
 }
 
-/// An entry in memory, and about how many bytes it takes there.
+/// A cached entry and its approximate size in memory.
 struct CachedEntry<H: Host> {
     entry: EntryOf<Types<H>>,
     bytes: usize,
 }
 
-/// The log in memory.
+/// The log's index, entry cache and write queue.
 pub struct InMemoryLog<H: Host> {
-    /// All entries, in order and without a hole.
+    /// One slot for every entry, in index order and without gaps.
     pub slots: VecDeque<Slot>,
-    /// All segments, in order and without a hole.
+    /// All segments, in order and without gaps.
     pub segments: VecDeque<Segment>,
-    /// The last entry that was purged.
+    /// The last entry removed by log compaction.
     pub purged: Option<LogIdRecord>,
-    /// What is known to be committed.
+    /// The last entry known to be committed.
     pub committed: Option<LogIdRecord>,
-    /// The vote that was saved last.
+    /// The most recently saved vote.
     pub vote: Option<VoteRecord>,
     written_committed: Option<LogIdRecord>,
-    /// The last entries of `slots`.
+    /// The cached entries, which correspond to a suffix of `slots`.
     recent: VecDeque<CachedEntry<H>>,
     recent_bytes: usize,
     ops: Vec<DiskOp>,
     waiters: Vec<Waiter<H>>,
-    /// Segments that no entry needs any more, oldest first.
+    /// Segments that hold no live entries and await deletion, oldest first.
     unneeded: VecDeque<u64>,
-    /// Somebody is at it, or has been called.
+    /// Whether the writer is running or has been scheduled.
     is_scheduled: bool,
     durable: Position,
     failure: Option<DiskFailure>,
@@ -160,7 +160,7 @@ pub struct InMemoryLog<H: Host> {
 }
 
 impl<H: Host> InMemoryLog<H> {
-    /// A log with nothing in it.
+    /// Creates an empty log.
     pub fn new(limits: Limits) -> Self {
         Self {
             slots: VecDeque::new(),
@@ -182,30 +182,30 @@ impl<H: Host> InMemoryLog<H> {
         }
     }
 
-    /// Takes everything that is there as written and durable.
+    /// Marks the whole log as written and durable. Recovery calls this after replay.
     pub fn mark_all_durable(&mut self) {
         self.written_committed = self.committed;
         self.durable = self.end();
     }
 
-    /// The last entry, or the last that was purged.
+    /// Returns the ID of the last entry, or of the last purged entry if the log is empty.
     pub fn last(&self) -> Option<LogIdRecord> {
         self.slots.back().map_or(self.purged, |slot| Some(slot.id))
     }
 
-    /// The index of the first entry that is there, or would be.
+    /// Returns the index of the first entry, or the index that it would have if the log is empty.
     pub fn first_index(&self) -> u64 {
         self.slots
             .front()
             .map_or_else(|| self.purged.map_or(0, |purged| purged.index + 1), |slot| slot.id.index)
     }
 
-    /// Bytes of all segments.
+    /// Returns the total size of all segments.
     pub fn size_bytes(&self) -> u64 {
         self.segments.iter().map(|segment| segment.size).sum()
     }
 
-    /// An entry's place, and the entry itself when it is in memory.
+    /// Returns an entry's location, and the entry itself if it is cached.
     pub fn get(&self, index: u64) -> Option<(RecordLocation, Option<&EntryOf<Types<H>>>)> {
         let at = usize::try_from(index.checked_sub(self.slots.front()?.id.index)?).ok()?;
         let place = self.slots.get(at)?.place;
@@ -214,10 +214,11 @@ impl<H: Host> InMemoryLog<H> {
         Some((place, recent.map(|recent| &recent.entry)))
     }
 
-    /// Queues an entry to be written, and makes it readable.
+    /// Queues an entry for writing and makes it readable at once.
     ///
     /// # Errors
-    /// When it does not follow the last one: the log must have no hole. Only an empty log begins anywhere.
+    /// Fails if the entry does not directly follow the last one, because the log must have no gaps. Only an empty log may start
+    /// at any index.
     pub fn push(&mut self, entry: EntryOf<Types<H>>) -> io::Result<()> {
         let id = LogIdRecord::of::<H>(&entry.log_id);
         if let Some(last) = self.last().filter(|last| last.index + 1 != id.index || last.term > id.term) {
@@ -236,7 +237,7 @@ impl<H: Host> InMemoryLog<H> {
         Ok(())
     }
 
-    /// Takes note of where an entry is.
+    /// Adds an entry's location to the index.
     pub fn add_slot(&mut self, slot: Slot) {
         if let Some(segment) = self.segments.back_mut() {
             segment.highest = segment.highest.max(Some(slot.id.index));
@@ -244,19 +245,19 @@ impl<H: Host> InMemoryLog<H> {
         self.slots.push_back(slot);
     }
 
-    /// Queues a vote.
+    /// Queues a vote for writing.
     pub fn save_vote(&mut self, vote: VoteRecord) {
         self.ops.push(DiskOp::Vote(vote));
     }
 
-    /// Forgets entries after `last`, and queues a record of that.
+    /// Removes the entries after `last` and queues a truncation record.
     pub fn truncate_after(&mut self, last: Option<LogIdRecord>) {
-        // The record first: the head of a segment that it may begin tells what was there before.
+        // Queue the record first: it may start a new segment, whose header must describe the log before the truncation.
         self.write(|bytes| record::write_value(Kind::Truncated, &last, bytes));
         self.remove_after(last.map(|last| last.index));
     }
 
-    /// Forgets entries after `last`, in memory alone.
+    /// Removes the entries after `last` from memory only.
     pub fn remove_after(&mut self, last: Option<u64>) {
         while self.slots.back().is_some_and(|slot| Some(slot.id.index) > last) {
             self.slots.pop_back();
@@ -264,7 +265,7 @@ impl<H: Host> InMemoryLog<H> {
         }
     }
 
-    /// Forgets entries up to `upto`, queues a record of that, and the removal of what is not needed then.
+    /// Removes the entries up to and including `upto`, then queues a purge record and the deletion of obsolete segments.
     pub fn purge(&mut self, upto: LogIdRecord) {
         if Some(upto) <= self.purged {
             return;
@@ -275,7 +276,7 @@ impl<H: Host> InMemoryLog<H> {
         self.unneeded.extend(unneeded);
     }
 
-    /// Forgets entries up to `upto`, in memory alone.
+    /// Removes the entries up to and including `upto` from memory only.
     pub fn remove_upto(&mut self, upto: LogIdRecord) {
         while self.slots.front().is_some_and(|slot| slot.id.index <= upto.index) {
             if self.slots.len() == self.recent.len() {
@@ -286,8 +287,8 @@ impl<H: Host> InMemoryLog<H> {
         self.purged = self.purged.max(Some(upto));
     }
 
-    /// The numbers of segments that no entry needs, oldest first; they are no part of the log any more. The last
-    /// segment always is.
+    /// Removes the segments whose entries are all purged, and returns their numbers, oldest first. The last segment is always
+    /// kept.
     pub fn take_obsolete_segments(&mut self) -> Vec<u64> {
         let purged = self.purged.map(|purged| purged.index);
         let mut unneeded = Vec::new();
@@ -297,18 +298,19 @@ impl<H: Host> InMemoryLog<H> {
         unneeded
     }
 
-    /// Somebody is to be told once all that was queued so far is durable.
+    /// Registers a waiter to be notified once everything queued so far is durable.
     pub fn wait(&mut self, waiter: Waiter<H>) {
         self.waiters.push(waiter);
     }
 
-    /// Whether somebody must be called to do what is queued. Whoever is told so calls them.
+    /// Returns true if work is queued and the writer is not yet scheduled. The caller must then schedule it.
     pub fn schedule(&mut self) -> bool {
         let is_work = !(self.ops.is_empty() && self.waiters.is_empty() && self.unneeded.is_empty());
         is_work && !std::mem::replace(&mut self.is_scheduled, true)
     }
 
-    /// All that is queued; none when there is nothing, and then somebody must be called for what comes next.
+    /// Takes everything that is queued. Returns `None` if the queue is empty, in which case the writer must exit and the next
+    /// change schedules it again.
     pub fn take_batch(&mut self) -> Option<Batch<H>> {
         if self.ops.is_empty() && self.waiters.is_empty() && self.unneeded.is_empty() {
             self.is_scheduled = false;
@@ -327,13 +329,13 @@ impl<H: Host> InMemoryLog<H> {
         })
     }
 
-    /// Takes note that a batch is durable.
+    /// Records that a batch is durable, which allows its entries to be evicted from the cache.
     pub fn mark_durable(&mut self, batch: &Batch<H>) {
         self.durable = batch.end;
         self.trim_recent();
     }
 
-    /// Takes back the buffers of a batch.
+    /// Keeps one of a completed batch's buffers for reuse.
     pub fn recycle(&mut self, ops: Vec<DiskOp>) {
         let buffers = ops.into_iter().filter_map(|op| match op {
             DiskOp::Write(bytes) | DiskOp::Start(_, bytes) => Some(bytes),
@@ -346,22 +348,22 @@ impl<H: Host> InMemoryLog<H> {
         }
     }
 
-    /// Takes note of an error of the disk; the first one stays.
+    /// Records a disk error. Only the first one is kept.
     pub fn fail(&mut self, failure: DiskFailure) {
         if self.failure.is_none() {
             self.failure = Some(failure);
         }
     }
 
-    /// The first error of the disk.
+    /// Returns the first disk error, if there has been one.
     pub fn failure(&self) -> Option<&DiskFailure> {
         self.failure.as_ref()
     }
 
-    /// Whether the log can be used.
+    /// Checks that the log is still usable.
     ///
     /// # Errors
-    /// The first error of the disk, once there was one.
+    /// Returns the first disk error, if there has been one.
     pub fn check(&self) -> io::Result<()> {
         self.failure.as_ref().map_or(Ok(()), |failure| Err(failure.error()))
     }
@@ -420,7 +422,7 @@ impl<H: Host> InMemoryLog<H> {
     }
 }
 
-/// About how many bytes an entry takes in memory once it is applied.
+/// Estimates how many bytes an entry occupies in memory once it has been applied.
 fn cached_size<H: Host>(entry: &EntryOf<Types<H>>) -> usize {
     let payload = match &entry.payload {
         EntryPayload::Normal(proposal) => proposal.bytes.len(),

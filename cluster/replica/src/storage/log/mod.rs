@@ -1,9 +1,9 @@
-//! The Raft log and the vote: segments of records over a [`Disk`], written by one job at a time, which syncs once for
-//! all that has gathered.
+//! Durable storage for the Raft log and the vote. The log is a sequence of segment files on a [`Disk`]. A single writer does
+//! group commit: it writes everything that is queued and then calls fsync once.
 //!
-//! It knows nothing of what entries mean, and never answers before what it answers is durable. The first error of the
-//! disk is the last thing that it does: everything after fails with the same text. [`crate::Replica`] opens it and
-//! gives it to the consensus library, which alone writes to it.
+//! This module does not interpret entries, and never acknowledges a write before it is durable. The first disk error is fatal:
+//! every later operation fails with the same message. [`crate::Replica`] opens the log and passes it to openraft, which is its
+//! only writer.
 
 #[cfg(test)]
 mod fuzz;
@@ -36,19 +36,19 @@ use crate::types::{LogIdRecord, Types, VoteRecord};
 
 const PREFIX: &str = "log-";
 
-/// The file of a segment.
+/// Returns the file name of a segment.
 fn segment_name(number: u64) -> String {
     format!("{PREFIX}{number:020}")
 }
 
-/// The segment of a file; none when it is none.
+/// Parses the segment number from a file name. Returns `None` if the file is not a segment.
 fn segment_number(name: &str) -> Option<u64> {
     let digits = name.strip_prefix(PREFIX)?;
     let is_number = digits.len() == 20 && digits.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| digits.parse().ok()).flatten()
 }
 
-/// The log of one member. Cheap to clone: a handle.
+/// A cheaply cloneable handle to one member's Raft log.
 pub struct Log<H: Host>(Arc<Inner<H>>);
 
 struct Inner<H: Host> {
@@ -59,7 +59,7 @@ struct Inner<H: Host> {
     syncs: Arc<Histogram>,
 }
 
-/// What the lane's jobs need.
+/// The state shared with the writer's jobs on the disk lane.
 struct Shared<H: Host> {
     memory: Mutex<InMemoryLog<H>>,
     writer: Mutex<Writer<H::Disk>>,
@@ -72,19 +72,19 @@ impl<H: Host> Clone for Log<H> {
 }
 
 impl<H: Host> Log<H> {
-    /// Reads the log of a directory, cuts a torn tail, and sets damage aside. Blocks.
+    /// Recovers the log in a directory: replays it, truncates a torn tail and quarantines corrupt segments. Does blocking I/O.
     ///
     /// # Errors
-    /// When that cannot be done, when another release wrote the log, or when the vote is lost: one line that says what
-    /// to do.
+    /// Fails on an I/O error, if an incompatible release wrote the log, or if the vote is lost. The message is one line that
+    /// tells the operator what to do.
     pub fn open(disk: H::Disk) -> io::Result<Self> {
         Self::open_with(disk, Limits::default())
     }
 
-    /// As [`Self::open`], with other sizes than the usual ones.
+    /// Like [`Self::open`], but with custom segment and cache sizes.
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// See [`Self::open`].
     pub fn open_with(disk: H::Disk, limits: Limits) -> io::Result<Self> {
         let (memory, damage) = recovery::open::<H>(&disk, limits)?;
         let last = memory.segments.back().map(|segment| disk.open(&segment_name(segment.number)));
@@ -95,42 +95,44 @@ impl<H: Host> Log<H> {
         Ok(Self(Arc::new(Inner { shared, disk, lane, damage, syncs })))
     }
 
-    /// The last entry that was purged.
+    /// Returns the ID of the last entry removed by log compaction.
     #[must_use]
     pub fn last_purged(&self) -> Option<LogIdRecord> {
         self.memory().lock().purged
     }
 
-    /// Bytes of all segments.
+    /// Returns the total size of all segments.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         self.memory().lock().size_bytes()
     }
 
-    /// How long it took until entries that were written together were durable.
+    /// Returns the histogram of fsync latencies, with one sample per group commit.
     #[must_use]
     pub fn syncs(&self) -> &Histogram {
         &self.0.syncs
     }
 
-    /// What was not as it was written when this log was opened. Earlier damage is told by [`Self::is_suspect`].
+    /// Returns the corruption found when this log was opened, if any. [`Self::is_suspect`] also covers corruption that was
+    /// found by an earlier run.
     #[must_use]
     pub fn damage(&self) -> Option<&Damage> {
         self.0.damage.as_ref()
     }
 
-    /// Whether a part of the log was lost that may have been acknowledged, and that is not made good yet. Blocks.
+    /// Returns whether the log has lost entries that it may have acknowledged and has not yet got back from the leader. Does
+    /// blocking I/O.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn is_suspect(&self) -> io::Result<bool> {
         Ok(self.0.disk.list()?.iter().any(|name| name == SUSPECT_FILE))
     }
 
-    /// Takes note that what was lost has been made good. Blocks.
+    /// Removes the suspect marker, once the lost entries have been recovered. Does blocking I/O.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn clear_suspect(&self) -> io::Result<()> {
         if self.is_suspect()? {
             self.0.disk.remove(SUSPECT_FILE)?;
@@ -138,14 +140,14 @@ impl<H: Host> Log<H> {
         self.0.disk.sync_dir()
     }
 
-    /// Removes every entry from a log that nothing writes to, and that is opened anew before it is used again; the
-    /// vote stays. Blocks.
+    /// Deletes every segment but keeps the vote. Nothing may be writing to the log, and it must be reopened before further use.
+    /// Does blocking I/O.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn forget_entries(&self) -> io::Result<()> {
         let disk = &self.0.disk;
-        // Newest first and each durably, so that a crash leaves a log without a hole.
+        // Delete newest first, with a directory fsync each time, so that a crash leaves a log without gaps.
         for name in disk.list()?.iter().rev().filter(|name| segment_number(name).is_some()) {
             disk.remove(name)?;
             disk.sync_dir()?;
@@ -157,7 +159,7 @@ impl<H: Host> Log<H> {
         &self.0.shared.memory
     }
 
-    /// Changes the log in memory, and sees to it that somebody does on disk what that has queued.
+    /// Applies `change` to the in-memory log, and schedules the writer if there is queued work and it is not already scheduled.
     fn change(&self, change: impl FnOnce(&mut InMemoryLog<H>) -> io::Result<()>) -> io::Result<()> {
         let mut memory = self.memory().lock();
         let done = memory.check().and_then(|()| change(&mut memory));
@@ -170,15 +172,15 @@ impl<H: Host> Log<H> {
         done
     }
 
-    /// Waits until all that was appended so far is durable.
+    /// Waits until everything appended so far is durable.
     ///
     /// # Errors
-    /// What the disk says.
+    /// Returns the log's first disk error, if there has been one.
     pub async fn flush(&self) -> io::Result<()> {
         self.change_durably(|_| ()).await
     }
 
-    /// Changes the log in memory, and waits until that is durable.
+    /// Applies `change` to the in-memory log and waits until it is durable.
     async fn change_durably(&self, change: impl FnOnce(&mut InMemoryLog<H>)) -> io::Result<()> {
         let (sender, receiver) = tokio::sync::oneshot::channel();
         self.change(|memory| {
@@ -216,7 +218,7 @@ impl<H: Host> RaftLogStorage<Types<H>> for Log<H> {
     async fn save_committed(&mut self, committed: Option<LogIdOf<Types<H>>>) -> Result<(), io::Error> {
         let mut memory = self.memory().lock();
         memory.check()?;
-        // Written along with what comes next: losing it costs a moment of catching up, never an entry.
+        // The commit index is persisted with the next write. Losing it in a crash only delays catching up; no entry is lost.
         memory.committed = committed.as_ref().map(LogIdRecord::of::<H>);
         Ok(())
     }

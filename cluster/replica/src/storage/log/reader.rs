@@ -1,4 +1,5 @@
-//! Reading entries: the recent ones from memory, older ones from their segments.
+//! Reads log entries for openraft, backups and other users of `Log`. Recent entries come from the cache, older ones from their
+//! segment files.
 
 use std::fmt::Debug;
 use std::io;
@@ -16,24 +17,25 @@ use crate::host::disk::{Disk, DiskFile};
 use crate::storage::window::Window;
 use crate::types::{Types, VoteRecord};
 
-/// What one reading gives at most, in bytes of records, so that it fits a message to a peer; a single larger entry is
-/// given alone.
+/// The most record bytes that one read returns, so that the result fits in a message to a peer. A single entry that is larger
+/// is returned by itself.
 const READ_BYTES: u64 = 2 << 20;
 
-/// Files are read in pieces of at least this size, in bytes, while that much is wanted.
+/// The read-ahead for segment files, in bytes. Less is read if the requested entries are smaller than this in total.
 const STEP_BYTES: u64 = 1 << 20;
 
-/// Some entries that follow each other: first those that are on disk alone, then those in memory.
+/// A run of consecutive entries: the locations of those that must be read from disk, followed by those that are cached.
 struct ReadPlan<H: Host> {
     places: Vec<RecordLocation>,
     entries: Vec<EntryOf<Types<H>>>,
 }
 
 impl<H: Host> Log<H> {
-    /// Entries from `first` on, not all at once; empty at the end. Blocks.
+    /// Returns a size-limited batch of entries from `first` on, or from the oldest entry if `first` has been purged. The batch
+    /// is empty at the end of the log. Does blocking I/O.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Fails if a segment cannot be read or the log has had a disk error.
     pub fn read_blocking(&self, first: u64) -> io::Result<Vec<EntryOf<Types<H>>>> {
         let first = first.max(self.memory().lock().first_index());
         let ReadPlan { places, mut entries } = self.plan_read(first, u64::MAX)?;
@@ -42,7 +44,7 @@ impl<H: Host> Log<H> {
         Ok(all)
     }
 
-    /// Entries from `first` on and before `end`, as far as one reading goes; empty when `first` is not there.
+    /// Reads the entries in `first..end`, up to `READ_BYTES`. The result is empty if `first` is not in the log.
     async fn read(&self, first: u64, end: u64) -> io::Result<Vec<EntryOf<Types<H>>>> {
         let ReadPlan { places, mut entries } = self.plan_read(first, end)?;
         if places.is_empty() {
@@ -73,7 +75,7 @@ impl<H: Host> Log<H> {
         Ok(piece)
     }
 
-    /// As [`Self::read`], again and again until `end`.
+    /// Calls [`Self::read`] repeatedly until it reaches `end` or the end of the log.
     async fn read_all(&self, first: u64, end: u64) -> io::Result<Vec<EntryOf<Types<H>>>> {
         let mut all = Vec::new();
         loop {
@@ -86,7 +88,7 @@ impl<H: Host> Log<H> {
     }
 }
 
-/// Reads entries from their segments. Blocks.
+/// Reads entries from their segments. Does blocking I/O.
 fn load<H: Host>(disk: &H::Disk, places: &[RecordLocation]) -> io::Result<Vec<EntryOf<Types<H>>>> {
     let wanted: u64 = places.iter().map(|place| place.length).sum();
     let ahead = usize::try_from(wanted.min(STEP_BYTES)).map_err(io::Error::other)?;
@@ -145,7 +147,8 @@ impl<H: Host> RaftLogReader<Types<H>> for Log<H> {
         loop {
             let first = start.max(self.memory().lock().first_index());
             let all = self.read_all(first, end).await;
-            // What was purged meanwhile is as absent as what was purged before.
+            // Retry if a concurrent purge moved the start of the range, so that those entries are omitted like any purged
+            // entry.
             if start.max(self.memory().lock().first_index()) == first {
                 return all;
             }

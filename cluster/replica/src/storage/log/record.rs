@@ -1,12 +1,11 @@
-//! How a record looks on disk. The log's segments and the copies of the vote are made of records, and nothing else.
+//! The on-disk record format of log segments and vote files. The log's writer encodes with it, and recovery and the reader
+//! decode. This module does no I/O.
 //!
 //! ```text
 //! format u8 | kind u8 | payload length u32 | payload CRC-32 | header CRC-32 | payload | end mark u8
 //! ```
-//! The header has a checksum of its own, so that a flipped bit in a length is not taken for a file that ends too
-//! early. The end mark is not zero, so that a record that was written whole never ends in a zero.
-//!
-//! Nothing here reads or writes a file.
+//! The header has its own checksum, so that a bit flip in the length is not mistaken for a truncated file. The end mark is
+//! non-zero, so a completely written record never ends in a zero byte, which distinguishes it from a torn write.
 
 use bytes::Bytes;
 use holdfast_model::codec;
@@ -18,28 +17,28 @@ use serde::{Deserialize, Serialize};
 use crate::host::Host;
 use crate::types::{LogIdRecord, MembershipRecord, PayloadRecord, Proposal, Types};
 
-/// The format that this release writes.
+/// The record format version that this release writes.
 const FORMAT: u8 = 1;
-/// Bytes before the payload.
+/// The size of a record header in bytes.
 pub const HEADER: usize = 14;
 /// The last byte of every record.
 const END_MARK: u8 = 0xA5;
 
-/// What a record says.
+/// The type of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Kind {
-    /// The first record of a segment: what the segments before it said.
+    /// The first record of a segment, which summarises the segments before it.
     Head = 1,
-    /// An entry.
+    /// A Raft log entry.
     Entry = 2,
-    /// What is known to be committed.
+    /// The ID of the last entry known to be committed.
     Committed = 3,
-    /// Entries after this one are gone.
+    /// Entries after the given ID were truncated.
     Truncated = 4,
-    /// Entries up to this one are gone.
+    /// Entries up to and including the given ID were removed by log compaction.
     Purged = 5,
-    /// A vote, in a file of its own.
+    /// A vote. It appears only in the vote files, never in a segment.
     Vote = 6,
 }
 
@@ -48,38 +47,38 @@ impl Kind {
         [Self::Head, Self::Entry, Self::Committed, Self::Truncated, Self::Purged, Self::Vote];
 }
 
-/// What the segments before one said.
+/// The payload of a segment's first record: the state of the log when the segment was started.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
     /// The segment's number.
     pub segment: u64,
-    /// Entries up to here are gone.
+    /// The last entry removed by log compaction.
     pub purged: Option<LogIdRecord>,
-    /// What is known to be committed.
+    /// The last entry known to be committed.
     pub committed: Option<LogIdRecord>,
     /// The last entry before the segment.
     pub last: Option<LogIdRecord>,
 }
 
-/// The place and payload of an entry; a proposal's bytes follow it as they are.
+/// An entry's log ID and payload type. In the record, a proposal's bytes follow this verbatim.
 #[derive(Serialize, Deserialize)]
 struct EntryMeta {
     log_id: LogIdRecord,
     payload: PayloadRecord,
 }
 
-/// Why bytes are not a record.
+/// Why a record cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
-    /// They are not as they were written.
+    /// The named part of the record is corrupt.
     #[error("{0} is damaged")]
     Corrupt(&'static str),
-    /// They are as they were written, and this release does not know what they mean.
+    /// The checksums are valid, but this release does not understand the record.
     #[error("{0}, which this release does not know: start the release that wrote it, or a later one")]
     Unknown(String),
 }
 
-/// The first bytes of a record.
+/// A decoded record header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
     format: u8,
@@ -89,7 +88,7 @@ pub struct Header {
 }
 
 impl Header {
-    /// The header of a record; none when its checksum is wrong.
+    /// Decodes a header. Returns `None` if its checksum is wrong.
     pub fn read(bytes: &[u8; HEADER]) -> Option<Self> {
         let field = |at: usize| u32::from_le_bytes([bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]]);
         let is_whole = crc32fast::hash(&bytes[..HEADER - 4]) == field(HEADER - 4);
@@ -106,12 +105,13 @@ impl Header {
         bytes
     }
 
-    /// Bytes of the whole record.
+    /// Returns the size of the whole record, including header and end mark.
     pub fn record_bytes(self) -> u64 {
         HEADER as u64 + u64::from(self.length) + 1
     }
 
-    /// The payload of `record`, the whole record with this header; none when it is not as it was written.
+    /// Returns the payload of `record`, which is the whole record that starts with this header. Returns `None` if the length,
+    /// the end mark or the checksum is wrong.
     pub fn payload(self, record: &[u8]) -> Option<&[u8]> {
         let (&mark, payload) = record.get(HEADER..)?.split_last()?;
         let is_whole =
@@ -119,10 +119,10 @@ impl Header {
         is_whole.then_some(payload)
     }
 
-    /// What the record says.
+    /// Returns the type of the record.
     ///
     /// # Errors
-    /// When another release wrote it.
+    /// Fails if this release does not know the format version or the type.
     pub fn kind(self) -> Result<Kind, RecordError> {
         if self.format != FORMAT {
             return Err(RecordError::Unknown(format!("a record of format {}", self.format)));
@@ -132,10 +132,10 @@ impl Header {
     }
 }
 
-/// Appends a record to `out`; `payload` appends what it carries.
+/// Appends a record to `out`. The `payload` closure appends the record's payload.
 ///
 /// # Panics
-/// When the payload is 4 GiB or longer: no message that carries one is.
+/// Panics if the payload is 4 GiB or longer. No message that carries an entry is that large.
 pub fn write(kind: Kind, out: &mut Vec<u8>, payload: impl FnOnce(&mut Vec<u8>)) {
     let start = out.len();
     out.extend_from_slice(&[0; HEADER]);
@@ -147,7 +147,7 @@ pub fn write(kind: Kind, out: &mut Vec<u8>, payload: impl FnOnce(&mut Vec<u8>)) 
     out.push(END_MARK);
 }
 
-/// Appends a record of a plain value to `out`.
+/// Appends a record whose payload is the encoded `value` to `out`.
 pub fn write_value<T: Serialize>(kind: Kind, value: &T, out: &mut Vec<u8>) {
     write(kind, out, |out| codec::encode_into(value, out));
 }
@@ -172,10 +172,10 @@ pub fn write_entry<H: Host>(entry: &EntryOf<Types<H>>, out: &mut Vec<u8>) {
     });
 }
 
-/// The one record that `bytes` hold.
+/// Decodes `bytes` as exactly one record and returns its type and payload.
 ///
 /// # Errors
-/// When they hold something else, or more than it.
+/// Fails if the record is corrupt, truncated, followed by extra bytes, or unknown to this release.
 pub fn read(bytes: &[u8]) -> Result<(Kind, &[u8]), RecordError> {
     let header =
         bytes.first_chunk().and_then(Header::read).ok_or(RecordError::Corrupt("a record's header"))?;
@@ -183,10 +183,10 @@ pub fn read(bytes: &[u8]) -> Result<(Kind, &[u8]), RecordError> {
     Ok((header.kind()?, payload))
 }
 
-/// The value of a payload.
+/// Decodes a payload as a `T`.
 ///
 /// # Errors
-/// When the payload is not one: its checksum was right, so another release wrote it.
+/// Fails if the payload does not decode. Its checksum has been verified, so this means that another release wrote it.
 pub fn value<T: DeserializeOwned>(payload: &[u8]) -> Result<T, RecordError> {
     codec::decode(payload).map_err(|error| RecordError::Unknown(format!("a record's content ({error})")))
 }
@@ -199,18 +199,18 @@ fn entry_parts(payload: &[u8]) -> Result<(EntryMeta, &[u8]), RecordError> {
     Ok((value(meta)?, bytes))
 }
 
-/// The place in the log of the entry of a payload.
+/// Decodes only the log ID from the payload of an entry record.
 ///
 /// # Errors
-/// When the payload is not an entry.
+/// Fails if the payload is not an entry.
 pub fn entry_id(payload: &[u8]) -> Result<LogIdRecord, RecordError> {
     entry_parts(payload).map(|(meta, _)| meta.log_id)
 }
 
-/// The entry of a payload.
+/// Decodes the payload of an entry record.
 ///
 /// # Errors
-/// When the payload is not an entry.
+/// Fails if the payload is not an entry.
 pub fn entry<H: Host>(payload: &[u8]) -> Result<EntryOf<Types<H>>, RecordError> {
     let (meta, bytes) = entry_parts(payload)?;
     let payload = match meta.payload {

@@ -1,7 +1,7 @@
-//! Opening a log: reads it back record by record, cuts a torn tail, and sets damage aside.
+//! Crash recovery for `Log::open`: replays the segments, truncates a torn tail and quarantines corrupt segments.
 //!
-//! Nothing that may have been acknowledged is dropped without saying so: damage leaves its files under other names and
-//! a mark that makes this member suspect, and both survive a restart.
+//! Entries that may have been acknowledged are never dropped silently. Corrupt segments are kept under another name, and a
+//! marker file flags this member as suspect. Both survive a restart.
 
 use std::io;
 
@@ -14,34 +14,34 @@ use crate::host::Host;
 use crate::host::disk::{Disk, DiskFile, read_whole, replace};
 use crate::storage::window::Window;
 
-/// Set while a part of the log was lost that may have been acknowledged.
+/// A marker file that exists while the log is missing entries that it may have acknowledged.
 pub const SUSPECT_FILE: &str = "suspect";
 
-/// Files under this name and the one that they had are kept for a person to look at, and never read.
+/// The name prefix of quarantined segments. They are kept for an operator to inspect and are never read again.
 const QUARANTINE_PREFIX: &str = "damaged-";
 
-/// Files that were being written when the member stopped end in this.
+/// The name suffix of temporary files. Any that exist at start-up were left by an interrupted write.
 const PARTIAL: &str = ".partial";
 
-/// Files are read and copied in pieces of this size, in bytes.
+/// The buffer size for reading and copying files, in bytes.
 const STEP_BYTES: usize = 1 << 20;
 
-/// A part of the log that was not as it was written when the log was opened.
+/// Corruption that was found while the log was being opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Damage {
-    /// The segment in which it begins.
+    /// The segment file in which the corruption starts.
     pub file: String,
-    /// Where it begins there, in bytes.
+    /// The byte offset in that file at which it starts.
     pub offset: u64,
-    /// The first index that is lost.
+    /// The index of the first lost entry.
     pub lost_from_index: u64,
 }
 
-/// Reads the log of a directory.
+/// Recovers the log and the vote from a directory.
 ///
 /// # Errors
-/// When a file cannot be read or written, when another release wrote it, or when the vote is lost: one line that says
-/// what to do.
+/// Fails on an I/O error, if an incompatible release wrote a file, or if the vote is lost. The message is one line that tells
+/// the operator what to do.
 pub fn open<H: Host>(disk: &H::Disk, limits: Limits) -> io::Result<(InMemoryLog<H>, Option<Damage>)> {
     remove_partial_files(disk)?;
     let vote = vote::load(disk)?;
@@ -99,8 +99,8 @@ fn remove_partial_files<D: Disk>(disk: &D) -> io::Result<()> {
     Ok(())
 }
 
-/// Writes the last segment anew. What a process that is gone left there may be in the cache of the operating system
-/// alone, and when a sync of it has failed, another sync would say nothing.
+/// Rewrites the last segment to make sure that it is durable. Data from the previous process may exist only in the page cache,
+/// and if an fsync of it failed, a second fsync would report success without writing it.
 fn rewrite_last_segment<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Result<()> {
     match numbers.last() {
         Some(&number) => copy(disk, &segment_name(number), &segment_name(number), size),
@@ -119,17 +119,17 @@ fn truncate_torn_tail<D: Disk>(disk: &D, numbers: &[u64], size: u64) -> io::Resu
     disk.sync_dir()
 }
 
-/// Keeps what comes before the damage, and sets the damaged segment and all after it aside.
+/// Keeps the log up to the corruption, and quarantines the corrupt segment and all later ones.
 fn quarantine<D: Disk>(disk: &D, damage: &Damage, numbers: &[u64], what: &str) -> io::Result<()> {
     let Damage { file, offset, lost_from_index } = damage;
     tracing::error!(
         %file, offset, what, lost_from_index,
         "the log is damaged: this member has lost the entries from lost_from_index on; this segment and all later ones are kept as {QUARANTINE_PREFIX}…"
     );
-    // First of all, so that a crash half-way does not make this member forget that it has forgotten.
+    // Write the marker first, so that a crash part-way through cannot hide the fact that entries were lost.
     mark_suspect(disk, *lost_from_index)?;
     let taken = disk.list()?;
-    // A crash half-way leaves the damage to be found again: it goes last.
+    // Move the corrupt segment last, so that after a crash part-way through the corruption is detected again.
     for name in numbers[1..].iter().rev().map(|&number| segment_name(number)) {
         disk.rename(&name, &free_name(&taken, &name))?;
         disk.sync_dir()?;
@@ -151,7 +151,7 @@ fn mark_suspect<D: Disk>(disk: &D, lost_from_index: u64) -> io::Result<()> {
     replace(disk, SUSPECT_FILE, &codec::encode(&lost_from_index))
 }
 
-/// A name for `name` set aside that nothing has.
+/// Returns an unused quarantine name for the file `name`.
 fn free_name(taken: &[String], name: &str) -> String {
     let first = format!("{QUARANTINE_PREFIX}{name}");
     let others = (2_u64..).map(|count| format!("{first}-{count}"));
@@ -159,8 +159,8 @@ fn free_name(taken: &[String], name: &str) -> String {
     names.find(|name| !taken.contains(name)).unwrap_or(first)
 }
 
-/// Copies the first `size` bytes of a file to another name, or over itself, so that a crash leaves what was there or
-/// the copy.
+/// Atomically replaces `to` with the first `size` bytes of `from`, which may be the same file. A crash leaves either the old
+/// contents or the complete copy.
 fn copy<D: Disk>(disk: &D, from: &str, to: &str, size: u64) -> io::Result<()> {
     let mut source = Window::new(disk.open(from)?, STEP_BYTES)?;
     let partial = format!("{to}{PARTIAL}");

@@ -1,4 +1,4 @@
-//! What the records of a log, read in order, come to. Reads segments and changes no file.
+//! Rebuilds the in-memory log by replaying the records of each segment in order. `recovery` calls it. It modifies no files.
 
 use std::io;
 
@@ -10,27 +10,27 @@ use crate::host::disk::DiskFile;
 use crate::storage::window::Window;
 use crate::types::LogIdRecord;
 
-/// How far a segment could be read.
+/// Where the replay of a segment stopped.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ReplayEnd {
-    /// To its end.
+    /// At the end of the segment.
     End,
-    /// To a record that was being written when the machine stopped.
+    /// At a torn write.
     Torn,
-    /// To something that is not as it was written, in words.
+    /// At corruption, which the string describes.
     Corrupt(String),
 }
 
-/// The log as far as it has been read.
+/// The state of a replay in progress.
 pub struct Replay<H: Host> {
     memory: InMemoryLog<H>,
-    /// The last entry before the first one that is there. Segments are removed once what they hold is purged, and the
-    /// record that says so may stand further on.
+    /// The ID of the entry before the first one that is present. It is tracked separately from the purge point because purged
+    /// segments are deleted, and the purge record that explains their absence may come later in the log.
     before: Option<LogIdRecord>,
     read_bytes: u64,
 }
 
-/// Why a record does not follow those before it.
+/// Why a record cannot be replayed.
 enum ReplayError {
     Corrupt(String),
     Unknown(RecordError),
@@ -50,25 +50,25 @@ fn corrupt<T>(what: impl Into<String>) -> Result<T, ReplayError> {
 }
 
 impl<H: Host> Replay<H> {
-    /// Nothing was read yet.
+    /// Starts a replay with an empty log.
     pub fn new(limits: Limits) -> Self {
         Self { memory: InMemoryLog::new(limits), before: None, read_bytes: 0 }
     }
 
-    /// Bytes of the segment read last that make sense.
+    /// Returns the length of the valid prefix of the most recently read segment.
     pub fn read_bytes(&self) -> u64 {
         self.read_bytes
     }
 
-    /// The index after the last entry that was read.
+    /// Returns the index after the last replayed entry.
     pub fn next_index(&self) -> u64 {
         self.last().map_or(0, |last| last.index + 1)
     }
 
-    /// Reads the next segment.
+    /// Replays the next segment.
     ///
     /// # Errors
-    /// What the file system says; also when another release wrote the segment.
+    /// Fails on an I/O error, or if an incompatible release wrote the segment.
     pub fn read_segment<F: DiskFile>(
         &mut self,
         number: u64,
@@ -102,10 +102,10 @@ impl<H: Host> Replay<H> {
         }
     }
 
-    /// The log that was read.
+    /// Ends the replay and returns the rebuilt log.
     pub fn finish(mut self, is_damaged: bool) -> InMemoryLog<H> {
         if self.before > self.memory.purged {
-            // With damage, the record that said so may be what was lost.
+            // After corruption this is expected, because the purge record may be among the lost records.
             if !is_damaged {
                 let first_index = self.before.map_or(0, |before| before.index + 1);
                 tracing::warn!(first_index, "the log segments before first_index are missing");
@@ -182,7 +182,7 @@ impl<H: Host> Replay<H> {
         let index = |id: Option<LogIdRecord>| id.map(|id| id.index);
         self.memory.remove_after(index(last));
         if self.memory.slots.is_empty() && index(self.before) > index(last) {
-            // What it goes back to was in a segment that is not there any more.
+            // The truncation point lies in a segment that has since been deleted.
             self.before = last;
         }
         if index(self.last()) == index(last) {

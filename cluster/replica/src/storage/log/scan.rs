@@ -1,5 +1,5 @@
-//! Reads records out of a file, a piece at a time, so that memory stays bounded by the largest record. Tells a torn
-//! tail from damage; what follows from either is not decided here.
+//! Scans the records of a segment file for `replay`, with memory bounded by the largest record. The scanner distinguishes a
+//! torn tail from corruption, and leaves it to the caller to handle them.
 
 use std::io;
 
@@ -7,50 +7,50 @@ use super::record::{HEADER, Header, Kind, RecordError};
 use crate::host::disk::DiskFile;
 use crate::storage::window::Window;
 
-/// What stands at a place of a file.
+/// What the scanner found at its current offset.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ScanResult<'a> {
-    /// A whole record, where it starts, and its length in bytes.
+    /// An intact record.
     Record {
-        /// What it says.
+        /// The type of the record.
         kind: Kind,
-        /// What it carries.
+        /// The record's payload.
         payload: &'a [u8],
-        /// Where it starts.
+        /// The byte offset of the record in the file.
         offset: u64,
-        /// Bytes that it takes.
+        /// The size of the whole record in bytes.
         length: u64,
     },
     /// The end of the file.
     End,
-    /// A record that was being written when the machine stopped: its rest is missing, or reads as zeros to the end of
-    /// the file.
+    /// A torn write: the record was being written during a crash, so the rest of it is missing or reads as zeros up to the end
+    /// of the file.
     Torn,
-    /// Something that was written whole and is not as it was written, or not known.
+    /// A completely written record that is corrupt or unknown to this release.
     Invalid(RecordError),
 }
 
-/// The records of a file, one after another.
+/// A cursor over the records of a file.
 pub struct Records<F> {
     window: Window<F>,
     offset: u64,
 }
 
 impl<F: DiskFile> Records<F> {
-    /// The records that `window` shows, from the start of the file.
+    /// Starts scanning at the beginning of the file.
     pub fn new(window: Window<F>) -> Self {
         Self { window, offset: 0 }
     }
 
-    /// Where the next record starts.
+    /// Returns the byte offset of the next record.
     pub fn offset(&self) -> u64 {
         self.offset
     }
 
-    /// What comes next. Only a whole record moves on: anything else is found again.
+    /// Reads the next record. The cursor advances only past an intact record, so any other result repeats on the next call.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn next(&mut self) -> io::Result<ScanResult<'_>> {
         let offset = self.offset;
         let left = self.window.size() - offset;
@@ -69,7 +69,7 @@ impl<F: DiskFile> Records<F> {
         }
         let length = usize::try_from(bytes).map_err(io::Error::other)?;
         if header.payload(self.window.fetch(offset, length)?).is_none() {
-            // A record that was written whole ends in its mark, which is not zero.
+            // A completely written record ends in the non-zero end mark, so a zero there indicates a torn write.
             return self.torn_or("a record's content", offset + bytes - 1);
         }
         let kind = match header.kind() {
@@ -81,7 +81,7 @@ impl<F: DiskFile> Records<F> {
         Ok(ScanResult::Record { kind, payload, offset, length: bytes })
     }
 
-    /// A record whose bytes are wrong: torn when nothing was written from `unwritten` on.
+    /// Classifies a record with a bad checksum: it is torn if the file is all zeros from `unwritten` on, and corrupt otherwise.
     fn torn_or(&mut self, what: &'static str, unwritten: u64) -> io::Result<ScanResult<'static>> {
         let is_torn = self.window.is_zero_from(unwritten)?;
         Ok(if is_torn { ScanResult::Torn } else { ScanResult::Invalid(RecordError::Corrupt(what)) })

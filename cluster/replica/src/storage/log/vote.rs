@@ -1,5 +1,5 @@
-//! The vote, in two files of its own: damage to one of them, or to the log, never makes a member forget whom it voted
-//! for.
+//! Stores the Raft vote in two redundant files, separate from the log. Corruption of one copy, or of the log, therefore never
+//! makes a member forget whom it voted for. The log's writer saves the vote, and recovery loads it.
 
 use std::io;
 
@@ -7,23 +7,23 @@ use super::record::{self, Kind, RecordError};
 use crate::host::disk::{Disk, read_whole, replace};
 use crate::types::VoteRecord;
 
-/// Written in this order; a vote is given only when both are durable.
+/// The two copies, in the order they are written. A vote is granted only once both are durable.
 pub const FILES: [&str; 2] = ["vote-a", "vote-b"];
 
-/// Makes a vote durable.
+/// Writes both copies of a vote durably.
 ///
 /// # Errors
-/// What the file system says.
+/// Returns any I/O error.
 pub fn save<D: Disk>(disk: &D, vote: VoteRecord) -> io::Result<()> {
     let bytes = encode(vote);
     FILES.iter().try_for_each(|name| replace(disk, name, &bytes))
 }
 
-/// The vote that was saved last; none before the first. Both copies are the same afterwards: a damaged one is made
-/// good from the other, and so is one that a crash left behind.
+/// Loads the most recent vote, or `None` if none was ever saved. A copy that is corrupt, or stale after a crash, is repaired
+/// from the other, so both are identical afterwards.
 ///
 /// # Errors
-/// When no copy is whole, in one line that says what to do; or what the file system says.
+/// Fails on an I/O error, or with a one-line instruction for the operator if no copy is intact.
 pub fn load<D: Disk>(disk: &D) -> io::Result<Option<VoteRecord>> {
     let names = disk.list()?;
     let (mut votes, mut damaged) = (Vec::new(), Vec::new());
@@ -47,11 +47,11 @@ pub fn load<D: Disk>(disk: &D) -> io::Result<Option<VoteRecord>> {
     Ok(Some(newest))
 }
 
-/// Checks that a log whose last entry is of `last_term` has a vote: no entry is taken from a leader before the vote for
-/// it is durable, and only what founds a cluster is of term 0.
+/// Checks that a log whose last entry has the term `last_term` also has a vote. A member accepts entries from a leader only
+/// after its vote for that leader is durable, and only the bootstrap entry has term 0.
 ///
 /// # Errors
-/// When there must have been a vote, in one line that says what to do.
+/// Fails with a one-line instruction for the operator if a vote must have existed but is missing.
 pub fn check(vote: Option<VoteRecord>, last_term: u64) -> io::Result<()> {
     if vote.is_some() || last_term == 0 { Ok(()) } else { Err(lost("missing", &FILES)) }
 }

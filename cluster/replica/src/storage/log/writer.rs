@@ -1,5 +1,5 @@
-//! The one who writes: takes everything that has gathered, writes it, syncs once, tells everybody, and looks again.
-//! Runs on the log's lane alone.
+//! The log's group commit loop: take everything that is queued, write it, fsync once, notify the waiters, and repeat. `Log`
+//! schedules it, and it runs only on the log's disk lane.
 
 use std::io;
 use std::sync::Arc;
@@ -13,21 +13,21 @@ use super::{segment_name, vote};
 use crate::host::Host;
 use crate::host::disk::{Disk, DiskFile};
 
-/// The segment that is written.
+/// Owns the segment file that is being appended to.
 pub struct Writer<D: Disk> {
     disk: D,
     segment: Option<D::File>,
-    /// How long it takes until what was written is durable.
+    /// The latency of each fsync.
     syncs: Arc<Histogram>,
 }
 
-/// Does everything that is queued, then what has been queued meanwhile, until there is nothing.
+/// Commits batches until the queue is empty.
 pub fn drain_queue<H: Host>(memory: &Mutex<InMemoryLog<H>>, writer: &Mutex<Writer<H::Disk>>) {
     let mut writer = writer.lock();
     loop {
         let mut locked = memory.lock();
         let Some(batch) = locked.take_batch() else { return };
-        // What was dirty when a sync failed may be gone for good, so nothing is tried after an error.
+        // After a failed fsync the kernel may have dropped the dirty pages, so nothing more is written after an error.
         let earlier = locked.failure().cloned();
         drop(locked);
         let written = earlier.map_or_else(|| writer.write(&batch.ops).map_err(DiskFailure::from), Err);
@@ -39,7 +39,7 @@ pub fn drain_queue<H: Host>(memory: &Mutex<InMemoryLog<H>>, writer: &Mutex<Write
     }
 }
 
-/// Takes note of how a batch went, and tells everybody who waits for it.
+/// Records the outcome of a batch and notifies its waiters.
 fn complete_batch<H: Host>(
     memory: &Mutex<InMemoryLog<H>>,
     mut batch: Batch<H>,
@@ -59,7 +59,7 @@ fn complete_batch<H: Host>(
 }
 
 impl<D: Disk> Writer<D> {
-    /// Goes on at the end of `segment`, or waits for the first one to be started.
+    /// Creates a writer that appends to `segment`, which is `None` if the log has no segment yet.
     pub fn new(disk: D, segment: Option<D::File>, syncs: Arc<Histogram>) -> Self {
         Self { disk, segment, syncs }
     }
@@ -88,7 +88,8 @@ impl<D: Disk> Writer<D> {
                     if holdfast_model::planted::is(holdfast_model::planted::Bug::VoteNotDurable)
                         && self.disk.list()?.iter().any(|name| name == vote::FILES[0]) => {}
                 DiskOp::Vote(vote) => {
-                    // A founder whose vote outlived its first entry would take its cluster for founded, and have none.
+                    // Fsync earlier entries first. If a bootstrapping member's vote survived a crash but its first entry did
+                    // not, it would consider the cluster bootstrapped and yet have no membership.
                     if std::mem::take(&mut is_dirty) {
                         self.sync()?;
                     }
@@ -109,7 +110,7 @@ impl<D: Disk> Writer<D> {
         Ok(())
     }
 
-    /// Only the last segment may end in a torn record: the one before is durable when the next one begins.
+    /// Starts a new segment. The previous one is fsynced first, so that only the last segment can end in a torn record.
     fn start(&mut self, number: u64, bytes: &[u8]) -> io::Result<()> {
         if let Some(mut full) = self.segment.take() {
             full.sync()?;
@@ -120,7 +121,7 @@ impl<D: Disk> Writer<D> {
         self.disk.sync_dir()
     }
 
-    /// One at a time and oldest first, each durably, so that a crash leaves no hole.
+    /// Deletes a segment durably. Segments are deleted one at a time, oldest first, so that a crash leaves no gap.
     fn remove(&self, number: u64) -> io::Result<()> {
         self.disk.remove(&segment_name(number))?;
         self.disk.sync_dir()

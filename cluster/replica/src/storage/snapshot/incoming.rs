@@ -1,4 +1,4 @@
-//! A snapshot that another member sends, part by part.
+//! Receives a snapshot file from the leader in parts. The peer service calls it for each part.
 
 use std::io;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use super::partial::PartialFile;
 use super::{SnapshotFile, Snapshots, corrupt, name_of};
 use crate::host::disk::Disk;
 
-/// A snapshot that is being received. Dropped half-way it leaves nothing.
+/// A snapshot that is being received. Dropping it before it is finished deletes the temporary file.
 pub struct Incoming<D: Disk> {
     snapshots: Arc<Snapshots<D>>,
     name: String,
@@ -16,25 +16,25 @@ pub struct Incoming<D: Disk> {
 }
 
 impl<D: Disk> Incoming<D> {
-    /// Begins with nothing of snapshot `name`.
+    /// Starts receiving the snapshot `name` into the empty file `partial`.
     pub(super) fn new(snapshots: Arc<Snapshots<D>>, name: &str, partial: PartialFile<D>) -> Self {
         Self { snapshots, name: name.to_owned(), partial, size_bytes: 0 }
     }
 
-    /// Bytes that were received.
+    /// Returns the number of bytes received so far.
     pub fn size_bytes(&self) -> u64 {
         self.size_bytes
     }
 
-    /// Whether the part of `name` at `offset` is the next one.
+    /// Returns whether the part of snapshot `name` at `offset` is the next one expected.
     pub fn expects(&self, name: &str, offset: u64) -> bool {
         name == self.name && offset == self.size_bytes
     }
 
-    /// Takes the next part.
+    /// Appends the next part.
     ///
     /// # Errors
-    /// When it is not the next part of this snapshot, or cannot be written.
+    /// Fails if this is not the next part of this snapshot, or on an I/O error.
     pub fn append(&mut self, name: &str, offset: u64, bytes: &[u8]) -> io::Result<()> {
         if !self.expects(name, offset) {
             let text =
@@ -46,11 +46,11 @@ impl<D: Disk> Incoming<D> {
         Ok(())
     }
 
-    /// Makes durable what was received, and checks it by loading it. The state that came of it is kept for the one who
-    /// installs it: see [`Snapshots::take_loaded`].
+    /// Fsyncs the received file, validates it by loading it, and gives it its final name. The loaded state is cached for
+    /// installation: see [`Snapshots::take_loaded`].
     ///
     /// # Errors
-    /// When it is damaged, or cannot be written.
+    /// Fails if the snapshot is corrupt, or on an I/O error.
     pub fn finish(mut self) -> io::Result<SnapshotFile> {
         let size_bytes = self.partial.sync()?;
         let (head, inventory) = self.snapshots.load(self.partial.name())?;

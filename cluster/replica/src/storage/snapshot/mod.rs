@@ -1,10 +1,11 @@
-//! Snapshot files: written under another name first, checked when they are read, the last two kept.
+//! Snapshot files, which the Raft state machine writes and installs, the transport sends, and backups read. A snapshot is
+//! written under a temporary name and verified whenever it is loaded. The newest two are retained.
 //!
 //! ```text
 //! record { magic, head } | record of each chunk of the state | record { count }
 //! ```
-//! Each record is its length, its CRC-32 and its bytes, which start with the codec's format byte. They are written and
-//! read one after another: beside the state itself a snapshot takes no memory to speak of.
+//! Each record consists of a length, a CRC-32 and a body that starts with the codec's format byte. Records are streamed, so
+//! writing or reading a snapshot needs little memory beyond the state itself.
 
 mod incoming;
 mod partial;
@@ -29,48 +30,48 @@ use crate::types::{LogIdRecord, MembershipRecord};
 const PREFIX: &str = "snapshot-";
 const MAGIC: &str = "holdfast snapshot";
 
-/// How many snapshots are kept: the log reaches back to the older one, so that a damaged newest one costs nothing.
+/// The number of snapshots retained. The log is kept back to the older one, so nothing is lost if the newest is corrupt.
 const RETAINED_SNAPSHOTS: usize = 2;
 
-/// Writes to the file are gathered to about this size, in bytes.
+/// The approximate size of the write buffer, in bytes.
 const WRITE_BYTES: usize = 1 << 20;
 
-/// What a snapshot says of itself.
+/// The metadata in a snapshot's first record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SnapshotHead {
-    /// The last entry in it.
+    /// The last log entry that the snapshot includes.
     pub last: Option<LogIdRecord>,
-    /// The last membership in it.
+    /// The cluster membership as of that entry.
     pub membership: MembershipRecord,
-    /// The last movement in it.
+    /// The sequence number of the last ledger record as of that entry.
     pub seq: Seq,
-    /// The digest of its state.
+    /// The digest of the state.
     pub digest: Digest,
 }
 
 /// A snapshot on disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SnapshotFile {
-    /// The file.
+    /// The file name.
     pub name: String,
-    /// What it says of itself.
+    /// The snapshot's metadata.
     pub head: SnapshotHead,
-    /// Bytes of the file.
+    /// The size of the file.
     pub size_bytes: u64,
 }
 
-/// The snapshots of one data directory. All but the look-ups block.
+/// The snapshots in one data directory. Methods that touch a file do blocking I/O.
 pub struct Snapshots<D: Disk> {
     disk: D,
-    /// Oldest first.
+    /// The retained snapshots, oldest first.
     files: Mutex<Vec<SnapshotFile>>,
-    /// The state of the snapshot that was received last, until it is installed.
+    /// The state loaded from the most recently received snapshot, cached until it is installed.
     loaded: Mutex<Option<(SnapshotFile, Inventory)>>,
-    /// How many were begun to be received: each is written under a name of its own.
+    /// Counts the transfers started, so that each gets its own temporary file name.
     received: AtomicU64,
 }
 
-/// A snapshot that is as it was written, by another release: that is no damage, and it stays where it is.
+/// Builds the error for an intact snapshot that an incompatible release wrote. Such a file is not quarantined.
 fn unsupported(name: &str, what: impl std::fmt::Display) -> io::Error {
     let text = format!(
         "snapshot {name} was written by another release ({what}): start that release, or a later one"
@@ -83,10 +84,10 @@ fn corrupt(name: &str, what: impl std::fmt::Display) -> io::Error {
 }
 
 impl<D: Disk> Snapshots<D> {
-    /// The snapshots of a directory; what was being written when the member stopped is removed.
+    /// Opens the snapshots in a directory and deletes temporary files left by interrupted writes.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn open(disk: D) -> io::Result<Self> {
         let is_left = |name: &&String| name.starts_with(PREFIX) && name.ends_with(partial::SUFFIX);
         for name in disk.list()?.iter().filter(is_left) {
@@ -96,14 +97,14 @@ impl<D: Disk> Snapshots<D> {
         Ok(Self { disk, files, loaded, received: AtomicU64::new(0) })
     }
 
-    /// The newest snapshot that is whole, and its state; none when there is none. Damaged ones are set aside.
+    /// Loads the newest intact snapshot, if there is one. Corrupt snapshots are quarantined under a `damaged-` name.
     ///
     /// # Errors
-    /// What the file system says, or that another release wrote one.
+    /// Fails on an I/O error, or if an incompatible release wrote a snapshot.
     pub fn load_newest(&self) -> io::Result<Option<(SnapshotHead, Inventory)>> {
         let mut names: Vec<String> =
             self.disk.list()?.into_iter().filter(|name| name.starts_with(PREFIX)).collect();
-        // Names sort by index. The older ones are looked through as well, so that they are known to be good.
+        // Names sort by log index. Older snapshots are checksummed too, so that they are known to be usable as a fallback.
         let mut newest = None;
         while let Some(name) = names.pop() {
             let read = match &newest {
@@ -130,11 +131,11 @@ impl<D: Disk> Snapshots<D> {
         self.disk.sync_dir()
     }
 
-    /// Looks whether the newest snapshot, which a peer would not take, is still whole. When it is not, the older one is the
-    /// newest from now on; the only one stays, since something must be there to be sent.
+    /// Verifies a snapshot again after a peer has rejected it as corrupt. If it is corrupt and is the newest, it is quarantined
+    /// and the older one becomes the newest. A sole snapshot is kept, because there must be one to send.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn look_again(&self, name: &str) -> io::Result<()> {
         let Err(error) = self.check(name) else { return Ok(()) };
         if error.kind() != io::ErrorKind::InvalidData {
@@ -148,14 +149,14 @@ impl<D: Disk> Snapshots<D> {
         if is_given_up { self.quarantine(name, &error) } else { Ok(()) }
     }
 
-    /// The state of a snapshot.
+    /// Loads a snapshot's metadata and state.
     ///
     /// # Errors
-    /// When it is damaged, or cannot be read.
+    /// Fails if the snapshot is corrupt or from an incompatible release, or on an I/O error.
     pub fn load(&self, name: &str) -> io::Result<(SnapshotHead, Inventory)> {
         let (head, mut chunks) = Chunks::open(&self.disk, name)?;
         let restored = restore::restore(chunks.by_ref());
-        // What is wrong with the file says more than what could not be made of it.
+        // Report a file error first, because it is the cause of any restore error.
         chunks.finish()?;
         let inventory = restored.map_err(|error| match error {
             RestoreError::Broken(_) => corrupt(name, error),
@@ -170,17 +171,17 @@ impl<D: Disk> Snapshots<D> {
         Ok((head, inventory))
     }
 
-    /// Whether every record of a snapshot is as it was written.
+    /// Verifies the checksum of every record in a snapshot without building its state.
     fn check(&self, name: &str) -> io::Result<SnapshotHead> {
         let (head, chunks) = Chunks::open(&self.disk, name)?;
         chunks.finish()?;
         Ok(head)
     }
 
-    /// The state of a snapshot: the one that was made of it when it was received, or read again.
+    /// Returns a snapshot's state, from the cache if the snapshot was just received and from disk otherwise.
     ///
     /// # Errors
-    /// As [`Self::load`].
+    /// See [`Self::load`].
     pub fn take_loaded(&self, file: &SnapshotFile) -> io::Result<(SnapshotHead, Inventory)> {
         let loaded = self.loaded.lock().take();
         match loaded.filter(|(loaded, _)| loaded == file) {
@@ -189,31 +190,32 @@ impl<D: Disk> Snapshots<D> {
         }
     }
 
-    /// Drops the state of a snapshot that was received and not installed.
+    /// Drops the cached state of a snapshot that was received but not installed.
     pub fn forget_loaded(&self) {
         let loaded = self.loaded.lock().take();
         drop(loaded);
     }
 
-    /// The newest snapshot.
+    /// Returns the newest snapshot.
     pub fn newest(&self) -> Option<SnapshotFile> {
         self.files.lock().last().cloned()
     }
 
-    /// The oldest snapshot whose last entry is one that is wanted.
+    /// Returns the oldest snapshot whose last entry satisfies `is_wanted`.
     pub fn oldest(&self, is_wanted: impl Fn(LogIdRecord) -> bool) -> Option<SnapshotFile> {
         self.files.lock().iter().find(|file| file.head.last.is_some_and(&is_wanted)).cloned()
     }
 
-    /// The records of a snapshot behind its head, which can be read to its end when a newer one takes its place meanwhile.
+    /// Opens a snapshot and returns its metadata and an iterator over its chunks. The iterator stays valid even if a newer
+    /// snapshot causes the file to be deleted.
     ///
     /// # Errors
-    /// When its head is damaged, or cannot be read.
+    /// Fails if the first record is corrupt, or on an I/O error.
     pub fn chunks(&self, name: &str) -> io::Result<(SnapshotHead, Chunks<D::File>)> {
         Chunks::open(&self.disk, name)
     }
 
-    /// The log may be cut up to here: the last entry of the older of the two snapshots that are kept.
+    /// Returns how far the log may be compacted: up to the last entry of the older of the two retained snapshots.
     pub fn purge_floor(&self) -> Option<LogIdRecord> {
         let files = self.files.lock();
         #[cfg(feature = "planted-bugs")]
@@ -227,10 +229,10 @@ impl<D: Disk> Snapshots<D> {
         }
     }
 
-    /// Writes a snapshot and makes it durable; older ones than the last two are removed.
+    /// Writes a snapshot durably and deletes all but the newest two.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn write(&self, head: SnapshotHead, state: &Frozen) -> io::Result<SnapshotFile> {
         let name = name_of(&head);
         let mut partial = PartialFile::create(&self.disk, &name)?;
@@ -240,8 +242,8 @@ impl<D: Disk> Snapshots<D> {
         for chunk in state.chunks() {
             put(&chunk, &mut buffer);
             count += 1;
-            // Where every core is busy this thread would keep one for some milliseconds at a time, and each request waits for
-            // several threads.
+            // When all cores are busy, this thread would hold one for milliseconds at a time. That delays requests, each of
+            // which passes through several threads.
             std::thread::yield_now();
             if buffer.len() >= WRITE_BYTES {
                 partial.append(&buffer)?;
@@ -254,7 +256,7 @@ impl<D: Disk> Snapshots<D> {
         self.publish(SnapshotFile { name, head, size_bytes }, partial)
     }
 
-    /// Puts a finished file in its place.
+    /// Gives a finished file its final name and deletes the snapshots that are no longer retained.
     fn publish(&self, file: SnapshotFile, partial: PartialFile<D>) -> io::Result<SnapshotFile> {
         partial.persist(&file.name)?;
         self.note(file.clone());
@@ -263,12 +265,12 @@ impl<D: Disk> Snapshots<D> {
             let surplus = files.len().saturating_sub(RETAINED_SNAPSHOTS);
             files.drain(..surplus).collect()
         };
-        // Without the lock: to remove a large file takes long, and others look meanwhile at which there are.
+        // Delete outside the lock: removing a large file is slow, and other tasks read the list concurrently.
         old.iter().try_for_each(|old| self.disk.remove(&old.name))?;
         Ok(file)
     }
 
-    /// Takes note of a snapshot that is on disk.
+    /// Adds a snapshot that exists on disk to the list of retained snapshots.
     pub fn note(&self, file: SnapshotFile) {
         let mut files = self.files.lock();
         files.retain(|other| other.name != file.name);
@@ -276,18 +278,19 @@ impl<D: Disk> Snapshots<D> {
         files.sort_by(|a, b| a.name.cmp(&b.name));
     }
 
-    /// Opens a snapshot file to be sent. It can be read to its end when a newer one takes its place meanwhile.
+    /// Opens a snapshot file for sending to a peer. The handle stays valid even if a newer snapshot causes the file to be
+    /// deleted.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn open_to_send(&self, name: &str) -> io::Result<OutgoingSnapshot<D>> {
         self.disk.open(name).map(OutgoingSnapshot)
     }
 
-    /// Begins to receive a snapshot.
+    /// Starts receiving a snapshot.
     ///
     /// # Errors
-    /// When the name is not a snapshot's, or the file cannot be made.
+    /// Fails if `name` is not a valid snapshot name, or if the temporary file cannot be created.
     pub fn receive(self: &Arc<Self>, name: &str) -> io::Result<Incoming<D>> {
         let is_plain = name.starts_with(PREFIX)
             && name[PREFIX.len()..].bytes().all(|byte| byte.is_ascii_digit() || byte == b'-');
@@ -300,14 +303,14 @@ impl<D: Disk> Snapshots<D> {
     }
 }
 
-/// A snapshot file that is being sent. Its calls block.
+/// A snapshot file that is being sent to a peer. Its methods do blocking I/O.
 pub struct OutgoingSnapshot<D: Disk>(D::File);
 
 impl<D: Disk> OutgoingSnapshot<D> {
-    /// Up to `max_bytes` of the file from `offset`; fewer only at its end.
+    /// Reads `max_bytes` bytes from `offset`, or fewer at the end of the file.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn part(&self, offset: u64, max_bytes: usize) -> io::Result<Vec<u8>> {
         let mut bytes = vec![0; max_bytes];
         let read = self.0.read_at(offset, &mut bytes)?;

@@ -1,14 +1,14 @@
-//! A file that is being written under another name than the one that it will have.
+//! A temporary file that is atomically renamed once it is complete. Snapshots are written and received through it.
 
 use std::io;
 
 use crate::host::disk::{Disk, DiskFile};
 
-/// Files that are being written end in this. What is left of them when a process ends is removed at the next start.
+/// The name suffix of temporary files. Any that a crash leaves behind are deleted at the next start.
 pub const SUFFIX: &str = ".partial";
 
-/// A file that is being written. It is removed when it is dropped before it was put in its place: whatever failed must
-/// not take room from what comes next.
+/// A temporary file. It is deleted if it is dropped before `persist`, so that a failed attempt does not use up the disk space
+/// that the next one needs.
 pub struct PartialFile<D: Disk> {
     disk: D,
     name: String,
@@ -17,42 +17,42 @@ pub struct PartialFile<D: Disk> {
 }
 
 impl<D: Disk> PartialFile<D> {
-    /// Makes the file.
+    /// Creates an empty file named `stem` plus the suffix.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn create(disk: &D, stem: &str) -> io::Result<Self> {
         let name = format!("{stem}{SUFFIX}");
         let file = disk.create(&name)?;
         Ok(Self { disk: disk.clone(), name, file, is_persisted: false })
     }
 
-    /// The name that it has until it is put in its place.
+    /// Returns the temporary name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Writes at the end.
+    /// Appends to the file.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.file.append(bytes)
     }
 
-    /// Makes what was written durable; returns how many bytes that are.
+    /// Fsyncs the file and returns its size in bytes.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn sync(&mut self) -> io::Result<u64> {
         self.file.sync()?;
         self.file.size()
     }
 
-    /// Gives it the name that it was written for, durably.
+    /// Renames the file to its final name and fsyncs the directory.
     ///
     /// # Errors
-    /// What the file system says.
+    /// Returns any I/O error.
     pub fn persist(mut self, name: &str) -> io::Result<()> {
         self.disk.rename(&self.name, name)?;
         self.is_persisted = true;

@@ -1,4 +1,5 @@
-//! The records of a snapshot file, read one at a time: no more of the file is in memory than a piece of it.
+//! The record framing of snapshot files, used by `Snapshots` and by backups. Records are read one at a time, so only a small
+//! part of the file is ever in memory.
 
 use std::io;
 
@@ -8,10 +9,10 @@ use super::{MAGIC, SnapshotHead, corrupt, unsupported};
 use crate::host::disk::{Disk, DiskFile};
 use crate::storage::window::Window;
 
-/// How much is read at a time, in bytes.
+/// The size of the read buffer, in bytes.
 const READ_BYTES: usize = 1 << 20;
 
-/// A record's length and checksum, in bytes.
+/// The size of a record's length and checksum fields, in bytes.
 const HEADER: usize = 8;
 
 /// Appends a record to `out`.
@@ -22,8 +23,8 @@ pub fn put(record: &[u8], out: &mut Vec<u8>) {
     out.extend_from_slice(record);
 }
 
-/// A snapshot file behind its head: an iterator over the chunks of the state, which ends early where the file is not as
-/// it was written. [`Self::finish`] says whether it did.
+/// An iterator over the state chunks of a snapshot file. It ends early on corruption or an I/O error, so call [`Self::finish`]
+/// to learn whether it was complete.
 pub struct Chunks<F> {
     name: String,
     window: Window<F>,
@@ -34,10 +35,10 @@ pub struct Chunks<F> {
 }
 
 impl<F: DiskFile> Chunks<F> {
-    /// Opens a snapshot and reads its head.
+    /// Opens a snapshot and reads its metadata record.
     ///
     /// # Errors
-    /// When it is damaged, or cannot be read.
+    /// Fails if that record is corrupt or from an incompatible release, or on an I/O error.
     pub fn open<D: Disk<File = F>>(disk: &D, name: &str) -> io::Result<(SnapshotHead, Self)> {
         let window = Window::new(disk.open(name)?, READ_BYTES)?;
         let mut chunks =
@@ -47,10 +48,10 @@ impl<F: DiskFile> Chunks<F> {
         if magic == MAGIC { Ok((head, chunks)) } else { Err(corrupt(name, "it is not a snapshot file")) }
     }
 
-    /// Reads what was not asked for.
+    /// Reads and verifies any remaining chunks.
     ///
     /// # Errors
-    /// When something in the file is damaged or missing, or could not be read.
+    /// Fails if any record was corrupt or missing, or on an I/O error.
     pub fn finish(mut self) -> io::Result<()> {
         self.by_ref().for_each(drop);
         self.failure.map_or(Ok(()), Err)
@@ -75,7 +76,7 @@ impl<F: DiskFile> Chunks<F> {
         Ok(record)
     }
 
-    /// The next chunk; none when the last record came in its place, and says that all were there.
+    /// Reads the next chunk. Returns `None` at the final record, after checking the chunk count that it holds.
     fn chunk(&mut self) -> io::Result<Option<Vec<u8>>> {
         let record = self.record()?.to_vec();
         if self.offset < self.window.size() {

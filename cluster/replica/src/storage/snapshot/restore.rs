@@ -1,17 +1,17 @@
-//! A state from the chunks of a snapshot, by two threads: one reads the chunks, which takes as long as what the other does with
-//! them.
+//! Restores the state from a snapshot's chunks for `Snapshots::load`, using two threads. One decodes the chunks and the other
+//! assembles them, because the two steps take about equally long.
 
 use std::sync::mpsc::channel;
 
 use holdfast_model::{Inventory, Piece, RestoreError};
 
-/// How many chunks the thread that reads has at most, done or not.
+/// The most chunks in flight to and from the decoding thread.
 const READ_AHEAD_CHUNKS: usize = 8;
 
-/// As [`Inventory::restore`]. Chunks are taken in the thread of the caller.
+/// Like [`Inventory::restore`], but decodes on a second thread. The `chunks` iterator runs on the caller's thread.
 ///
 /// # Errors
-/// As there.
+/// Fails in the same cases as `Inventory::restore`.
 pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Inventory, RestoreError> {
     let mut chunks = chunks.fuse();
     std::thread::scope(|scope| {
