@@ -36,5 +36,5 @@ pub use storage::Quota;
 /// Feed internals, exposed only for benchmarks. They are not a stable API.
 #[doc(hidden)]
 pub mod feed_parts {
-    pub use crate::feed::{Block, Filter, Format, Ring, Taken};
+    pub use crate::feed::{Block, Filter, Format, Ring, TakeResult};
 }

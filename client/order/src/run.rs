@@ -86,7 +86,8 @@ fn build(config: &Config) -> Result<(App, Option<Refunds>), String> {
         api_key: config.api_key.clone(),
         ..defaults
     };
-    let client = Client::new(&config.endpoints, options).map_err(|error| error.to_string())?.gathered();
+    let client =
+        Client::new(&config.endpoints, options).map_err(|error| error.to_string())?.with_coalescing();
     let app = App::new(Shared {
         client: client.clone(),
         tracer: Tracer::start(config.otlp_endpoint.as_deref(), "holdfast-order", config.http.to_string())?,

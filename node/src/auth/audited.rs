@@ -11,7 +11,7 @@ use holdfast_model::Actor;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::Asker;
+use super::Principal;
 
 /// Repeated reads of the same secrets by one caller are logged once per interval, because the sync service polls them every few
 /// seconds.
@@ -61,7 +61,7 @@ impl Drop for Audited {
 
 impl Attempt {
     fn new(parts: &Parts) -> Self {
-        let actor = Asker::of(parts).map(|caller| caller.name.clone());
+        let actor = Principal::of(parts).map(|caller| caller.name.clone());
         Self { actor, method: parts.method.clone(), path: parts.uri.path().to_owned() }
     }
 

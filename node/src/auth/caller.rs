@@ -50,9 +50,9 @@ impl From<ApiKeyView> for Caller {
 
 /// Extracts the authenticated caller for a handler. It holds `None` if authentication is off or the route is public.
 #[derive(Debug, Clone)]
-pub struct Asker(pub Option<Caller>);
+pub struct Principal(pub Option<Caller>);
 
-impl Asker {
+impl Principal {
     /// The authenticated caller of a request, if any.
     #[must_use]
     pub fn of(parts: &Parts) -> Option<&Caller> {
@@ -60,7 +60,7 @@ impl Asker {
     }
 }
 
-impl<S: Sync> FromRequestParts<S> for Asker {
+impl<S: Sync> FromRequestParts<S> for Principal {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Infallible> {

@@ -25,7 +25,7 @@ use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
-pub use self::caller::{Asker, Caller};
+pub use self::caller::{Caller, Principal};
 pub use self::commands::{check_commands, may_see, needs_admin};
 pub use self::jwt::{TokenSettings, Tokens};
 
@@ -93,7 +93,7 @@ impl Auth {
 
     /// The audit log of requests that read secrets.
     #[must_use]
-    pub fn looks(&self) -> &SecretReadLog {
+    pub fn secret_reads(&self) -> &SecretReadLog {
         &self.looks
     }
 
@@ -144,7 +144,7 @@ impl Auth {
     /// Adds the rate limit headers to a response, unless the leader has added them to a forwarded request's response. In that
     /// case the leader has counted the request, so this node refunds it. A request that the leader rate-limited is not refunded,
     /// so that this node does not forward an unlimited number of them.
-    pub fn tell(&self, counted: &RateLimitCharge, response: &mut Response) {
+    pub fn add_rate_limit_headers(&self, counted: &RateLimitCharge, response: &mut Response) {
         if !response.headers().contains_key(header::RATE_LIMIT) {
             counted.left.tell(response);
         } else if response.status() != StatusCode::TOO_MANY_REQUESTS
@@ -235,7 +235,7 @@ mod tests {
             let mut response = Response::default();
             *response.status_mut() = status;
             response.headers_mut().extend(left.map(|left| (RATE_LIMIT, HeaderValue::from_static(left))));
-            auth.tell(&counted, &mut response);
+            auth.add_rate_limit_headers(&counted, &mut response);
             let told: Vec<_> = response.headers().get_all(RATE_LIMIT).iter().cloned().collect();
             (counted.left.is_over, told)
         };

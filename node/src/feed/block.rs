@@ -32,7 +32,7 @@ impl Format {
             return Some(Self::Events);
         }
         let texts = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok());
-        let (mut events, mut lines) = (Liking::default(), Liking::default());
+        let (mut events, mut lines) = (AcceptQuality::default(), AcceptQuality::default());
         for range in texts.flat_map(|text| text.split(',')) {
             let (kind, weight) = media_range(range);
             events.consider(&kind, weight, &[EVENT_STREAM]);
@@ -100,12 +100,12 @@ impl Format {
 /// The quality value that an `Accept` header gives one content type. A more specific media range overrides a less specific one
 /// (RFC 9110, section 12.5.1).
 #[derive(Default)]
-struct Liking {
+struct AcceptQuality {
     weight: u16,
     specificity: u8,
 }
 
-impl Liking {
+impl AcceptQuality {
     fn consider(&mut self, range: &str, weight: u16, names: &[&str]) {
         let specificity = match range {
             "*/*" => 1,

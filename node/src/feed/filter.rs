@@ -25,14 +25,14 @@ pub struct Filter {
 
 /// The query parameters of a `/feed` request.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Asked {
+pub struct FeedQuery {
     /// The unparsed cursor to resume after.
     pub after: Option<String>,
     /// The records to send.
     pub filter: Filter,
 }
 
-impl Asked {
+impl FeedQuery {
     /// Parses the query string. `storeId`, `itemId` and `kind` may be repeated. Only kinds may also be separated by commas,
     /// because IDs can contain commas.
     ///
@@ -97,8 +97,8 @@ mod tests {
     use super::super::tests::movement;
     use super::*;
 
-    fn asked(query: &str) -> Result<Asked, Problem> {
-        Asked::of(&format!("/feed?{query}").parse().unwrap())
+    fn asked(query: &str) -> Result<FeedQuery, Problem> {
+        FeedQuery::of(&format!("/feed?{query}").parse().unwrap())
     }
 
     #[test]

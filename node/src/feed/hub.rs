@@ -14,7 +14,7 @@ use tokio::task::yield_now;
 
 use super::block::Block;
 use super::filter::Filter;
-use super::ring::{Ring, Taken};
+use super::ring::{Ring, TakeResult};
 
 /// The maximum number of records in one block, which is about 100 kB when encoded.
 const BLOCK_RECORDS: usize = 256;
@@ -141,7 +141,7 @@ impl<H: Host> Feed<H> {
     pub fn end(&self, problem: Problem) {
         // If the feed has already ended, keep the first reason.
         let _ = self.0.end.set(problem);
-        self.0.ring.lock().ring.ring_all();
+        self.0.ring.lock().ring.wake_all();
     }
 
     /// The reason that the feed has ended, if it has.
@@ -155,10 +155,10 @@ impl<H: Host> Feed<H> {
     }
 
     /// Registers a subscriber that resumes after the sequence number `after`.
-    pub fn join(&self, filter: Arc<Filter>, after: Seq) -> Seat<H> {
+    pub fn join(&self, filter: Arc<Filter>, after: Seq) -> SubscriberHandle<H> {
         let notify = Arc::new(Notify::new());
         let key = self.with_ring(|ring| ring.join(filter, notify.clone(), after));
-        Seat { feed: self.clone(), key, notify }
+        SubscriberHandle { feed: self.clone(), key, notify }
     }
 
     /// Runs `work` on the locked ring, first starting the publisher task if it is not running.
@@ -190,7 +190,7 @@ impl<H: Host> Feed<H> {
                 }
             }
             let mut state = self.0.ring.lock();
-            if state.ring.is_deserted() {
+            if state.ring.has_no_subscribers() {
                 *state = RingState::default();
                 return;
             }
@@ -222,20 +222,20 @@ impl<H: Host> Feed<H> {
 }
 
 /// A subscriber's registration in the ring. Dropping it unsubscribes.
-pub struct Seat<H: Host = ProductionHost> {
+pub struct SubscriberHandle<H: Host = ProductionHost> {
     feed: Feed<H>,
     key: u64,
     notify: Arc<Notify>,
 }
 
-impl<H: Host> Seat<H> {
+impl<H: Host> SubscriberHandle<H> {
     /// The feed that the subscriber is registered with.
     pub fn feed(&self) -> &Feed<H> {
         &self.feed
     }
 
     /// Takes the subscriber's next block, or reports why there is none.
-    pub fn take(&self) -> Taken {
+    pub fn take(&self) -> TakeResult {
         self.feed.0.ring.lock().ring.take(self.key)
     }
 
@@ -250,7 +250,7 @@ impl<H: Host> Seat<H> {
     }
 }
 
-impl<H: Host> Drop for Seat<H> {
+impl<H: Host> Drop for SubscriberHandle<H> {
     fn drop(&mut self) {
         self.feed.0.ring.lock().ring.leave(self.key);
     }

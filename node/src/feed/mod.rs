@@ -15,12 +15,12 @@ mod snapshot;
 mod start;
 
 pub use block::{Block, Format};
-pub use filter::{Asked, Filter};
-pub use hub::{Feed, FeedOptions, Seat};
-pub use reader::{Reader, Wish};
-pub use ring::{Ring, Taken};
-pub use slow_consumer::Patience;
-pub use snapshot::{Stock, What};
+pub use filter::{FeedQuery, Filter};
+pub use hub::{Feed, FeedOptions, SubscriberHandle};
+pub use reader::{Reader, SubscribeOptions};
+pub use ring::{Ring, TakeResult};
+pub use slow_consumer::SlowConsumerDetector;
+pub use snapshot::{SnapshotKind, SnapshotStream};
 
 #[cfg(test)]
 mod tests {

@@ -15,10 +15,10 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use super::block::{Format, write_wanted};
 use super::filter::Filter;
-use super::hub::Seat;
+use super::hub::SubscriberHandle;
 use super::record;
-use super::ring::Taken;
-use super::slow_consumer::Patience;
+use super::ring::TakeResult;
+use super::slow_consumer::SlowConsumerDetector;
 use crate::errors::of_ledger_error;
 
 /// A stream that has been idle for this long sends a bookmark.
@@ -32,7 +32,7 @@ const BATCH_BYTES: usize = 64 << 10;
 const BATCH_RECORDS: usize = 4096;
 
 /// Which records a subscriber receives, and how they are encoded.
-pub struct Wish {
+pub struct SubscribeOptions {
     /// Selects the records.
     pub filter: Arc<Filter>,
     /// The wire format.
@@ -43,11 +43,11 @@ pub struct Wish {
 
 /// Produces one subscriber's stream.
 pub struct Reader<H: Host = ProductionHost> {
-    wish: Arc<Wish>,
-    seat: Seat<H>,
+    wish: Arc<SubscribeOptions>,
+    seat: SubscriberHandle<H>,
     /// The last sequence number that was sent or filtered out.
     after: Seq,
-    patience: Patience<H>,
+    patience: SlowConsumerDetector<H>,
     is_greeted: bool,
     is_over: bool,
     _room: OwnedSemaphorePermit,
@@ -55,8 +55,13 @@ pub struct Reader<H: Host = ProductionHost> {
 
 impl<H: Host> Reader<H> {
     /// Creates a stream that starts after the sequence number `after`.
-    pub fn new(wish: Wish, seat: Seat<H>, after: Seq, room: OwnedSemaphorePermit) -> Self {
-        let patience = Patience::new(seat.feed().options().stall);
+    pub fn new(
+        wish: SubscribeOptions,
+        seat: SubscriberHandle<H>,
+        after: Seq,
+        room: OwnedSemaphorePermit,
+    ) -> Self {
+        let patience = SlowConsumerDetector::new(seat.feed().options().stall);
         Self { wish: Arc::new(wish), seat, after, patience, is_greeted: false, is_over: false, _room: room }
     }
 
@@ -77,7 +82,7 @@ impl<H: Host> Reader<H> {
             Ok(()) => self.wait().await,
             Err(slow) => Err(slow),
         };
-        self.patience.give();
+        self.patience.mark_yielded();
         Some(next.unwrap_or_else(|problem| {
             self.is_over = true;
             self.wish.format.last(&problem)
@@ -86,7 +91,7 @@ impl<H: Host> Reader<H> {
 
     /// Waits for matching records, or returns a bookmark if none arrive in time.
     async fn wait(&mut self) -> Result<Bytes, Problem> {
-        let Wish { format, epoch, filter } = &*self.wish;
+        let SubscribeOptions { format, epoch, filter } = &*self.wish;
         if !self.is_greeted {
             self.is_greeted = true;
             return Ok(format.preamble(epoch, self.after));
@@ -101,18 +106,18 @@ impl<H: Host> Reader<H> {
                 return Err(end.clone());
             }
             let chunk = match self.seat.take() {
-                Taken::Block(block) => {
+                TakeResult::Block(block) => {
                     let chunk = block.bytes(*format, epoch, filter, self.after);
                     self.after = self.after.max(block.last());
                     chunk
                 }
-                Taken::Nothing { upto } => {
+                TakeResult::Nothing { upto } => {
                     self.after = self.after.max(upto);
                     // The next iteration finds out whether this was a wake-up or a timeout.
                     self.seat.feed().replica().at_most(left, self.seat.notified()).await;
                     continue;
                 }
-                Taken::Behind { after } => {
+                TakeResult::Behind { after } => {
                     self.after = self.after.max(after);
                     let (chunk, upto) = self.catch_up(left).await?;
                     self.after = upto;
@@ -158,7 +163,7 @@ impl<H: Host> Reader<H> {
 /// Scans the ledger after `after` until a batch limit or the end of the ledger is reached.
 fn read_batch<H: Host>(
     replica: &Replica<H>,
-    wish: &Wish,
+    wish: &SubscribeOptions,
     mut after: Seq,
 ) -> Result<(Bytes, Seq), LedgerError> {
     let (mut chunk, mut looked_through) = (Vec::new(), 0);

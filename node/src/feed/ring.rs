@@ -35,7 +35,7 @@ struct Subscriber {
 }
 
 /// The result of asking the ring for a subscriber's next block.
-pub enum Taken {
+pub enum TakeResult {
     /// The next block. The subscriber skips the records that it already has, and then asks again.
     Block(Arc<Block>),
     /// The subscriber has caught up, and will be notified when a matching block is published.
@@ -75,7 +75,7 @@ impl Ring {
     }
 
     /// Whether the ring has no subscribers.
-    pub fn is_deserted(&self) -> bool {
+    pub fn has_no_subscribers(&self) -> bool {
         self.subscribers.is_empty()
     }
 
@@ -179,19 +179,19 @@ impl Ring {
     }
 
     /// Takes a subscriber's next block and advances its position, or reports why there is none.
-    pub fn take(&mut self, key: u64) -> Taken {
+    pub fn take(&mut self, key: u64) -> TakeResult {
         let end = self.first_number + self.blocks.len() as u64;
-        let nothing = Taken::Nothing { upto: self.published };
+        let nothing = TakeResult::Nothing { upto: self.published };
         let Some(subscriber) = self.subscribers.get_mut(&key) else { return nothing };
         match subscriber.place {
             Position::Idle => nothing,
-            Position::Behind { after } => Taken::Behind { after },
+            Position::Behind { after } => TakeResult::Behind { after },
             Position::From { number, after } => {
                 let place =
                     number.checked_sub(self.first_number).and_then(|place| usize::try_from(place).ok());
                 let Some(block) = place.and_then(|place| self.blocks.get(place)).cloned() else {
                     subscriber.place = Position::Behind { after };
-                    return Taken::Behind { after };
+                    return TakeResult::Behind { after };
                 };
                 let is_last = number + 1 == end;
                 subscriber.place = if is_last {
@@ -199,7 +199,7 @@ impl Ring {
                 } else {
                     Position::From { number: number + 1, after: block.last() }
                 };
-                Taken::Block(block)
+                TakeResult::Block(block)
             }
         }
     }
@@ -214,11 +214,11 @@ impl Ring {
             subscriber.place = Position::Behind { after };
         }
         self.evict(self.blocks.len());
-        self.ring_all();
+        self.wake_all();
     }
 
     /// Wakes all subscribers.
-    pub fn ring_all(&self) {
+    pub fn wake_all(&self) {
         self.subscribers.values().for_each(|subscriber| subscriber.notify.notify_one());
     }
 
@@ -270,9 +270,9 @@ mod tests {
     /// What a subscriber is told, in words.
     fn told(ring: &mut Ring, key: u64) -> String {
         match ring.take(key) {
-            Taken::Block(block) => format!("{} to {}", block.first(), block.last()),
-            Taken::Nothing { upto } => format!("nothing up to {upto}"),
-            Taken::Behind { after } => format!("behind after {after}"),
+            TakeResult::Block(block) => format!("{} to {}", block.first(), block.last()),
+            TakeResult::Nothing { upto } => format!("nothing up to {upto}"),
+            TakeResult::Behind { after } => format!("behind after {after}"),
         }
     }
 
@@ -355,7 +355,7 @@ mod tests {
         assert_eq!(ring.publish(block(1, &["S1"])), 3);
         keys.into_iter().for_each(|key| ring.leave(key));
         assert!(
-            ring.is_deserted()
+            ring.has_no_subscribers()
                 && ring.by_store.is_empty()
                 && ring.by_item.is_empty()
                 && ring.others.is_empty()

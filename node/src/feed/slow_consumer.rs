@@ -10,12 +10,12 @@ use holdfast_replica::Host;
 use holdfast_replica::{Moment, ProductionHost};
 
 /// Measures the time between one stream's yielding a chunk and its next poll.
-pub struct Patience<H: Host = ProductionHost> {
+pub struct SlowConsumerDetector<H: Host = ProductionHost> {
     limit: Duration,
     given_at: Option<Moment<H>>,
 }
 
-impl<H: Host> Patience<H> {
+impl<H: Host> SlowConsumerDetector<H> {
     /// Creates a detector for a stream that has not yielded anything yet.
     pub const fn new(limit: Duration) -> Self {
         Self { limit, given_at: None }
@@ -36,7 +36,7 @@ impl<H: Host> Patience<H> {
     }
 
     /// Records that the stream has yielded a chunk.
-    pub fn give(&mut self) {
+    pub fn mark_yielded(&mut self) {
         self.given_at = Some(Moment::now());
     }
 }

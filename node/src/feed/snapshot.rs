@@ -12,7 +12,7 @@ use holdfast_model::{Frozen, StoreId};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::hub::Feed;
-use super::slow_consumer::Patience;
+use super::slow_consumer::SlowConsumerDetector;
 use crate::blocking::blocking;
 
 /// The number of table slots scanned between checks of the batch size: one page of the state.
@@ -24,7 +24,7 @@ const BATCH_SLOTS: u32 = 64 * STEP_SLOTS;
 
 /// The contents of a snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum What {
+pub enum SnapshotKind {
     /// The stock rows.
     Rows,
     /// Open holds.
@@ -32,15 +32,15 @@ pub enum What {
 }
 
 /// Streams one snapshot to one client.
-pub struct Stock {
+pub struct SnapshotStream {
     feed: Feed,
     frozen: Arc<Frozen>,
-    what: What,
+    what: SnapshotKind,
     store: Option<StoreId>,
     epoch: Epoch,
     next: Stage,
     count: u64,
-    patience: Patience,
+    patience: SlowConsumerDetector,
     _room: OwnedSemaphorePermit,
 }
 
@@ -52,16 +52,16 @@ enum Stage {
     Finished,
 }
 
-impl Stock {
+impl SnapshotStream {
     /// Creates a stream of the rows or holds in `frozen`, for one store or for all.
     pub fn new(
         feed: Feed,
         frozen: Frozen,
-        (what, store): (What, Option<StoreId>),
+        (what, store): (SnapshotKind, Option<StoreId>),
         epoch: Epoch,
         room: OwnedSemaphorePermit,
     ) -> Self {
-        let patience = Patience::new(feed.options().stall);
+        let patience = SlowConsumerDetector::new(feed.options().stall);
         Self {
             feed,
             frozen: Arc::new(frozen),
@@ -91,7 +91,7 @@ impl Stock {
             self.next = Stage::Finished;
             line(&SnapshotLine::Error(Box::new(problem))).into()
         });
-        self.patience.give();
+        self.patience.mark_yielded();
         Some(chunk)
     }
 
@@ -128,8 +128,8 @@ impl Stock {
     fn with_end(&mut self, mut bytes: Vec<u8>) -> Bytes {
         self.next = Stage::Finished;
         let end = match self.what {
-            What::Rows => SnapshotEnd { rows: self.count, holds: None },
-            What::Holds => SnapshotEnd { rows: 0, holds: Some(self.count) },
+            SnapshotKind::Rows => SnapshotEnd { rows: self.count, holds: None },
+            SnapshotKind::Holds => SnapshotEnd { rows: 0, holds: Some(self.count) },
         };
         bytes.extend(line(&SnapshotLine::End(end)));
         bytes.into()
@@ -153,7 +153,7 @@ struct Batch {
     next: Option<u32>,
 }
 
-fn write_slots(frozen: &Frozen, what: What, store: Option<&StoreId>, from: u32) -> Batch {
+fn write_slots(frozen: &Frozen, what: SnapshotKind, store: Option<&StoreId>, from: u32) -> Batch {
     let (mut bytes, mut count, mut next) = (Vec::new(), 0, Some(from));
     while let Some(slot) = next
         && bytes.len() < BATCH_BYTES
@@ -170,16 +170,16 @@ fn write_slots(frozen: &Frozen, what: What, store: Option<&StoreId>, from: u32) 
 /// Returns the lines for one step of slots, and the slot to continue from, or `None` at the end.
 fn lines(
     frozen: &Frozen,
-    what: What,
+    what: SnapshotKind,
     store: Option<&StoreId>,
     slot: u32,
 ) -> (Vec<SnapshotLine>, Option<u32>) {
     match what {
-        What::Rows => {
+        SnapshotKind::Rows => {
             let (rows, next) = frozen.rows(store, slot, STEP_SLOTS);
             (rows.iter().map(|row| SnapshotLine::Row(Box::new(Row::from(row)))).collect(), next)
         }
-        What::Holds => {
+        SnapshotKind::Holds => {
             let (holds, next) = frozen.open_holds(store, slot, STEP_SLOTS);
             (holds.iter().map(|hold| SnapshotLine::Hold(Box::new(Hold::from(hold)))).collect(), next)
         }

@@ -24,7 +24,7 @@ use uuid::Uuid;
 use super::forward::{Forwarded, not_taken, was_forwarded};
 use super::reply::of_reply;
 use super::{App, count_lookup};
-use crate::auth::{Asker, Audited, Caller, check_commands, needs_admin};
+use crate::auth::{Audited, Caller, Principal, check_commands, needs_admin};
 use crate::errors::{of_admin_error, of_submit_error};
 
 /// What every request may say, by names that need not be read anew for each.
@@ -135,7 +135,7 @@ pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelReques
         None => None,
         Some(value) => Some(value.to_str().map_err(|_| bad_key())?),
     };
-    request_for(command, route, text, Asker::of(parts))
+    request_for(command, route, text, Principal::of(parts))
 }
 
 /// The request of a caller for a command, with the text of a key. A key is the caller's own: another's with the same text
@@ -204,7 +204,7 @@ async fn authorize_and_execute(
     mut requests: Vec<ModelRequest>,
     answer: impl FnOnce(Submitted) -> Response,
 ) -> Response {
-    if let Some(caller) = Asker::of(&buffered.parts)
+    if let Some(caller) = Principal::of(&buffered.parts)
         && let Err(refused) = check_commands(app.replica(), caller, &requests, app.request_timeout()).await
     {
         return problem(&refused);

@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_api::{Cursor, Epoch, ErrorCode, Problem};
 use holdfast_model::Seq;
-use holdfast_node::feed::{Feed, Filter, Format, Reader, Wish};
+use holdfast_node::feed::{Feed, Filter, Format, Reader, SubscribeOptions};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 use tokio::sync::mpsc;
@@ -231,5 +231,5 @@ async fn open(
     let epoch = feed.epoch()?;
     let after = feed.start(Some(cursor), &epoch, PATIENCE).await?;
     let seat = feed.join(filter.clone(), after);
-    Ok(Reader::new(Wish { filter, format, epoch }, seat, after, room))
+    Ok(Reader::new(SubscribeOptions { filter, format, epoch }, seat, after, room))
 }

@@ -64,5 +64,5 @@ async fn it_does_not_begin_in_the_middle_of_its_log() {
     log.purge(LogIdRecord { term: 1, index: 2 }.log_id::<ProductionHost>()).await.unwrap();
     drop(log);
     let refused = recover(&dir).unwrap_err().to_string();
-    assert!(refused.contains("no whole snapshot reaches that far"), "{refused}");
+    assert!(refused.contains("no intact snapshot reaches that far"), "{refused}");
 }

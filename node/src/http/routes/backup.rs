@@ -16,7 +16,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use crate::auth::Audited;
 use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
-use crate::feed::Patience;
+use crate::feed::SlowConsumerDetector;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
@@ -36,7 +36,7 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
     let begun = blocking(move || replica.backup(since.as_deref())).await?;
     let backup = begun.map_err(|error| of_backup_error(&error))?;
     tracing::info!(seq = backup.head().end.seq.0, is_full = backup.head().base.is_none(), "a backup is made");
-    let patience = Patience::new(app.feed().options().stall);
+    let patience = SlowConsumerDetector::new(app.feed().options().stall);
     let sent = Sent { app: app.clone(), backup: Some(backup), patience, _room: room };
     let body = stream::unfold(sent, |mut sent| async move {
         let part = sent.next().await.transpose()?;
@@ -54,7 +54,7 @@ struct Sent {
     app: App,
     /// None once it was given whole, or failed.
     backup: Option<Backup>,
-    patience: Patience,
+    patience: SlowConsumerDetector,
     _room: OwnedSemaphorePermit,
 }
 
@@ -70,7 +70,7 @@ impl Sent {
         let part = blocking(move || backup.next_part().map(|part| (part, backup))).await.map_err(failed)?;
         let (part, backup) = part.map_err(std::io::Error::other)?;
         self.backup = Some(backup);
-        self.patience.give();
+        self.patience.mark_yielded();
         Ok(part.map(Bytes::from))
     }
 }

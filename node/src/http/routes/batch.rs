@@ -13,7 +13,7 @@ use holdfast_model::{Effect, Request as ModelRequest, codec};
 use holdfast_replica::Submitted;
 
 use super::calls::calls;
-use crate::auth::Asker;
+use crate::auth::Principal;
 use crate::http::App;
 use crate::http::reply::of_refusal;
 use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_for};
@@ -74,7 +74,7 @@ fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<Mode
     for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
         // A key of the whole batch makes one for each command that has none.
         let key = idempotency_key.or_else(|| key_of_batch.map(|text| format!("{text}#{place}")));
-        requests.push(request_for(command, "batch", key.as_deref(), Asker::of(&buffered.parts))?);
+        requests.push(request_for(command, "batch", key.as_deref(), Principal::of(&buffered.parts))?);
     }
     Ok(requests)
 }

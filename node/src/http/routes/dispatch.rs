@@ -54,7 +54,7 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
     }
     let mut response = add_cluster_headers(&app, response);
     if let Some(counted) = counted {
-        app.auth().tell(&counted, &mut response);
+        app.auth().add_rate_limit_headers(&counted, &mut response);
     }
     span.answered(response.status().as_u16());
     Ok(response)

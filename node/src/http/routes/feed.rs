@@ -13,7 +13,7 @@ use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
 
-use crate::feed::{Asked, Format, Reader, Stock, What, Wish};
+use crate::feed::{FeedQuery, Format, Reader, SnapshotKind, SnapshotStream, SubscribeOptions};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
@@ -32,14 +32,14 @@ async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerRe
     let format = Format::of(&headers).ok_or_else(|| {
         Problem::new(ErrorCode::NotAcceptable, format!("the feed comes as {EVENT_STREAM} or {NDJSON}"))
     })?;
-    let asked = Asked::of(&uri)?;
+    let asked = FeedQuery::of(&uri)?;
     let cursor = cursor(&headers, asked.after.as_deref())?;
     let room = app.feed().admit()?;
     let epoch = app.feed().epoch()?;
     let after = app.feed().start(cursor, &epoch, app.request_timeout()).await?;
     let filter = Arc::new(asked.filter);
     let seat = app.feed().join(filter.clone(), after);
-    let reader = Reader::new(Wish { filter, format, epoch }, seat, after, room);
+    let reader = Reader::new(SubscribeOptions { filter, format, epoch }, seat, after, room);
     Ok(stream(format.content_type(), reader.into_body()))
 }
 
@@ -57,15 +57,15 @@ async fn snapshot(State(app): State<App>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["storeId", "of"])?;
     let store = params.id::<StoreId>("storeId")?;
     let what = match params.text("of") {
-        None | Some("rows") => What::Rows,
-        Some("holds") => What::Holds,
+        None | Some("rows") => SnapshotKind::Rows,
+        Some("holds") => SnapshotKind::Holds,
         Some(other) => return Err(malformed(format!("of must be rows or holds, got {other:?}")).into()),
     };
     let room = app.feed().admit_snapshot()?;
     await_consistency(&app, &params).await?;
     let epoch = app.feed().epoch()?;
     let frozen = app.replica().read(holdfast_model::Inventory::freeze);
-    let stock = Stock::new(app.feed().clone(), frozen, (what, store), epoch, room);
+    let stock = SnapshotStream::new(app.feed().clone(), frozen, (what, store), epoch, room);
     Ok(stream(NDJSON, stock.into_body()))
 }
 

@@ -12,7 +12,7 @@ use holdfast_model::{
 };
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Asker, may_see};
+use crate::auth::{Principal, may_see};
 use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -79,7 +79,7 @@ fn let_pass(hold: &mut HoldView, now: ClusterTime) {
     }
 }
 
-async fn hold(State(app): State<App>, asker: Asker, Path(hold): Path<String>, uri: Uri) -> HandlerResult {
+async fn hold(State(app): State<App>, asker: Principal, Path(hold): Path<String>, uri: Uri) -> HandlerResult {
     let hold: HoldId = id(&hold)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;

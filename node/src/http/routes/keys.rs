@@ -12,7 +12,7 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Actor, ApiKeyAction, Command, Role};
 use uuid::Uuid;
 
-use crate::auth::{Asker, hash};
+use crate::auth::{Principal, hash};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::reply::of_reply;
@@ -31,7 +31,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn who_am_i(asker: Asker, uri: Uri) -> HandlerResult {
+async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
     parse_query(&uri, &[])?;
     let body = match asker.0 {
         Some(caller) => WhoAmI {

@@ -13,7 +13,7 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{ClusterTime, Command, OrderAction, OrderId, OrderView};
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Asker, may_see};
+use crate::auth::{Principal, may_see};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
@@ -53,7 +53,12 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &OrderPage { orders, next: page.next }))
 }
 
-async fn order(State(app): State<App>, asker: Asker, Path(order): Path<String>, uri: Uri) -> HandlerResult {
+async fn order(
+    State(app): State<App>,
+    asker: Principal,
+    Path(order): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
     let order: OrderId = id(&order)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;

@@ -65,7 +65,7 @@ async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
     await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.subscriptions(store.as_ref(), after, limit));
     if with_secrets {
-        app.auth().looks().write(&parts);
+        app.auth().secret_reads().write(&parts);
     }
     let subscriptions = page.items.iter().map(|view| Subscription::of(view, with_secrets)).collect();
     Ok(json(200, &SubscriptionPage { subscriptions, next: page.next }))
@@ -81,7 +81,7 @@ async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: P
         || Problem::new(ErrorCode::UnknownSubscription, format!("there is no subscription {subscription}"));
     let found = found.ok_or_else(unknown)?;
     if with_secrets {
-        app.auth().looks().write(&parts);
+        app.auth().secret_reads().write(&parts);
     }
     Ok(json(200, &Subscription::of(&found, with_secrets)))
 }

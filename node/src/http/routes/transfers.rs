@@ -10,7 +10,7 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, TransferId};
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Asker, may_see};
+use crate::auth::{Principal, may_see};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
@@ -35,7 +35,7 @@ async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult
 
 async fn transfer(
     State(app): State<App>,
-    asker: Asker,
+    asker: Principal,
     Path(transfer): Path<String>,
     uri: Uri,
 ) -> HandlerResult {

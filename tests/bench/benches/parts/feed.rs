@@ -3,7 +3,7 @@
 use std::hint::black_box;
 use std::sync::Arc;
 
-use holdfast_node::feed_parts::{Block, Filter, Format, Ring, Taken};
+use holdfast_node::feed_parts::{Block, Filter, Format, Ring, TakeResult};
 use holdfast_sdk::api::Epoch;
 use holdfast_sdk::model::{Inventory, Record, Seq};
 use tokio::sync::Notify;
@@ -60,7 +60,7 @@ impl Part for FanOut {
         let block = Block::new(std::mem::take(&mut self.records)).expect("there are records");
         self.ring.publish(Arc::new(block));
         for (key, after) in &mut self.seats {
-            while let Taken::Block(block) = self.ring.take(*key) {
+            while let TakeResult::Block(block) = self.ring.take(*key) {
                 black_box(block.bytes(Format::Events, &self.epoch, &self.filter, *after));
                 *after = block.last();
             }

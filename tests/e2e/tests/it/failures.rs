@@ -321,7 +321,7 @@ async fn a_ledger_that_no_member_has_any_more_starts_anew_and_the_store_goes_on(
     eventually("it is said what is missing and who may have it", || async {
         let output = node.output();
         let says =
-            |line: &str| line.contains("movements are missing in the ledger") && line.contains("member 3");
+            |line: &str| line.contains("movements are missing from the ledger") && line.contains("member 3");
         output.lines().any(says).then_some(())
     })
     .await;

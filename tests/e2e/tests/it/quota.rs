@@ -36,7 +36,7 @@ async fn a_node_with_little_room_refuses_what_is_new_and_still_confirms_and_rele
     http.post(&format!("/holds/{}/release", id(1)), json!({})).await.expect(200);
     http.post("/inventory/S1/items/A/sale", json!({"qty": 1})).await.expect(200);
     http.get("/readyz").await.expect(200);
-    assert!(cluster.nodes[0].output().contains("too little room is left"), "{}", cluster.nodes[0].output());
+    assert!(cluster.nodes[0].output().contains("disk space is low"), "{}", cluster.nodes[0].output());
 
     disk.resize(DISK_MIB).await;
     eventually("there is room again", || async { (reserve(&http).await.status == 201).then_some(()) }).await;
@@ -79,7 +79,7 @@ async fn a_node_that_ran_out_of_room_before_it_led_leaves_the_lead_to_one_that_h
     let limit = ["--cluster", &listing, "--max-data-mib", "1"];
     cluster.nodes[full].start(&[limit.as_slice(), &NO_LIMIT].concat());
     eventually("it is short of room", || async {
-        cluster.nodes[full].output().contains("too little room is left").then_some(())
+        cluster.nodes[full].output().contains("disk space is low").then_some(())
     })
     .await;
 

@@ -286,7 +286,7 @@ async fn a_letter_that_is_requeued_in_the_cluster_is_tried_again() {
     leader.post(&format!("{path}/requeue"), json!({})).await.expect(200);
     eventually("it was in vain, and a person has to see to it once more", || async {
         let letter = leader.get(&path).await.expect(200).body;
-        (letter["status"] == "DEAD" && sync.output().contains("requeued in vain")).then_some(())
+        (letter["status"] == "DEAD" && sync.output().contains("letter failed again")).then_some(())
     })
     .await;
     create(&leader, "S1", "A", 10).await;
