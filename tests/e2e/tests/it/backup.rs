@@ -206,7 +206,7 @@ async fn a_cluster_is_restored_to_any_record_and_any_time_that_the_log_reaches_b
     let end = format!("the backups end at record {}", good + 20);
     for (option, moment, said) in [
         ("--seq", late.as_str(), end.as_str()),
-        ("--time", "2020-01-01T00:00:00Z", "founded after that time"),
+        ("--time", "2020-01-01T00:00:00Z", "created after that time"),
     ] {
         let args = ["restore", "--cluster", &listing, "--into", &into, option, moment, &full];
         let (code, text) = holdfast(&["127.0.0.1:1"], &args).await;
