@@ -59,7 +59,7 @@ impl Trust {
                         loaded.config = Arc::new(config);
                     }
                     Err(error) => {
-                        tracing::warn!(%error, "new CA certificates cannot be used; the old ones stay in use")
+                        tracing::warn!(%error, "new CA certificates cannot be used; the old ones stay in use");
                     }
                 }
                 loaded.pem = pem;

@@ -148,7 +148,7 @@ fn compare_pages(real: &Inventory, naive: &Naive) {
         }
     }
     let owed = in_pages(|after| real.orders_with_refund_due(after, 2));
-    assert_eq!(owed, naive.order_views(crate::naive::Order::is_refund_due), "orders with a refund due");
+    assert_eq!(owed, naive.order_views(naive::Order::is_refund_due), "orders with a refund due");
 }
 
 fn in_pages<T>(page: impl Fn(Option<u64>) -> Page<T>) -> Vec<T> {

@@ -184,7 +184,7 @@ pub struct MembershipRecord {
     #[serde(deserialize_with = "codec::at_most::<MAX_MEMBERS, _, _>")]
     pub voters: Vec<BTreeSet<NodeId>>,
     /// Voters and learners.
-    #[serde(deserialize_with = "some_peers")]
+    #[serde(deserialize_with = "bounded_peers")]
     pub peers: BTreeMap<NodeId, Peer>,
 }
 
