@@ -23,15 +23,16 @@ pub async fn read_body(
     max_bytes: usize,
     limit: Duration,
 ) -> Result<(Bytes, MemoryPermit), Problem> {
-    let late = |_| Problem::new(ErrorCode::RequestTimeout, "the body did not come in time");
+    let late = |_| Problem::new(ErrorCode::RequestTimeout, "the request body did not arrive in time");
     let read = timeout(limit, budget.read(body, max_bytes)).await.map_err(late)?;
     read.map_err(|unread| match unread {
-        BodyError::TooLong => {
-            Problem::new(ErrorCode::TooLarge, format!("a body may have {max_bytes} bytes here"))
-        }
+        BodyError::TooLong => Problem::new(
+            ErrorCode::TooLarge,
+            format!("the body exceeds this route's limit of {max_bytes} bytes"),
+        ),
         BodyError::Truncated => malformed("the body ended too early"),
         BodyError::OverBudget => {
-            let detail = format!("bodies of {BODIES_BYTES} bytes are being worked on");
+            let detail = format!("the {BODIES_BYTES}-byte budget for request bodies is in use; retry later");
             Problem::new(ErrorCode::Overloaded, detail)
         }
     })

@@ -108,7 +108,7 @@ impl RateLimitStatus {
     /// Why a request is refused.
     #[must_use]
     pub fn problem(self, caller: &str) -> Problem {
-        let detail = format!("{caller} may ask {} times a second", self.per_second);
+        let detail = format!("{caller} is limited to {} requests per second", self.per_second);
         Problem::new(ErrorCode::RateLimited, detail).with("perSecond", self.per_second)
     }
 

@@ -39,9 +39,10 @@ pub fn json<T: Serialize>(status: u16, body: &T) -> Response {
     let mut bytes = Vec::with_capacity(USUAL_JSON_BYTES);
     match serde_json::to_writer(&mut bytes, body) {
         Ok(()) => with_body(status, JSON, bytes),
-        Err(error) => {
-            problem(&Problem::new(ErrorCode::LedgerDamaged, format!("the answer cannot be written: {error}")))
-        }
+        Err(error) => problem(&Problem::new(
+            ErrorCode::LedgerDamaged,
+            format!("cannot serialize the response: {error}"),
+        )),
     }
 }
 

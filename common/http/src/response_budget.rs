@@ -71,7 +71,7 @@ impl AsRef<[u8]> for Piece {
 /// Where something was changed, its outcome is not told.
 fn over_budget(is_read_only: bool) -> Response {
     let code = if is_read_only { ErrorCode::Overloaded } else { ErrorCode::OutcomeUnknown };
-    let problem = Problem::new(code, "too many large answers are being sent");
+    let problem = Problem::new(code, "too many large responses are being sent");
     let mut response = Response::new(Body::from(serde_json::to_vec(&problem).unwrap_or_default()));
     *response.status_mut() = StatusCode::from_u16(problem.status).unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
     response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(PROBLEM_JSON));

@@ -170,7 +170,12 @@ impl App {
     /// # Errors
     /// When as many as may be are being made.
     pub(crate) fn admit_backup(&self) -> Result<OwnedSemaphorePermit, Problem> {
-        let full = |_| Problem::new(ErrorCode::Overloaded, "a backup is being made here already");
+        let full = |_| {
+            Problem::new(
+                ErrorCode::Overloaded,
+                "this node is already streaming a backup; retry later or use another node",
+            )
+        };
         self.0.backups.clone().try_acquire_owned().map_err(full)
     }
 

@@ -148,12 +148,12 @@ impl Forwarder {
             request = request.header(AUTHORIZATION, credentials);
         }
         let request = request.body(Body::empty());
-        let request = request.map_err(|error| format!("cannot be asked: {error}"))?;
+        let request = request.map_err(|error| format!("cannot be queried: {error}"))?;
         let answer = async {
             let response = self.ask(request).await.map_err(|_| "cannot be reached".to_owned())?;
             let status = response.status().as_u16();
             let body = axum::body::to_bytes(response.into_body(), max_bytes).await;
-            let body = body.map_err(|_| "broke off its answer".to_owned())?;
+            let body = body.map_err(|_| "sent an incomplete response".to_owned())?;
             let content_type = if status < 400 { "application/json" } else { PROBLEM_JSON };
             Ok(Looked { status, content_type, body })
         };

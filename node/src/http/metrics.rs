@@ -52,28 +52,28 @@ pub fn text(app: &App) -> String {
 fn consensus(out: &mut Text, app: &App, status: &Status) {
     let (id, version) = (status.me.id.to_string(), env!("CARGO_PKG_VERSION"));
     let cluster = status.cluster_id.as_deref().unwrap_or_default();
-    out.gauges("holdfast_node_info", "Which node this is, and of which cluster and release.")
+    out.gauges("holdfast_node_info", "The node ID, cluster ID and release, as labels.")
         .value(&[("node", &id), ("cluster", cluster), ("version", version)], 1);
     let leads = status.role == Role::Leader;
-    out.gauge("holdfast_leader", "Whether this node leads.", u8::from(leads));
+    out.gauge("holdfast_leader", "Whether this node is the leader.", u8::from(leads));
     let knows = u8::from(status.leader.is_some());
     out.gauge("holdfast_leader_known", "Whether this node knows of a leader.", knows);
-    out.gauge("holdfast_term", "The consensus protocol's term.", status.term);
+    out.gauge("holdfast_term", "The current Raft term.", status.term);
     let changes = app.replica().meters().leader_changes.load(Ordering::Relaxed);
-    out.counter("holdfast_leader_changes_total", "How often this node learned of another leader.", changes);
+    out.counter("holdfast_leader_changes_total", "Leader changes seen by this node.", changes);
     out.gauge(
         "holdfast_stopped",
         "Whether this node has stopped by itself.",
         u8::from(status.stopped.is_some()),
     );
     let is_low = u8::from(app.storage().is_low());
-    out.gauge("holdfast_storage_low", "Whether too little room is left for anything new.", is_low);
+    out.gauge("holdfast_storage_low", "Whether disk space is too low to accept new data.", is_low);
     out.gauge("holdfast_members", "Members of the cluster.", status.members.len());
     let voters = status.members.iter().filter(|member| member.voter).count();
-    out.gauge("holdfast_voters", "Members of the cluster that have a vote.", voters);
+    out.gauge("holdfast_voters", "Voting members of the cluster.", voters);
     let mut lag = out.gauges(
         "holdfast_peer_lag_entries",
-        "Entries of the log that a member is not known to have; told by the leader alone.",
+        "Log entries that a member has not acknowledged. Only the leader reports it.",
     );
     for member in status.members.iter().filter(|member| leads && member.member.id != status.me.id) {
         let behind = status.last_log_index.saturating_sub(member.matched_index.unwrap_or_default());
@@ -84,11 +84,11 @@ fn consensus(out: &mut Text, app: &App, status: &Status) {
 fn commands(out: &mut Text, app: &App, status: &Status) {
     let meters = app.replica().meters();
     let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-    out.counters("holdfast_proposals_total", "Commands that this node proposed, by what became of them.")
+    out.counters("holdfast_proposals_total", "Commands that this node proposed, by outcome.")
         .value(&[("outcome", "applied")], load(&meters.applied_here))
         .value(&[("outcome", "not_handed")], load(&meters.not_handed))
         .value(&[("outcome", "unknown")], load(&meters.unknown));
-    let about = "Commands that this node applied, whoever proposed them.";
+    let about = "Commands that this node applied, whichever node proposed them.";
     out.counter("holdfast_commands_applied_total", about, load(&meters.commands));
     out.gauge("holdfast_commands_queued", "Commands that wait to be proposed.", status.queued);
     out.histograms("holdfast_entry_commands", "Commands in an entry that this node proposed.")
@@ -97,13 +97,13 @@ fn commands(out: &mut Text, app: &App, status: &Status) {
 
 fn times(out: &mut Text, app: &App) {
     let (replica, meters) = (app.replica(), app.replica().meters());
-    let about = "From when an entry was handed to the log until it was applied, on the leader.";
+    let about = "Time from proposing an entry to applying it, on the leader.";
     out.histograms("holdfast_commit_seconds", about).seconds(&[], &meters.commit);
-    out.histograms("holdfast_apply_seconds", "Applying an entry, with its part of the ledger.")
+    out.histograms("holdfast_apply_seconds", "Time to apply an entry, including its ledger records.")
         .seconds(&[], &meters.apply);
-    out.histograms("holdfast_fsync_seconds", "Making durable what was written to the log together.")
+    out.histograms("holdfast_fsync_seconds", "Time to fsync one group commit of the log.")
         .seconds(&[], replica.syncs());
-    let about = "Calls to a peer that it answered; those with entries include its own fsync.";
+    let about = "Round-trip time of requests to a peer. Those with entries include the peer's fsync.";
     let mut calls = out.histograms("holdfast_peer_round_trip_seconds", about);
     for (peer, channel, times) in meters.round_trips() {
         calls.seconds(&[("peer", &peer.to_string()), ("channel", channel)], &times);
@@ -116,10 +116,10 @@ fn sizes(out: &mut Text, status: &Status) {
         ("holdfast_applied_index", "Last entry that was applied.", status.applied_index),
         ("holdfast_applied_seq", "Last record of the ledger.", status.applied_seq.0),
         ("holdfast_snapshot_index", "Last entry in the newest snapshot.", status.snapshot_index),
-        ("holdfast_purged_index", "Last entry that was cut from the log.", status.purged_index),
-        ("holdfast_log_size_bytes", "The log on disk.", status.log_size_bytes),
-        ("holdfast_snapshot_size_bytes", "The newest snapshot on disk.", status.snapshot_size_bytes),
-        ("holdfast_ledger_size_bytes", "The ledger on disk.", status.ledger_size_bytes),
+        ("holdfast_purged_index", "Last entry removed by log compaction.", status.purged_index),
+        ("holdfast_log_size_bytes", "Size of the log on disk.", status.log_size_bytes),
+        ("holdfast_snapshot_size_bytes", "Size of the newest snapshot on disk.", status.snapshot_size_bytes),
+        ("holdfast_ledger_size_bytes", "Size of the ledger on disk.", status.ledger_size_bytes),
     ] {
         out.gauge(name, help, value);
     }
@@ -127,23 +127,23 @@ fn sizes(out: &mut Text, status: &Status) {
 
 fn state(out: &mut Text, stats: &Stats) {
     out.gauge("holdfast_rows", "Stock rows.", stats.rows);
-    out.gauges("holdfast_holds", "Holds that are open or still remembered, by status.")
+    out.gauges("holdfast_holds", "Holds that are open or still retained, by status.")
         .value(&[("status", "held")], stats.holds_open)
         .value(&[("status", "confirmed")], stats.holds_confirmed)
         .value(&[("status", "released")], stats.holds_released)
         .value(&[("status", "expired")], stats.holds_expired);
     let about = "Open holds whose deadline has passed and that have not been ended yet.";
     out.gauge("holdfast_holds_due", about, stats.holds_due);
-    out.gauges("holdfast_orders", "Orders that are still remembered, by whether they may be paid.")
+    out.gauges("holdfast_orders", "Retained orders, by whether they can still be paid.")
         .value(&[("status", "placed")], stats.orders_placed)
         .value(&[("status", "ended")], stats.orders_ended);
     for (name, help, value) in [
         ("holdfast_refunds_due", "Orders for which money is owed.", stats.refunds_due),
-        ("holdfast_transfers_open", "Transfers with goods under way.", stats.transfers_open),
+        ("holdfast_transfers_open", "Transfers with goods in transit.", stats.transfers_open),
         ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
         ("holdfast_dead_letters", "Dead letters.", stats.dead_letters),
-        ("holdfast_keys", "Idempotency keys that are remembered.", stats.keys),
-        ("holdfast_events", "Events of stores that are remembered.", stats.events),
+        ("holdfast_keys", "Retained idempotency keys.", stats.keys),
+        ("holdfast_events", "Store events retained for deduplication.", stats.events),
     ] {
         out.gauge(name, help, value);
     }
@@ -155,8 +155,7 @@ fn refusals(out: &mut Text, app: &App) {
     for (refusal, count) in app.replica().meters().refusals() {
         refused.value(&[("code", Problem::from(&refusal).code.as_str())], count);
     }
-    let mut problems =
-        out.counters("holdfast_problems_total", "Answers of this node that were problems, by code.");
+    let mut problems = out.counters("holdfast_problems_total", "Error responses of this node, by code.");
     for (code, count) in app.problems().by_code() {
         problems.value(&[("code", code.as_str())], count);
     }
@@ -166,5 +165,5 @@ fn feed(out: &mut Text, app: &App, status: &Status) {
     let (subscribers, slowest) = app.feed().subscribers();
     out.gauge("holdfast_feed_subscribers", "Subscribers of the feed on this node.", subscribers);
     let lag = slowest.map_or(0, |seq| status.applied_seq.0.saturating_sub(seq.0));
-    out.gauge("holdfast_feed_lag_records", "Records that the slowest subscriber has not taken.", lag);
+    out.gauge("holdfast_feed_lag_records", "Records that the slowest subscriber has not read.", lag);
 }

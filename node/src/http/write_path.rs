@@ -223,7 +223,7 @@ async fn authorize_and_execute(
     let submit = |left: Duration| async move {
         let start = Instant::now();
         if is_new && app.storage().is_low() && app.replica().leads() {
-            let detail = "too little room is left here: what is held can be confirmed and released, nothing new is taken";
+            let detail = "the leader is low on disk space: holds can be confirmed and released, but nothing new is accepted";
             return Attempt::Refused(Problem::new(ErrorCode::StorageLow, detail));
         }
         if let Err(error) = agree_on_rules(app, rules, left).await {

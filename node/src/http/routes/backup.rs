@@ -35,12 +35,16 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
     let replica = app.replica().clone();
     let begun = blocking(move || replica.backup(since.as_deref())).await?;
     let backup = begun.map_err(|error| of_backup_error(&error))?;
-    tracing::info!(seq = backup.head().end.seq.0, is_full = backup.head().base.is_none(), "a backup is made");
+    tracing::info!(
+        seq = backup.head().end.seq.0,
+        is_full = backup.head().base.is_none(),
+        "streaming a backup"
+    );
     let patience = SlowConsumerDetector::new(app.feed().options().stall);
     let sent = Sent { app: app.clone(), backup: Some(backup), patience, _room: room };
     let body = stream::unfold(sent, |mut sent| async move {
         let part = sent.next().await.transpose()?;
-        Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was broken off")), sent))
+        Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was aborted")), sent))
     });
     let mut response = Response::new(Body::from_stream(body));
     let headers = response.headers_mut();

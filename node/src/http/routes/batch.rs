@@ -52,11 +52,15 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     // What a few bytes stand for may be large, and waits for its turn.
     let bytes = app.replica().read(|inventory| inventory.memory_bytes(&requests));
     if bytes > BODIES_BYTES {
-        let detail = format!("what the commands bring and name may take {BODIES_BYTES} bytes: send fewer");
+        let detail = format!("the batch needs more than {BODIES_BYTES} bytes of memory: send fewer commands");
         return Err(Problem::new(ErrorCode::TooLarge, detail).into());
     }
     let Some(_held) = app.bodies().take(bytes) else {
-        return Err(Problem::new(ErrorCode::Overloaded, "other batches are being worked on").into());
+        return Err(Problem::new(
+            ErrorCode::Overloaded,
+            "other requests are using the memory budget; retry later",
+        )
+        .into());
     };
     let created: Vec<bool> =
         requests.iter().map(|request| request.command.properties().effect == Effect::Creates).collect();
@@ -108,7 +112,7 @@ fn declared_commands(body: &[u8]) -> Option<usize> {
 }
 
 fn too_many_commands() -> Problem {
-    Problem::new(ErrorCode::TooLarge, format!("a batch may have {MAX_BATCH_COMMANDS} commands"))
+    Problem::new(ErrorCode::TooLarge, format!("a batch may have at most {MAX_BATCH_COMMANDS} commands"))
 }
 
 /// The key of the whole batch: short enough to have a command's place added.

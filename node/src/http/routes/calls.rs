@@ -89,9 +89,12 @@ fn texts(headers: &HeaderMap) -> Vec<(String, String)> {
 /// When it is none, or no change: what is looked at may be a stream that never ends.
 fn request(credentials: Option<&HeaderValue>, call: WireCall) -> Result<Request, Problem> {
     let WireCall { method, path, headers, body } = call;
-    let method: Method = method.parse().map_err(|_| malformed(format!("{method:?} is no method")))?;
+    let method: Method =
+        method.parse().map_err(|_| malformed(format!("{method:?} is not an HTTP method")))?;
     if method.is_safe() || path == CALLS_PATH {
-        return Err(malformed(format!("{method} {path} cannot be asked for together with others")));
+        return Err(malformed(format!(
+            "{method} {path} cannot be combined with other requests; send it on its own"
+        )));
     }
     let mut request = Request::builder().method(method).uri(path).header(CONTENT_TYPE, "application/json");
     for (name, value) in &headers {

@@ -132,7 +132,7 @@ where
 {
     let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
     let id: u64 =
-        id.parse().map_err(|_| malformed(format!("a member's number is a whole number, got {id:?}")))?;
+        id.parse().map_err(|_| malformed(format!("a member ID must be a whole number, got {id:?}")))?;
     let is_known = app.replica().status().members.iter().any(|status| status.member.id == id);
     if !is_known {
         return Err(Problem::new(ErrorCode::UnknownMember, format!("there is no member {id}")).into());

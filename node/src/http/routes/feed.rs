@@ -30,7 +30,10 @@ pub fn routes() -> Routes<App> {
 
 async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerResult {
     let format = Format::of(&headers).ok_or_else(|| {
-        Problem::new(ErrorCode::NotAcceptable, format!("the feed comes as {EVENT_STREAM} or {NDJSON}"))
+        Problem::new(
+            ErrorCode::NotAcceptable,
+            format!("the Accept header must allow {EVENT_STREAM} or {NDJSON}"),
+        )
     })?;
     let asked = FeedQuery::of(&uri)?;
     let cursor = cursor(&headers, asked.after.as_deref())?;

@@ -43,7 +43,7 @@ async fn open_holds(State(app): State<App>, uri: Uri) -> HandlerResult {
     let row = match (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?) {
         (Some(store), Some(item)) => Some(RowKey { store, item }),
         (None, None) => None,
-        _ => return Err(malformed("storeId and itemId name a row together").into()),
+        _ => return Err(malformed("storeId and itemId must be given together").into()),
     };
     await_consistency(&app, &params).await?;
     let (mut holds, total) = match row {

@@ -62,12 +62,12 @@ async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     // Whoever could make the first key here could make it without one.
     if !app.auth().is_on() {
-        let detail = "this node was started without --admin-key-file, so it asks nobody for a key";
+        let detail = "this node was started without --admin-key-file, so authentication is off";
         return Err(Problem::new(ErrorCode::SecurityOff, detail).into());
     }
     let body: NewApiKey = buffered.json()?;
     if body.secret_hash.is_none() && buffered.parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
-        let detail = "a repeat would make another secret: with an Idempotency-Key, send secretHash";
+        let detail = "a retry would generate a different secret: with an Idempotency-Key, send secretHash";
         return Err(malformed(detail).into());
     }
     let generated = body.secret_hash.is_none().then(random_secret);

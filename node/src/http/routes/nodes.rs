@@ -44,7 +44,7 @@ async fn ask(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>
     } else {
         let looked = app.forwarder().look(&at.http, "/cluster", credentials, MAX_SHOWN_BYTES).await;
         looked.and_then(|looked| {
-            serde_json::from_slice::<Status>(&looked.body).map_err(|_| "its answer makes no sense".to_owned())
+            serde_json::from_slice::<Status>(&looked.body).map_err(|_| "sent an invalid response".to_owned())
         })
     };
     let (status, error) = match said {
