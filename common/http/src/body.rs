@@ -43,10 +43,10 @@ pub async fn read_body(
 pub fn has_content_type(headers: &HeaderMap, wanted: &str) -> bool {
     let Some(value) = headers.get(CONTENT_TYPE) else { return false };
     // The exact match is the common case, and needs no parsing.
-    value == wanted || is_of_kind(value.to_str().unwrap_or_default(), wanted)
+    value == wanted || is_media_type(value.to_str().unwrap_or_default(), wanted)
 }
 
-fn is_of_kind(value: &str, wanted: &str) -> bool {
+fn is_media_type(value: &str, wanted: &str) -> bool {
     value.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(wanted))
 }
 

@@ -91,7 +91,7 @@ where
             return Ok(Some(Handover { came, made: Some(response) }));
         }
         let is_last = *stop.borrow();
-        let bytes = http1_fast_path::written(response, is_last).await.map_err(io::Error::other)?;
+        let bytes = http1_fast_path::serialize(response, is_last).await.map_err(io::Error::other)?;
         stream.write_all(&bytes).await?;
         stream.flush().await?;
         if is_last {

@@ -17,7 +17,7 @@ use http_body_util::BodyExt;
 use httparse::{EMPTY_HEADER, Status};
 use httpdate::HttpDate;
 
-use crate::limits::SMALL_ANSWER_BYTES;
+use crate::limits::SMALL_RESPONSE_BYTES;
 
 /// A request with more headers is not plain: the services and what stands before them send a dozen.
 const MAX_HEADERS: usize = 32;
@@ -46,7 +46,7 @@ pub fn request(came: &Bytes) -> Option<(Request, usize)> {
         if name == CONTENT_LENGTH {
             let length = length(part.value).filter(|_| body_bytes.is_none())?;
             body_bytes = Some(usize::try_from(length).ok()?);
-        } else if [CONNECTION, EXPECT, TRANSFER_ENCODING, UPGRADE].contains(&name) && !is_usual(part) {
+        } else if [CONNECTION, EXPECT, TRANSFER_ENCODING, UPGRADE].contains(&name) && !is_keep_alive(part) {
             return None;
         }
         let value = HeaderValue::from_maybe_shared(came.slice_ref(part.value)).ok()?;
@@ -60,7 +60,7 @@ pub fn request(came: &Bytes) -> Option<(Request, usize)> {
 }
 
 /// Whether a header only says what is so anyway.
-fn is_usual(header: &httparse::Header<'_>) -> bool {
+fn is_keep_alive(header: &httparse::Header<'_>) -> bool {
     header.name.eq_ignore_ascii_case("connection") && header.value.eq_ignore_ascii_case(b"keep-alive")
 }
 
@@ -72,7 +72,7 @@ fn length(text: &[u8]) -> Option<u64> {
 
 /// Whether an answer can be written as it is: it is short, of known length, and says nothing of the connection.
 pub fn is_plain(answer: &Response) -> bool {
-    let Some(bytes) = answer.body().size_hint().exact().filter(|bytes| *bytes <= SMALL_ANSWER_BYTES) else {
+    let Some(bytes) = answer.body().size_hint().exact().filter(|bytes| *bytes <= SMALL_RESPONSE_BYTES) else {
         return false;
     };
     let told = answer.headers().get(CONTENT_LENGTH).map(|told| length(told.as_bytes()));
@@ -87,7 +87,7 @@ pub fn is_plain(answer: &Response) -> bool {
 ///
 /// # Errors
 /// When its body cannot be had whole.
-pub async fn written(answer: Response, is_last: bool) -> Result<Vec<u8>, axum::Error> {
+pub async fn serialize(answer: Response, is_last: bool) -> Result<Vec<u8>, axum::Error> {
     let (parts, mut body) = answer.into_parts();
     let body_bytes = body.size_hint().lower();
     let mut bytes = Vec::with_capacity(USUAL_HEAD_BYTES + body_bytes as usize);
@@ -170,7 +170,7 @@ mod tests {
         };
         assert!(is_plain(&answer(201, Body::from("{}"))) && is_plain(&answer(409, Body::from("{}"))));
         assert!(!is_plain(&answer(204, Body::empty())) && !is_plain(&answer(304, Body::empty())));
-        let long = usize::try_from(SMALL_ANSWER_BYTES).unwrap() + 1;
+        let long = usize::try_from(SMALL_RESPONSE_BYTES).unwrap() + 1;
         assert!(!is_plain(&answer(200, Body::from(vec![0; long]))));
         let mut last = answer(200, Body::from("{}"));
         last.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));

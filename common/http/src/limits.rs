@@ -11,7 +11,7 @@ pub const MAX_CONNECTIONS: usize = 1_000_000;
 
 /// Connections that may wait to be taken. After an election all clients come at once, and the kernel has one for which there
 /// is no room try again after a second. It allows `net.core.somaxconn` at most.
-pub const WAITING_CONNECTIONS: u32 = 4096;
+pub const LISTEN_BACKLOG: u32 = 4096;
 
 /// The line and the headers of a request may have as many bytes: the longest ids, keys and cursors take 2 KiB.
 pub const MAX_HEAD_BYTES: usize = 32 << 10;
@@ -32,7 +32,7 @@ pub const ANSWERS_BYTES: usize = 128 << 20;
 
 /// Answers up to this many bytes are sent whatever else is being sent: there is one for each connection at most, and it
 /// fits into the buffers that a connection has anyway.
-pub const SMALL_ANSWER_BYTES: u64 = 16 << 10;
+pub const SMALL_RESPONSE_BYTES: u64 = 16 << 10;
 
 /// How long a connection whose last answer was given before everything was read is read further: what is still on its way
 /// would break the connection off, and the answer with it.
@@ -54,7 +54,7 @@ pub const REJECTION_TIMEOUT: Duration = Duration::from_secs(1);
 pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How long a pause is when no connection can be accepted: time for those that are open to end.
-pub const ACCEPT_AGAIN: Duration = Duration::from_millis(100);
+pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// So many callers are remembered whose requests are counted: more than a process answers in the second in which they must be.
 pub const MAX_CALLERS: usize = 100_000;

@@ -18,7 +18,7 @@ use tower::{Service, ServiceExt};
 
 use crate::arrival::{CloseAware, PauseDetector};
 use crate::connection::serve_connection;
-use crate::limits::{ACCEPT_AGAIN, ANSWERS_BYTES, Limits, WAITING_CONNECTIONS};
+use crate::limits::{ACCEPT_RETRY_DELAY, ANSWERS_BYTES, LISTEN_BACKLOG, Limits};
 use crate::load_shedder::LoadShedder;
 use crate::memory_budget::MemoryBudget;
 use crate::response_budget::charge_response;
@@ -40,7 +40,7 @@ fn listen_on(address: SocketAddr) -> io::Result<TcpListener> {
     // A program that is started again need not wait for the connections of the last one to be forgotten.
     socket.set_reuseaddr(true)?;
     socket.bind(address)?;
-    socket.listen(WAITING_CONNECTIONS)
+    socket.listen(LISTEN_BACKLOG)
 }
 
 /// Serves clients until `stop` resolves, and then until what is under way is answered; over TLS where `tls` is given.
@@ -118,16 +118,16 @@ async fn accept(listener: &TcpListener) -> TcpStream {
         match listener.accept().await {
             Ok((stream, _)) => return stream,
             // It was there, and is gone again.
-            Err(error) if is_of_the_connection(&error) => {}
+            Err(error) if is_connection_error(&error) => {}
             Err(error) => {
                 tracing::warn!(%error, "a client's connection could not be accepted");
-                sleep(ACCEPT_AGAIN).await;
+                sleep(ACCEPT_RETRY_DELAY).await;
             }
         }
     }
 }
 
-fn is_of_the_connection(error: &io::Error) -> bool {
+fn is_connection_error(error: &io::Error) -> bool {
     use io::ErrorKind::{ConnectionAborted, ConnectionRefused, ConnectionReset};
     matches!(error.kind(), ConnectionAborted | ConnectionRefused | ConnectionReset)
 }

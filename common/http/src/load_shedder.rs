@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 use crate::limits::{MAX_CONCURRENT_REJECTIONS, REJECTION_LOG_INTERVAL, REJECTION_TIMEOUT};
 
 /// What is said, whatever was asked.
-static ANSWER: LazyLock<Vec<u8>> = LazyLock::new(|| {
+static REJECTION: LazyLock<Vec<u8>> = LazyLock::new(|| {
     let problem = Problem::new(ErrorCode::Overloaded, "there are too many connections");
     let body = serde_json::to_string(&problem).unwrap_or_default();
     let head = format!(
@@ -41,19 +41,19 @@ impl LoadShedder {
 
     /// Turns one away; without a word where the other end would not understand it, since it expects TLS.
     pub fn reject(&mut self, stream: TcpStream, expects_tls: bool) {
-        self.tell();
+        self.log_rejection();
         if expects_tls {
             return;
         }
         let Ok(permit) = self.at_once.clone().try_acquire_owned() else { return };
         tokio::spawn(async move {
             // Whoever does not listen is not told.
-            let _ = timeout(REJECTION_TIMEOUT, answer(stream)).await;
+            let _ = timeout(REJECTION_TIMEOUT, send_rejection(stream)).await;
             drop(permit);
         });
     }
 
-    fn tell(&mut self) {
+    fn log_rejection(&mut self) {
         self.count += 1;
         if self.told.is_some_and(|told| told.elapsed() < REJECTION_LOG_INTERVAL) {
             return;
@@ -64,8 +64,8 @@ impl LoadShedder {
     }
 }
 
-async fn answer(mut stream: TcpStream) -> std::io::Result<()> {
-    stream.write_all(&ANSWER).await?;
+async fn send_rejection(mut stream: TcpStream) -> std::io::Result<()> {
+    stream.write_all(&REJECTION).await?;
     stream.shutdown().await?;
     // What was asked is read first: otherwise the answer could be lost with the connection.
     let mut asked = [0; 1024];

@@ -87,7 +87,7 @@ impl Callers {
     /// The bucket of a caller, `full` for somebody new.
     fn bucket(&mut self, caller: &str, full: Bucket) -> &mut Bucket {
         if !self.known.contains_key(caller) {
-            self.forget(full.at);
+            self.evict_idle(full.at);
             if self.known.len() < MAX_CALLERS {
                 self.known.insert(caller.into(), full);
             }
@@ -96,7 +96,7 @@ impl Callers {
     }
 
     /// Makes room where there is none, as often as that can help.
-    fn forget(&mut self, now: Instant) {
+    fn evict_idle(&mut self, now: Instant) {
         if self.known.len() >= MAX_CALLERS && now.duration_since(self.forgot_at) >= WINDOW {
             self.known.retain(|_, bucket| now.duration_since(bucket.at) < WINDOW);
             self.forgot_at = now;

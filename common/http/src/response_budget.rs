@@ -12,13 +12,14 @@ use axum::response::Response;
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use hyper::body::{Frame, SizeHint};
 
-use crate::limits::SMALL_ANSWER_BYTES;
+use crate::limits::SMALL_RESPONSE_BYTES;
 use crate::memory_budget::{MemoryBudget, MemoryPermit};
 
 /// Keeps room for an answer whose length is known until it was sent; in place of one that finds none, says so. Streams are
 /// made as they are read, and need none. `is_read_only` when it answers a request that changes nothing.
 pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Response) -> Response {
-    let Some(bytes) = response.body().size_hint().exact().filter(|bytes| *bytes > SMALL_ANSWER_BYTES) else {
+    let Some(bytes) = response.body().size_hint().exact().filter(|bytes| *bytes > SMALL_RESPONSE_BYTES)
+    else {
         return response;
     };
     match usize::try_from(bytes).ok().and_then(|bytes| budget.take(bytes)) {
@@ -42,7 +43,7 @@ impl HttpBody for ChargedBody {
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let held = self.held.clone();
-        let keep = |bytes| Bytes::from_owner(Piece { bytes, _held: held });
+        let keep = |bytes| Bytes::from_owner(ChargedChunk { bytes, _held: held });
         let polled = Pin::new(&mut self.body).poll_frame(cx);
         polled.map(|frame| frame.map(|frame| frame.map(|frame| frame.map_data(keep))))
     }
@@ -57,12 +58,12 @@ impl HttpBody for ChargedBody {
 }
 
 /// Bytes, and the room that they take.
-struct Piece {
+struct ChargedChunk {
     bytes: Bytes,
     _held: Arc<MemoryPermit>,
 }
 
-impl AsRef<[u8]> for Piece {
+impl AsRef<[u8]> for ChargedChunk {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }

@@ -60,19 +60,19 @@ pub fn routes<S: Clone + Send + Sync + 'static>() -> Routes<S> {
 }
 
 async fn page() -> Response {
-    shown(HTML, PAGE)
+    asset_response(HTML, PAGE)
 }
 
 async fn file(Path(name): Path<String>, uri: Uri) -> Response {
     match FILES.iter().find(|(known, _, _)| *known == name) {
-        Some((_, kind, content)) => shown(kind, content),
+        Some((_, kind, content)) => asset_response(kind, content),
         None => {
             problem(&Problem::new(ErrorCode::UnknownRoute, format!("there is nothing at {}", uri.path())))
         }
     }
 }
 
-fn shown(kind: &'static str, content: &'static str) -> Response {
+fn asset_response(kind: &'static str, content: &'static str) -> Response {
     let mut response = with_body(200, kind, content.into());
     let headers = response.headers_mut();
     for (name, value) in [

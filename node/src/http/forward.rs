@@ -26,10 +26,10 @@ use crate::auth::AuditedByLeader;
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(1000);
 
 /// How long another process may take to say how it stands.
-pub const LOOK_TIMEOUT: Duration = Duration::from_millis(1000);
+pub const QUERY_TIMEOUT: Duration = Duration::from_millis(1000);
 
 /// What another process said.
-pub struct Looked {
+pub struct QueryResponse {
     /// The status.
     pub status: u16,
     /// What the body is: JSON, or a problem.
@@ -41,7 +41,7 @@ pub struct Looked {
 /// What became of a forwarded request.
 pub enum Forwarded {
     /// The leader's answer.
-    Answer(Response),
+    Response(Response),
     /// The leader cannot be reached, or does not lead any more: nothing was done.
     NotTaken,
     /// It was sent, and no answer came.
@@ -123,7 +123,7 @@ impl Forwarder {
         }
     }
 
-    async fn ask(&self, request: Request<Body>) -> Result<Response, hyper_util::client::legacy::Error> {
+    async fn send(&self, request: Request<Body>) -> Result<Response, hyper_util::client::legacy::Error> {
         let response = match &self.pool {
             Pool::Plain(client) => client.request(request).await,
             Pool::Secure(pool) => pool.client().request(request).await,
@@ -135,13 +135,13 @@ impl Forwarder {
     ///
     /// # Errors
     /// Why there is no answer, as the end of a sentence about that process.
-    pub async fn look(
+    pub async fn get_json(
         &self,
         address: &str,
         path: &str,
         credentials: Option<&HeaderValue>,
         max_bytes: usize,
-    ) -> Result<Looked, String> {
+    ) -> Result<QueryResponse, String> {
         let address = self.address_overrides.get(address).map_or(address, String::as_str);
         let mut request = Request::get(format!("{}://{address}{path}", self.scheme()));
         if let Some(credentials) = credentials {
@@ -150,14 +150,14 @@ impl Forwarder {
         let request = request.body(Body::empty());
         let request = request.map_err(|error| format!("cannot be queried: {error}"))?;
         let answer = async {
-            let response = self.ask(request).await.map_err(|_| "cannot be reached".to_owned())?;
+            let response = self.send(request).await.map_err(|_| "cannot be reached".to_owned())?;
             let status = response.status().as_u16();
             let body = axum::body::to_bytes(response.into_body(), max_bytes).await;
             let body = body.map_err(|_| "sent an incomplete response".to_owned())?;
             let content_type = if status < 400 { "application/json" } else { PROBLEM_JSON };
-            Ok(Looked { status, content_type, body })
+            Ok(QueryResponse { status, content_type, body })
         };
-        timeout(LOOK_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
+        timeout(QUERY_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
     }
 
     /// Sends a request on to the leader, which works on it for `left` at most.
@@ -165,13 +165,13 @@ impl Forwarder {
         let address = self.address_overrides.get(&leader.http).unwrap_or(&leader.http);
         let target = format!("{}://{address}{}", self.scheme(), path(&parts.uri));
         let Some(request) = request_to(target, parts, body, left) else { return Forwarded::NotTaken };
-        let sent = self.ask(request).await;
+        let sent = self.send(request).await;
         match sent {
             Ok(mut response) => {
                 let is_not_leading = response.status() == StatusCode::SERVICE_UNAVAILABLE
                     && response.headers().get(NOT_TAKEN).is_some();
                 response.extensions_mut().insert(AuditedByLeader);
-                if is_not_leading { Forwarded::NotTaken } else { Forwarded::Answer(response) }
+                if is_not_leading { Forwarded::NotTaken } else { Forwarded::Response(response) }
             }
             Err(error) if error.is_connect() => Forwarded::NotTaken,
             Err(_) => Forwarded::Unknown,

@@ -39,7 +39,7 @@ pub const MAX_BODY_BYTES: usize = 8 << 20;
 const FIRST_MODEL_VERSION: u32 = 1;
 
 /// Between two looks for a leader.
-const LOOK_AGAIN: Duration = Duration::from_millis(10);
+const LEADER_RETRY_DELAY: Duration = Duration::from_millis(10);
 
 /// A request that was read whole.
 pub struct BufferedRequest {
@@ -226,7 +226,7 @@ async fn authorize_and_execute(
             let detail = "the leader is low on disk space: holds can be confirmed and released, but nothing new is accepted";
             return Attempt::Refused(Problem::new(ErrorCode::StorageLow, detail));
         }
-        if let Err(error) = agree_on_rules(app, rules, left).await {
+        if let Err(error) = ensure_model_version(app, rules, left).await {
             return Attempt::of_admin_error(error);
         }
         let committing = traced.filter(|_| app.replica().leads());
@@ -252,7 +252,7 @@ async fn authorize_and_execute(
 ///
 /// # Errors
 /// When there is such a member, or one does not answer.
-async fn agree_on_rules(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
+async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
     let replica = app.replica();
     if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
         return Ok(());
@@ -347,13 +347,13 @@ async fn on_leader<T, F: Future<Output = Attempt<T>>>(
         let forward =
             Box::pin(app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left));
         match timeout_at(deadline, forward).await {
-            Ok(Forwarded::Answer(response)) => return Err(final_response(may_be_done, response)),
+            Ok(Forwarded::Response(response)) => return Err(final_response(may_be_done, response)),
             Ok(Forwarded::Unknown) if can_repeat && Instant::now() < deadline => {
                 may_be_done = true;
-                sleep(LOOK_AGAIN).await;
+                sleep(LEADER_RETRY_DELAY).await;
             }
             Ok(Forwarded::Unknown) | Err(_) => return Err(unknown()),
-            Ok(Forwarded::NotTaken) if Instant::now() < deadline => sleep(LOOK_AGAIN).await,
+            Ok(Forwarded::NotTaken) if Instant::now() < deadline => sleep(LEADER_RETRY_DELAY).await,
             Ok(Forwarded::NotTaken) => {
                 let nobody = problem(&of_submit_error(&SubmitError::NoLeader));
                 return Err(final_response(may_be_done, nobody));

@@ -41,7 +41,7 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
         "streaming a backup"
     );
     let patience = SlowConsumerDetector::new(app.feed().options().stall);
-    let sent = Sent { app: app.clone(), backup: Some(backup), patience, _room: room };
+    let sent = BackupStream { app: app.clone(), backup: Some(backup), patience, _room: room };
     let body = stream::unfold(sent, |mut sent| async move {
         let part = sent.next().await.transpose()?;
         Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was aborted")), sent))
@@ -54,7 +54,7 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
 }
 
 /// A backup on its way to its reader.
-struct Sent {
+struct BackupStream {
     app: App,
     /// None once it was given whole, or failed.
     backup: Option<Backup>,
@@ -62,7 +62,7 @@ struct Sent {
     _room: OwnedSemaphorePermit,
 }
 
-impl Sent {
+impl BackupStream {
     /// The next part. An error breaks the connection off, so that nobody takes what came for a whole backup.
     async fn next(&mut self) -> std::io::Result<Option<Bytes>> {
         let Some(mut backup) = self.backup.take() else { return Ok(None) };

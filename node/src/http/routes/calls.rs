@@ -20,11 +20,11 @@ const MAX_BYTES: usize = 4 << 20;
 
 /// The router that answers each request.
 #[derive(Clone)]
-pub struct Each(pub Router);
+pub struct CallRouter(pub Router);
 
 pub async fn calls(
     State(app): State<App>,
-    Extension(each): Extension<Each>,
+    Extension(each): Extension<CallRouter>,
     request: Request,
 ) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BYTES).await?;
@@ -52,7 +52,7 @@ pub async fn calls(
 
 async fn execute(
     app: &App,
-    Each(router): &Each,
+    CallRouter(router): &CallRouter,
     credentials: Option<&HeaderValue>,
     delay: Option<Delayed>,
     call: WireCall,

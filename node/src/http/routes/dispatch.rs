@@ -15,7 +15,7 @@ use holdfast_model::{ItemId, StoreId};
 use holdfast_trace::{Span, SpanKind};
 use tower::{Service, ServiceExt};
 
-use super::calls::Each;
+use super::calls::CallRouter;
 use super::inventory;
 use crate::http::App;
 
@@ -32,7 +32,7 @@ pub fn app(
 /// Answers one request.
 pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<Response, Infallible> {
     if request.uri().path() == CALLS_PATH {
-        request.extensions_mut().insert(Each(router.clone()));
+        request.extensions_mut().insert(CallRouter(router.clone()));
     }
     let mut span = span(&app, &mut request);
     let (authorized, counted) = match app.auth().is_on() {
@@ -41,7 +41,7 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
     };
     let response = match authorized {
         Ok(()) => match reserved_row(&request) {
-            Some(row) => inventory::reserve_of(&app, Ok(row), request).await.into_response(),
+            Some(row) => inventory::reserve_row(&app, Ok(row), request).await.into_response(),
             None => {
                 let Ok(response) = router.oneshot(request).await;
                 as_problem(response)

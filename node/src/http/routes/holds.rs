@@ -53,7 +53,7 @@ async fn open_holds(State(app): State<App>, uri: Uri) -> HandlerResult {
         Some(row) => holds_on(&app, row, limit).await?,
     };
     let now = app.replica().cluster_time();
-    holds.iter_mut().for_each(|hold| let_pass(hold, now));
+    holds.iter_mut().for_each(|hold| refresh_expiry(hold, now));
     Ok(json(200, &HoldList { holds: holds.iter().map(Hold::from).collect(), total }))
 }
 
@@ -73,7 +73,7 @@ fn is_open(hold: &HoldView) -> bool {
 }
 
 /// Time has passed since the last entry.
-fn let_pass(hold: &mut HoldView, now: ClusterTime) {
+fn refresh_expiry(hold: &mut HoldView, now: ClusterTime) {
     if let Some(left) = hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
         *left = hold.expires_at.map_or(0, |deadline| deadline.since(now));
     }
@@ -88,7 +88,7 @@ async fn hold(State(app): State<App>, asker: Principal, Path(hold): Path<String>
     let mut found =
         found.ok_or_else(|| Problem::new(ErrorCode::UnknownHold, format!("there is no hold {hold}")))?;
     may_see(asker.0.as_ref(), found.lines.iter().map(|line| &line.row.store))?;
-    let_pass(&mut found, now);
+    refresh_expiry(&mut found, now);
     Ok(json(200, &Hold::from(&found)))
 }
 

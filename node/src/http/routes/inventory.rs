@@ -123,11 +123,11 @@ async fn on_row<B: DeserializeOwned>(
 }
 
 async fn reserve(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    reserve_of(&app, names(&path), request).await
+    reserve_row(&app, names(&path), request).await
 }
 
 /// Reserves of one row.
-pub async fn reserve_of(
+pub async fn reserve_row(
     app: &App,
     row: Result<(StoreId, ItemId), Problem>,
     request: Request,

@@ -17,7 +17,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
 /// How many records are looked through for one page of a filter: a page may end early, with where to go on.
-const MAX_LOOKED_THROUGH: usize = 100_000;
+const MAX_SCANNED_RECORDS: usize = 100_000;
 
 /// The routes of this file.
 pub fn routes() -> Routes<App> {
@@ -38,7 +38,7 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0).into());
     }
     let (mut found, mut looked_through) = (Vec::new(), 0);
-    while found.len() < limit && looked_through < MAX_LOOKED_THROUGH {
+    while found.len() < limit && looked_through < MAX_SCANNED_RECORDS {
         let block =
             app.replica().movements(after, limit.max(1000)).map_err(|error| of_ledger_error(&error))?;
         let Some(end) = block.last() else { break };

@@ -14,11 +14,11 @@ use holdfast_replica::MemberStatus;
 
 use super::cluster::status_body;
 use crate::http::App;
-use crate::http::forward::{LOOK_TIMEOUT, Looked};
+use crate::http::forward::{QUERY_TIMEOUT, QueryResponse};
 use crate::http::read_path::parse_query;
 
 /// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
-const MAX_SHOWN_BYTES: usize = 8 << 20;
+const MAX_RESPONSE_BYTES: usize = 8 << 20;
 
 /// The routes of this file.
 pub fn routes() -> Routes<App> {
@@ -32,17 +32,17 @@ pub fn routes() -> Routes<App> {
 async fn nodes(State(app): State<App>, headers: HeaderMap) -> Response {
     let members = app.replica().status().members;
     let credentials = headers.get(AUTHORIZATION);
-    let nodes = join_all(members.iter().map(|member| ask(&app, member, credentials))).await;
+    let nodes = join_all(members.iter().map(|member| member_state(&app, member, credentials))).await;
     json(200, &Nodes { nodes })
 }
 
 /// Asks a member how it stands.
-async fn ask(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>) -> NodeState {
+async fn member_state(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>) -> NodeState {
     let at = &member.member;
     let said = if at.id == app.replica().me().id {
         Ok(status_body(app))
     } else {
-        let looked = app.forwarder().look(&at.http, "/cluster", credentials, MAX_SHOWN_BYTES).await;
+        let looked = app.forwarder().get_json(&at.http, "/cluster", credentials, MAX_RESPONSE_BYTES).await;
         looked.and_then(|looked| {
             serde_json::from_slice::<Status>(&looked.body).map_err(|_| "sent an invalid response".to_owned())
         })
@@ -73,10 +73,11 @@ async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> Handler
     let Some(service) = app.sync() else {
         return Err(Problem::new(ErrorCode::NoSync, "this node was started without --sync-address").into());
     };
-    match app.forwarder().look(service, path(&uri), headers.get(AUTHORIZATION), MAX_SHOWN_BYTES).await {
-        Ok(Looked { status, content_type, body }) => Ok(with_body(status, content_type, body.into())),
+    match app.forwarder().get_json(service, path(&uri), headers.get(AUTHORIZATION), MAX_RESPONSE_BYTES).await
+    {
+        Ok(QueryResponse { status, content_type, body }) => Ok(with_body(status, content_type, body.into())),
         Err(error) => {
-            let waited = format!("the sync service at {service} {error} ({} ms)", LOOK_TIMEOUT.as_millis());
+            let waited = format!("the sync service at {service} {error} ({} ms)", QUERY_TIMEOUT.as_millis());
             Err(Problem::new(ErrorCode::SyncUnavailable, waited).into())
         }
     }
