@@ -13,10 +13,10 @@ use crate::limits::BODIES_BYTES;
 use crate::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 use crate::response::{JSON, malformed};
 
-/// Reads a body whole. It takes room until what is returned with it is dropped.
+/// Reads a whole body. It counts against `budget` until the returned permit is dropped.
 ///
 /// # Errors
-/// When it is larger than `max_bytes`, ends too early, finds no room, or does not come in time.
+/// If the body exceeds `max_bytes` or the budget, is truncated, or does not arrive within `limit`.
 pub async fn read_body(
     budget: &MemoryBudget,
     body: Body,
@@ -50,10 +50,10 @@ fn is_media_type(value: &str, wanted: &str) -> bool {
     value.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(wanted))
 }
 
-/// Checks that a body says that it is JSON.
+/// Checks that the content type is JSON.
 ///
 /// # Errors
-/// When it does not.
+/// If the content type is missing or different.
 pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
     if has_content_type(headers, JSON) {
         Ok(())
@@ -62,10 +62,10 @@ pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
     }
 }
 
-/// A body as a JSON object.
+/// Decodes a body that must be a JSON object.
 ///
 /// # Errors
-/// When it is not what was expected.
+/// If the content type is not JSON, or the body is not a valid `T`.
 pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<T, Problem> {
     json_object_with(headers, body, json_error_code::<T>)
 }
@@ -83,7 +83,7 @@ pub fn json_object_with<T: DeserializeOwned>(
     classify: Classifier,
 ) -> Result<T, Problem> {
     must_be_json(headers)?;
-    // The decoder would take an array for an object's fields in order.
+    // Without this check, serde would accept an array as the struct's fields in order.
     if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
         return Err(malformed("the body must be a JSON object"));
     }

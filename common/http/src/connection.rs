@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep};
 use crate::http1_fast_path;
 use crate::limits::{MAX_HEAD_BYTES, PIECE_BYTES};
 
-/// Answers on a connection until it ends; once `stop` is true, what is under way is the last.
+/// Serves requests until the connection ends. Once `stop` is true, the request in flight is the last.
 pub async fn serve_connection<S, F>(
     mut stream: S,
     stop: watch::Receiver<bool>,
@@ -37,22 +37,22 @@ pub async fn serve_connection<S, F>(
     S: AsyncRead + AsyncWrite + Send + Unpin,
     F: Future<Output = Response> + Send,
 {
-    // How a connection ends is its client's affair.
+    // Connection errors come from the client's side and are not logged.
     if let Ok(Some(handover)) = serve_fast_path(&mut stream, &stop, answer.clone()).await {
-        // Most connections never need as much room.
+        // The future is boxed because it is large and most connections never need it.
         let _ = Box::pin(serve_with_hyper(stream, stop, answer, handover)).await;
     }
 }
 
-/// Where hyper takes over.
+/// The state that the fast path passes to hyper.
 struct Handover {
-    /// What has come, from the first request on that is not answered.
+    /// The bytes received, starting at the first request whose response has not been sent.
     came: Bytes,
-    /// The answer to that one, if it was made already.
+    /// The response to that request, if its handler has already run.
     made: Option<Response>,
 }
 
-/// Answers for as long as everything is plain.
+/// Serves requests while they and their responses are plain. Returns `None` if the connection ended without a handover.
 async fn serve_fast_path<S, F>(
     stream: &mut S,
     stop: &watch::Receiver<bool>,
@@ -101,15 +101,15 @@ where
     }
 }
 
-/// Resolves when this process stops.
+/// Resolves when the server starts to shut down.
 async fn stops(mut stop: watch::Receiver<bool>) {
     let _ = stop.wait_for(|stops| *stops).await;
 }
 
-/// What has come on a connection; nothing when no more will come. Safe to cancel.
+/// Reads the available bytes. An empty result means end of stream. It is cancel safe.
 async fn receive(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Bytes> {
     poll_fn(|cx| {
-        // Connections that wait need no room of their own for what will come.
+        // The buffer is on the stack, so that an idle connection holds no read buffer.
         let mut piece = [MaybeUninit::uninit(); PIECE_BYTES];
         let mut piece = ReadBuf::uninit(&mut piece);
         ready!(Pin::new(&mut *stream).poll_read(cx, &mut piece))?;
@@ -118,7 +118,7 @@ async fn receive(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Bytes> {
     .await
 }
 
-/// Waits for an answer; there is none for a client that has left meanwhile. What else it asks before is `next`.
+/// Waits for the response, or returns `None` if the client disconnects first. Pipelined input is stored in `next`.
 async fn unless_disconnected<T>(
     stream: &mut (impl AsyncRead + Unpin),
     next: &mut Bytes,
@@ -136,7 +136,7 @@ async fn unless_disconnected<T>(
     }
 }
 
-/// Has hyper answer from `handover` on.
+/// Serves the rest of the connection with hyper, starting from `handover`.
 async fn serve_with_hyper<S, F>(
     stream: S,
     stop: watch::Receiver<bool>,
@@ -149,7 +149,7 @@ where
 {
     let made = Cell::new(handover.made);
     let service = service_fn(move |request: hyper::Request<Incoming>| {
-        // What is not waited for is not begun.
+        // Futures are lazy, so the handler does not run again if the response already exists.
         let (made, answering) = (made.take(), answer(request.map(Body::new)));
         async move {
             Ok::<_, Infallible>(match made {
@@ -165,7 +165,7 @@ where
     protocol.keep_alive(!*stop.borrow());
     let mut connection = pin!(protocol.serve_connection(TokioIo::new(stream), service));
     select! {
-        // It must have seen what has come before it is told to end.
+        // hyper must read the handed-over bytes before it is told to shut down.
         biased;
         ended = &mut connection => return ended,
         () = stops(stop) => {}

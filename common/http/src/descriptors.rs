@@ -3,15 +3,15 @@
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// Descriptors that are not for clients: files, connections to peers and to other processes.
+/// File descriptors kept back from clients, for files and for connections to peers and other processes.
 pub const RESERVED_DESCRIPTORS: usize = 256;
 
-/// As many of `wanted` connections as there are descriptors for, at least one. Raises the limit that this process may
-/// raise itself; logs what is missing.
+/// Returns how many of the `wanted` connections the descriptor limit allows, and at least one. It first raises the soft limit as
+/// far as needed and permitted, and logs a warning if that is not enough.
 pub fn connections_within_reach(wanted: usize) -> usize {
     let needed = wanted.saturating_add(RESERVED_DESCRIPTORS) as u64;
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
-    // None stands for no limit.
+    // `None` means unlimited.
     let Some(soft) = current.filter(|soft| *soft < needed) else { return wanted };
     let raised = maximum.map_or(needed, |hard| hard.min(needed));
     let reached = match setrlimit(Resource::Nofile, Rlimit { current: Some(raised), maximum }) {

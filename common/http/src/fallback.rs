@@ -11,7 +11,7 @@ use holdfast_api::{ErrorCode, Problem};
 
 use crate::response::{malformed, problem};
 
-/// Makes every error of a router a problem: [`with_fallbacks`], and [`as_problem`] as a layer.
+/// Turns every error of a router into a problem document, by applying [`with_fallbacks`] and adding [`as_problem`] as a layer.
 pub fn with_problems<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Router<S> {
     with_fallbacks(router).layer(middleware::from_fn(problem_layer))
 }

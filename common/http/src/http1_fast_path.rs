@@ -19,13 +19,13 @@ use httpdate::HttpDate;
 
 use crate::limits::SMALL_RESPONSE_BYTES;
 
-/// A request with more headers is not plain: the services and what stands before them send a dozen.
+/// A request with more headers is not plain. The services and the proxies in front of them send about a dozen.
 const MAX_HEADERS: usize = 32;
 
-/// Room for the line and the headers of an answer, in bytes.
+/// The buffer capacity reserved for a response's status line and headers, in bytes.
 const USUAL_HEAD_BYTES: usize = 384;
 
-/// The request that `came` begins with, and how many bytes it has; none when it is not there whole, or not plain.
+/// Parses the request at the start of `came` and returns it with its length. Returns `None` if it is incomplete or not plain.
 pub fn request(came: &Bytes) -> Option<(Request, usize)> {
     let mut headers = [EMPTY_HEADER; MAX_HEADERS];
     let mut head = httparse::Request::new(&mut headers);
@@ -59,18 +59,18 @@ pub fn request(came: &Bytes) -> Option<(Request, usize)> {
     Some((request, bytes))
 }
 
-/// Whether a header only says what is so anyway.
+/// Whether the header is `Connection: keep-alive`, which only restates the HTTP/1.1 default.
 fn is_keep_alive(header: &httparse::Header<'_>) -> bool {
     header.name.eq_ignore_ascii_case("connection") && header.value.eq_ignore_ascii_case(b"keep-alive")
 }
 
-/// A length in bytes, if it is one without any doubt.
+/// Parses a `Content-Length` value strictly: only digits are accepted.
 fn length(text: &[u8]) -> Option<u64> {
     let text = std::str::from_utf8(text).ok()?;
     text.bytes().all(|byte| byte.is_ascii_digit()).then(|| text.parse().ok())?
 }
 
-/// Whether an answer can be written as it is: it is short, of known length, and says nothing of the connection.
+/// Whether the fast path can send a response: it has a short body of known length and no connection-level headers.
 pub fn is_plain(answer: &Response) -> bool {
     let Some(bytes) = answer.body().size_hint().exact().filter(|bytes| *bytes <= SMALL_RESPONSE_BYTES) else {
         return false;
@@ -83,10 +83,10 @@ pub fn is_plain(answer: &Response) -> bool {
     told.is_none_or(|told| told == Some(bytes)) && has_body && !is_about_connection
 }
 
-/// A plain answer as it is sent; `is_last` when nothing follows on its connection.
+/// Serializes a plain response. `is_last` adds `Connection: close`.
 ///
 /// # Errors
-/// When its body cannot be had whole.
+/// If reading the body fails.
 pub async fn serialize(answer: Response, is_last: bool) -> Result<Vec<u8>, axum::Error> {
     let (parts, mut body) = answer.into_parts();
     let body_bytes = body.size_hint().lower();
@@ -100,7 +100,7 @@ pub async fn serialize(answer: Response, is_last: bool) -> Result<Vec<u8>, axum:
     if is_last {
         write(&[b"connection: close\r\n"]);
     }
-    // An answer of another node that is passed on has these already. Nothing fails that is written to memory.
+    // A response forwarded from another node already has these headers. Writing to a `Vec` cannot fail.
     if !parts.headers.contains_key(CONTENT_LENGTH) {
         let _ = write!(bytes, "content-length: {body_bytes}\r\n");
     }
@@ -124,7 +124,7 @@ mod tests {
         request(&Bytes::copy_from_slice(text.as_bytes()))
     }
 
-    /// Both ways give the same answers, so only this tells that the usual request does not go to hyper.
+    /// Both paths give the same responses, so only this test shows that the usual request takes the fast path.
     #[tokio::test]
     async fn what_clients_usually_send_is_plain() {
         let head = "POST /inventory/S1/items/A/reserve HTTP/1.1\r\nHost: h\r\nConnection: keep-alive\r\n";

@@ -2,61 +2,62 @@
 
 use std::time::Duration;
 
-/// Connections at the same time, unless it is set: more than the readers of a feed, and at the size of
-/// [`MAX_HEAD_BYTES`] and its buffers less than 400 MiB when every one of them is abused.
+/// The default connection limit. It exceeds the limit on feed subscribers. Even if every connection fills [`MAX_HEAD_BYTES`] and
+/// its buffers, they use less than 400 MiB together.
 pub const DEFAULT_CONNECTIONS: usize = 8192;
 
-/// The most connections that can be set: each takes a descriptor, and no process has more by default.
+/// The highest configurable connection limit. Each connection takes a file descriptor, and by default no process can have more.
 pub const MAX_CONNECTIONS: usize = 1_000_000;
 
-/// Connections that may wait to be taken. After an election all clients come at once, and the kernel has one for which there
-/// is no room try again after a second. It allows `net.core.somaxconn` at most.
+/// The listen backlog. After an election all clients connect at once, and one that overflows the backlog retries only after a
+/// second. The kernel caps it at `net.core.somaxconn`.
 pub const LISTEN_BACKLOG: u32 = 4096;
 
-/// The line and the headers of a request may have as many bytes: the longest ids, keys and cursors take 2 KiB.
+/// The size limit for the request line and headers, in bytes. The longest IDs, keys and cursors take 2 KiB.
 pub const MAX_HEAD_BYTES: usize = 32 << 10;
 
-/// What is read from a connection at once, in bytes: a reservation takes three hundred.
+/// The size of one read from a connection, in bytes. A reservation takes about 300.
 pub const PIECE_BYTES: usize = 8 << 10;
 
-/// A connection is closed when its reader has taken nothing for as long, unless it is set otherwise.
+/// The default write timeout: a connection is closed when its client has read nothing for this long.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Bodies that are being read or worked on, and what is made of them where that can be much more, may have as many bytes
-/// together: some of the largest batches.
+/// The memory budget, in bytes, for request bodies in flight and for their decoded form where that can be much larger. It fits a
+/// few of the largest batches.
 pub const BODIES_BYTES: usize = 256 << 20;
 
-/// Answers above 16 KiB that are being sent may have as many bytes together: some dozens of the largest
-/// pages, whose readers may be slow.
+/// The memory budget, in bytes, for responses above 16 KiB that are being sent. It fits a few dozen of the largest pages, whose
+/// clients may be slow.
 pub const ANSWERS_BYTES: usize = 128 << 20;
 
-/// Answers up to this many bytes are sent whatever else is being sent: there is one for each connection at most, and it
-/// fits into the buffers that a connection has anyway.
+/// Responses up to this size, in bytes, are exempt from the budget. A connection has at most one, and it fits in the buffers that
+/// the connection has anyway.
 pub const SMALL_RESPONSE_BYTES: u64 = 16 << 10;
 
-/// How long a connection whose last answer was given before everything was read is read further: what is still on its way
-/// would break the connection off, and the answer with it.
+/// The longest lingering close. Input is drained after the last response, because unread data would reset the connection and
+/// could discard that response.
 pub const LINGER: Duration = Duration::from_secs(5);
 
-/// It is not read further when nothing has come for as long.
+/// A lingering close ends when no input has arrived for this long.
 pub const LINGER_SILENCE: Duration = Duration::from_secs(1);
 
-/// It is not read further than this either, in bytes: as much as the largest body.
+/// The most bytes that a lingering close discards: the size of the largest body.
 pub const LINGER_BYTES: usize = 64 << 20;
 
-/// Connections beyond the limit that are told so at the same time; the others are closed without a word.
+/// How many connections beyond the limit are sent a 503 concurrently. Further ones are closed without a response.
 pub const MAX_CONCURRENT_REJECTIONS: usize = 64;
 
-/// How long one that is turned away may take to read why.
+/// How long a rejected client has to read the 503 response.
 pub const REJECTION_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// It is logged once in as long that connections are turned away.
+/// The minimum interval between log lines about rejected connections.
 pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// How long a pause is when no connection can be accepted: time for those that are open to end.
+/// The delay after a failed `accept`, which gives open connections time to end.
 pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// So many callers are remembered whose requests are counted: more than a process answers in the second in which they must be.
+/// The most callers that the rate limiter tracks. It exceeds what a process can serve in the one second for which each must be
+/// tracked.
 pub const MAX_CALLERS: usize = 100_000;
 
 /// The interval of the heartbeat that detects a pause of the process.
@@ -65,12 +66,12 @@ pub const PAUSE_HEARTBEAT: Duration = Duration::from_millis(50);
 /// A gap between heartbeats of at least this length is a pause. Shorter ones are ordinary scheduling delays under load.
 pub const PAUSE_THRESHOLD: Duration = Duration::from_millis(250);
 
-/// The bounds that are settings.
+/// The configurable limits.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
-    /// Connections at the same time.
+    /// The maximum number of concurrent connections.
     pub connections: usize,
-    /// How long a reader may take nothing.
+    /// How long a client may read nothing before its connection is closed.
     pub stall: Duration,
 }
 

@@ -24,26 +24,26 @@ use crate::memory_budget::MemoryBudget;
 use crate::response_budget::charge_response;
 use crate::write_timeout::WriteTimeout;
 
-/// Listens for clients.
+/// Binds a listener for client connections.
 ///
 /// # Errors
-/// When the address cannot be listened on, in words.
+/// A message for the operator if the address cannot be bound.
 ///
 /// # Panics
-/// Outside a runtime of tokio.
+/// If called outside a tokio runtime.
 pub fn listen(address: SocketAddr) -> Result<TcpListener, String> {
     listen_on(address).map_err(|error| format!("cannot listen for clients on {address}: {error}"))
 }
 
 fn listen_on(address: SocketAddr) -> io::Result<TcpListener> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-    // A program that is started again need not wait for the connections of the last one to be forgotten.
+    // Lets a restarted process bind while its old connections are still in `TIME_WAIT`.
     socket.set_reuseaddr(true)?;
     socket.bind(address)?;
     socket.listen(LISTEN_BACKLOG)
 }
 
-/// Serves clients until `stop` resolves, and then until what is under way is answered; over TLS where `tls` is given.
+/// Serves clients, over TLS if `tls` is given. Once `stop` resolves, it stops accepting and waits for in-flight requests.
 pub async fn serve<S>(
     listener: TcpListener,
     tls: Option<Tls>,
@@ -68,7 +68,7 @@ pub async fn serve<S>(
             load_shedder.reject(stream, tls.is_some());
             continue;
         };
-        // A delayed answer is slow, not wrong.
+        // A failure only costs latency, so it is ignored.
         let _ = stream.set_nodelay(true);
         let (stream, peer_closed) = match CloseAware::new(stream) {
             Ok(watched) => watched,
@@ -99,7 +99,7 @@ pub async fn serve<S>(
             continue;
         };
         tokio::spawn(async move {
-            // Whoever does not agree on a secure connection in time has none.
+            // The connection is dropped if the TLS handshake fails or times out.
             if let Ok(Ok(stream)) = timeout(IDLE_LIMIT, tls.accept(stream)).await {
                 serve_connection(stream, stops, answer).await;
             }
@@ -107,17 +107,17 @@ pub async fn serve<S>(
         });
     }
     drop((listener, stops));
-    // Nobody hears it where no connection is left.
+    // Sending fails only if no connection is left.
     let _ = stop_all.send(true);
     stop_all.closed().await;
 }
 
-/// The next connection. Where none can be had, those that are open are given time to end.
+/// Accepts the next connection. After an error such as running out of descriptors, it pauses so that open connections can end.
 async fn accept(listener: &TcpListener) -> TcpStream {
     loop {
         match listener.accept().await {
             Ok((stream, _)) => return stream,
-            // It was there, and is gone again.
+            // The client disconnected before it was accepted.
             Err(error) if is_connection_error(&error) => {}
             Err(error) => {
                 tracing::warn!(%error, "a client's connection could not be accepted");

@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::limits::{MAX_CONCURRENT_REJECTIONS, REJECTION_LOG_INTERVAL, REJECTION_TIMEOUT};
 
-/// What is said, whatever was asked.
+/// The 503 response, which is sent without parsing the request.
 static REJECTION: LazyLock<Vec<u8>> = LazyLock::new(|| {
     let problem = Problem::new(ErrorCode::Overloaded, "there are too many connections");
     let body = serde_json::to_string(&problem).unwrap_or_default();
@@ -25,7 +25,7 @@ static REJECTION: LazyLock<Vec<u8>> = LazyLock::new(|| {
     (head + &body).into_bytes()
 });
 
-/// Turns connections away.
+/// Rejects connections beyond the limit and logs how many.
 pub struct LoadShedder {
     at_once: Arc<Semaphore>,
     limit: usize,
@@ -34,12 +34,12 @@ pub struct LoadShedder {
 }
 
 impl LoadShedder {
-    /// None was turned away yet of those beyond `limit`.
+    /// Creates a load shedder. `limit` is the connection limit, which is only used in the log.
     pub fn new(limit: usize) -> Self {
         Self { at_once: Arc::new(Semaphore::new(MAX_CONCURRENT_REJECTIONS)), limit, count: 0, told: None }
     }
 
-    /// Turns one away; without a word where the other end would not understand it, since it expects TLS.
+    /// Rejects a connection. A client that expects TLS could not read the plain-text response, so it is just disconnected.
     pub fn reject(&mut self, stream: TcpStream, expects_tls: bool) {
         self.log_rejection();
         if expects_tls {
@@ -47,7 +47,7 @@ impl LoadShedder {
         }
         let Ok(permit) = self.at_once.clone().try_acquire_owned() else { return };
         tokio::spawn(async move {
-            // Whoever does not listen is not told.
+            // A client that does not read in time misses the response.
             let _ = timeout(REJECTION_TIMEOUT, send_rejection(stream)).await;
             drop(permit);
         });
@@ -67,7 +67,7 @@ impl LoadShedder {
 async fn send_rejection(mut stream: TcpStream) -> std::io::Result<()> {
     stream.write_all(&REJECTION).await?;
     stream.shutdown().await?;
-    // What was asked is read first: otherwise the answer could be lost with the connection.
+    // Drain the request first. Closing with unread input resets the connection, which could discard the response.
     let mut asked = [0; 1024];
     while stream.read(&mut asked).await? > 0 {}
     Ok(())

@@ -7,51 +7,49 @@ use axum::body::{Body, Bytes, HttpBody};
 use http_body_util::BodyExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// Room is given in pieces of this size, in bytes, so that a permit counts more than a body has.
+/// The unit of the budget, in bytes. Every charge is rounded up to it.
 const PIECE_BYTES: usize = 1 << 10;
 
-/// A body is read into a buffer that is first as large as the body is said to be, up to this, in bytes: what is only
-/// said takes no memory.
+/// The cap on a body buffer's initial capacity, in bytes, so that a declared length alone cannot allocate much memory.
 const FIRST_BYTES: usize = 64 << 10;
 
-/// Room for so many bytes. Cheap to clone: a handle.
+/// A shared budget of bytes. It is a handle, so cloning is cheap.
 #[derive(Debug, Clone)]
 pub struct MemoryBudget(Arc<Semaphore>);
 
-/// Room that is taken until this is dropped.
+/// A share of a budget, which is released on drop.
 #[derive(Debug)]
 pub struct MemoryPermit(Option<OwnedSemaphorePermit>);
 
 /// Why a body was not read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BodyError {
-    /// It is longer than it may be.
+    /// The body exceeds the size limit.
     TooLong,
-    /// It ended too early.
+    /// The body ended early.
     Truncated,
-    /// There is no room for it now.
+    /// The budget has too little left for the body.
     OverBudget,
 }
 
 impl MemoryBudget {
-    /// Room for `bytes`.
+    /// Creates a budget of `bytes`.
     #[must_use]
     pub fn new(bytes: usize) -> Self {
         Self(Arc::new(Semaphore::new(bytes / PIECE_BYTES)))
     }
 
-    /// Takes room for `bytes`; none when there is not as much.
+    /// Takes `bytes` from the budget, or returns `None` if too little is left.
     #[must_use]
     pub fn take(&self, bytes: usize) -> Option<MemoryPermit> {
         let pieces = u32::try_from(bytes.div_ceil(PIECE_BYTES)).ok()?;
         self.0.clone().try_acquire_many_owned(pieces).ok().map(|permit| MemoryPermit(Some(permit)))
     }
 
-    /// Reads a body of up to `max_bytes`. It takes room as it comes, and keeps it until what is returned with it is
-    /// dropped.
+    /// Reads a body of up to `max_bytes`. Data is charged to the budget as it arrives, until the returned permit is dropped.
     ///
     /// # Errors
-    /// When it is too long, ends too early, or there is no room.
+    /// If the body is too long or truncated, or the budget is exhausted.
     pub async fn read(&self, mut body: Body, max_bytes: usize) -> Result<(Bytes, MemoryPermit), BodyError> {
         let told = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
         if told > max_bytes {
@@ -67,7 +65,7 @@ impl MemoryBudget {
             }
             held.grow(self, length).ok_or(BodyError::OverBudget)?;
             if only.is_empty() && rest.is_empty() {
-                // Most bodies come in one piece, which is not copied.
+                // Most bodies arrive in one frame, which is not copied.
                 only = data;
                 continue;
             }
@@ -82,7 +80,7 @@ impl MemoryBudget {
 }
 
 impl MemoryPermit {
-    /// Makes it as much as `bytes` need; none when there is no room for that.
+    /// Grows the permit to cover `bytes`, or returns `None` if the budget has too little left.
     fn grow(&mut self, budget: &MemoryBudget, bytes: usize) -> Option<()> {
         let has = self.0.as_ref().map_or(0, |permit| permit.num_permits() * PIECE_BYTES);
         let MemoryPermit(more) = budget.take(bytes.saturating_sub(has))?;

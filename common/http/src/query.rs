@@ -8,9 +8,9 @@ use holdfast_api::Problem;
 
 use crate::response::malformed;
 
-/// The most records that a page has.
+/// The largest `limit` of a page.
 const MAX_PAGE: usize = 10_000;
-/// How many records a page has when nothing else is asked for.
+/// The page size when `limit` is absent.
 const DEFAULT_PAGE: usize = 100;
 
 /// The points in which the released APIs of the node and of the services parse queries differently.
@@ -31,7 +31,7 @@ impl QueryRules {
         Self { rejects_duplicates: false, always_known: &[], reports_limit_as_number: false };
 }
 
-/// The parameters of a request.
+/// The parsed query parameters of a request.
 pub struct Params {
     values: BTreeMap<String, String>,
     rules: QueryRules,
@@ -67,13 +67,13 @@ impl Params {
         }
     }
 
-    /// A parameter's text.
+    /// The value of a parameter, if it is present.
     #[must_use]
     pub fn text(&self, name: &str) -> Option<&str> {
         self.values.get(name).map(String::as_str)
     }
 
-    /// Whether a parameter is set: by its name alone, or as `true`.
+    /// Whether a flag is set, either by its name alone or with the value `true`.
     ///
     /// # Errors
     /// When it has another value.
@@ -85,10 +85,10 @@ impl Params {
         }
     }
 
-    /// A parameter as a number.
+    /// Parses an optional parameter as a whole number.
     ///
     /// # Errors
-    /// When it is not one.
+    /// If the value cannot be parsed.
     pub fn number(&self, name: &str) -> Result<Option<u64>, Problem> {
         let number = |text: &str| {
             text.parse().map_err(|_| malformed(format!("{name} must be a whole number, got {text:?}")))
@@ -96,18 +96,18 @@ impl Params {
         self.text(name).map(number).transpose()
     }
 
-    /// A parameter as an id or cursor.
+    /// Parses an optional parameter as an ID or a cursor.
     ///
     /// # Errors
-    /// When it is not one.
+    /// If the value cannot be parsed.
     pub fn id<T: std::str::FromStr<Err: std::fmt::Display>>(&self, name: &str) -> Result<Option<T>, Problem> {
         self.text(name).map(id).transpose()
     }
 
-    /// How many records are asked for.
+    /// The page size from the `limit` parameter, or the default.
     ///
     /// # Errors
-    /// When it is not 1 to 10,000.
+    /// If `limit` is not a number from 1 to 10,000.
     pub fn limit(&self) -> Result<usize, Problem> {
         let Some(text) = self.text("limit") else { return Ok(DEFAULT_PAGE) };
         if let Some(limit) = text.parse().ok().filter(|limit| (1..=MAX_PAGE).contains(limit)) {
@@ -119,10 +119,10 @@ impl Params {
     }
 }
 
-/// An id of a path or query.
+/// Parses an ID from a path or a query.
 ///
 /// # Errors
-/// When it is not one.
+/// If the value cannot be parsed.
 pub fn id<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, Problem> {
     text.parse().map_err(|error: T::Err| malformed(error.to_string()))
 }

@@ -17,10 +17,10 @@ use crate::limits::MAX_CALLERS;
 const POLICY: HeaderName = HeaderName::from_static(header::RATE_LIMIT_POLICY);
 const LEFT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
 
-/// Whoever has asked nothing for as long may ask as much as somebody new, and can be forgotten.
+/// The time in which a bucket refills. A caller idle for this long is the same as a new one and can be evicted.
 const WINDOW: Duration = Duration::from_secs(1);
 
-/// How often callers have asked.
+/// Limits the request rate of each caller.
 pub struct RateLimiter {
     per_second: u32,
     callers: Mutex<Callers>,
@@ -28,31 +28,31 @@ pub struct RateLimiter {
 
 struct Callers {
     known: HashMap<Box<str>, Bucket>,
-    /// What is left to all for whom there is no room, together.
+    /// The bucket shared by all callers that do not fit in `known`.
     others: Bucket,
     forgot_at: Instant,
 }
 
-/// What is left to a caller, and since when.
+/// A caller's remaining tokens, and when they were last refilled.
 #[derive(Clone, Copy)]
 struct Bucket {
     left: f64,
     at: Instant,
 }
 
-/// What is left to a caller after a request.
+/// A caller's remaining quota after a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RateLimitStatus {
-    /// Requests a second.
+    /// The limit, in requests per second.
     pub per_second: u32,
-    /// Requests that may follow at once.
+    /// How many more requests are allowed immediately.
     pub left: u32,
-    /// The request itself was one too many.
+    /// Whether this request exceeded the limit.
     pub is_over: bool,
 }
 
 impl RateLimiter {
-    /// So many requests a second for each caller.
+    /// Creates a limiter that allows each caller `per_second` requests per second.
     #[must_use]
     pub fn new(per_second: u32) -> Self {
         let now = Instant::now();
@@ -60,7 +60,7 @@ impl RateLimiter {
         Self { per_second, callers: Mutex::new(Callers { known: HashMap::new(), others, forgot_at: now }) }
     }
 
-    /// Counts a request of a caller.
+    /// Counts a request against the caller's limit.
     pub fn count(&self, caller: &str) -> RateLimitStatus {
         let (now, most) = (Instant::now(), f64::from(self.per_second));
         let mut callers = self.callers.lock();
@@ -75,7 +75,7 @@ impl RateLimiter {
         RateLimitStatus { per_second: self.per_second, left: bucket.left as u32, is_over }
     }
 
-    /// Takes back that a request was counted: another process has counted it.
+    /// Refunds a request that another process has counted.
     pub fn uncount(&self, caller: &str) {
         if let Some(bucket) = self.callers.lock().known.get_mut(caller) {
             bucket.left = (bucket.left + 1.0).min(f64::from(self.per_second));
@@ -84,7 +84,7 @@ impl RateLimiter {
 }
 
 impl Callers {
-    /// The bucket of a caller, `full` for somebody new.
+    /// Returns the caller's bucket. A new caller starts with `full`, or gets the shared bucket if the table is full.
     fn bucket(&mut self, caller: &str, full: Bucket) -> &mut Bucket {
         if !self.known.contains_key(caller) {
             self.evict_idle(full.at);
@@ -95,7 +95,7 @@ impl Callers {
         self.known.get_mut(caller).unwrap_or(&mut self.others)
     }
 
-    /// Makes room where there is none, as often as that can help.
+    /// Evicts idle callers if the table is full. It scans at most once per window, because more often would not help.
     fn evict_idle(&mut self, now: Instant) {
         if self.known.len() >= MAX_CALLERS && now.duration_since(self.forgot_at) >= WINDOW {
             self.known.retain(|_, bucket| now.duration_since(bucket.at) < WINDOW);
@@ -105,14 +105,14 @@ impl Callers {
 }
 
 impl RateLimitStatus {
-    /// Why a request is refused.
+    /// The problem for a request that exceeded the limit.
     #[must_use]
     pub fn problem(self, caller: &str) -> Problem {
         let detail = format!("{caller} is limited to {} requests per second", self.per_second);
         Problem::new(ErrorCode::RateLimited, detail).with("perSecond", self.per_second)
     }
 
-    /// Tells a caller what is left to it (draft-ietf-httpapi-ratelimit-headers).
+    /// Adds the rate limit headers (draft-ietf-httpapi-ratelimit-headers) to a response.
     pub fn tell(self, response: &mut Response) {
         let headers = response.headers_mut();
         let policy = HeaderValue::try_from(format!("\"caller\";q={};w=1", self.per_second));

@@ -7,7 +7,7 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use serde::Serialize;
 
-/// Seconds after which a caller may try again: an election takes less.
+/// The `Retry-After` value of retryable problems, in seconds. A leader election takes less.
 pub const RETRY_AFTER_SECONDS: u64 = 1;
 
 /// The content type of JSON.
@@ -34,7 +34,7 @@ impl IntoResponse for ProblemResponse {
     }
 }
 
-/// An answer with a JSON body.
+/// Builds a response with a JSON body.
 pub fn json<T: Serialize>(status: u16, body: &T) -> Response {
     let mut bytes = Vec::with_capacity(USUAL_JSON_BYTES);
     match serde_json::to_writer(&mut bytes, body) {
@@ -46,7 +46,7 @@ pub fn json<T: Serialize>(status: u16, body: &T) -> Response {
     }
 }
 
-/// An answer with a body of some kind.
+/// Builds a response with the given content type and body.
 pub fn with_body(status: u16, content_type: &'static str, body: Vec<u8>) -> Response {
     let mut response = Response::new(Body::from(body));
     *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
@@ -66,13 +66,13 @@ pub fn problem(problem: &Problem) -> Response {
         response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
     }
     if matches!(problem.code, ErrorCode::TooLarge | ErrorCode::RequestTimeout) {
-        // The rest of the body is not read, so nothing can follow on this connection.
+        // The rest of the body is not read, so the connection cannot be reused.
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
     }
     response
 }
 
-/// Why a request cannot be read.
+/// The problem for a request that cannot be parsed.
 pub fn malformed(detail: impl Into<String>) -> Problem {
     Problem::new(ErrorCode::Malformed, detail)
 }

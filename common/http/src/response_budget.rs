@@ -15,8 +15,8 @@ use hyper::body::{Frame, SizeHint};
 use crate::limits::SMALL_RESPONSE_BYTES;
 use crate::memory_budget::{MemoryBudget, MemoryPermit};
 
-/// Keeps room for an answer whose length is known until it was sent; in place of one that finds none, says so. Streams are
-/// made as they are read, and need none. `is_read_only` when it answers a request that changes nothing.
+/// Charges a large response of known length to `budget` until it is sent, or replaces it with a 503 if it does not fit. Streams
+/// are produced as they are read and are not charged. `is_read_only` says that the request changed nothing.
 pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Response) -> Response {
     let Some(bytes) = response.body().size_hint().exact().filter(|bytes| *bytes > SMALL_RESPONSE_BYTES)
     else {
@@ -28,7 +28,7 @@ pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Resp
     }
 }
 
-/// A body whose bytes keep room until they were sent, and not only until they were taken to be sent.
+/// A body that stays charged until its bytes are written to the socket, not just until they are polled.
 struct ChargedBody {
     body: Body,
     held: Arc<MemoryPermit>,
@@ -57,7 +57,7 @@ impl HttpBody for ChargedBody {
     }
 }
 
-/// Bytes, and the room that they take.
+/// A chunk of a body that keeps the body's permit alive.
 struct ChargedChunk {
     bytes: Bytes,
     _held: Arc<MemoryPermit>,
@@ -69,7 +69,7 @@ impl AsRef<[u8]> for ChargedChunk {
     }
 }
 
-/// Where something was changed, its outcome is not told.
+/// The replacement for a response that does not fit. A write may have been applied, so it gets `outcome_unknown`.
 fn over_budget(is_read_only: bool) -> Response {
     let code = if is_read_only { ErrorCode::Overloaded } else { ErrorCode::OutcomeUnknown };
     let problem = Problem::new(code, "too many large responses are being sent");

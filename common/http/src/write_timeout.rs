@@ -14,20 +14,20 @@ use tokio::time::{Instant, Sleep, sleep};
 
 use crate::limits::{LINGER, LINGER_BYTES, LINGER_SILENCE};
 
-/// A connection whose writes give up.
+/// A stream with a write timeout and a lingering close.
 pub struct WriteTimeout<S> {
     stream: S,
     limit: Duration,
-    /// Runs while a write waits for its reader, and while what nobody wants is read.
+    /// The timer that runs while a write is blocked, or while the lingering close waits for input.
     waits: Option<Pin<Box<Sleep>>>,
-    /// When nothing more will be read, though the other end still sends; none while something is written.
+    /// The deadline of the lingering close. `None` until shutdown.
     ends: Option<Instant>,
-    /// How many bytes that nobody wants may still be read.
+    /// How many more bytes the lingering close may discard.
     unwanted: usize,
 }
 
 impl<S> WriteTimeout<S> {
-    /// A connection whose writes give up after `limit` without progress.
+    /// Wraps `stream` so that a write fails after `limit` without progress.
     pub const fn new(stream: S, limit: Duration) -> Self {
         Self { stream, limit, waits: None, ends: None, unwanted: LINGER_BYTES }
     }
@@ -51,7 +51,7 @@ impl<S: AsyncWrite + Unpin> WriteTimeout<S> {
 }
 
 impl<S: AsyncRead + Unpin> WriteTimeout<S> {
-    /// Reads what nobody wants any more, until the other end has closed, or has had its time or sent its share.
+    /// Discards input until the peer closes or goes silent, or the time or byte limit is reached.
     fn drain(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let mut piece = [0; 8192];
         while self.unwanted > 0 && self.ends.is_some_and(|ends| Instant::now() < ends) {

@@ -18,7 +18,7 @@ const CSS: &str = "text/css; charset=utf-8";
 const JS: &str = "text/javascript; charset=utf-8";
 const SVG: &str = "image/svg+xml";
 
-/// The page asks nobody but this node, and runs nothing but its own files.
+/// The content security policy: the page may contact only this node and run only its own scripts.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
                       base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -26,7 +26,7 @@ const PAGE: &str = include_str!("index.html");
 
 macro_rules! files {
     ($($name:literal: $kind:expr,)*) => {
-        /// The files beside the page: name, content type, content.
+        /// The page's assets, as name, content type and content.
         const FILES: &[(&str, &str, &str)] = &[$(($name, $kind, include_str!($name))),*];
     };
 }
@@ -79,7 +79,7 @@ fn asset_response(kind: &'static str, content: &'static str) -> Response {
         (CONTENT_SECURITY_POLICY, POLICY),
         (REFERRER_POLICY, "no-referrer"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
-        // Another release has another page.
+        // Browsers must revalidate, because an upgrade changes the files.
         (CACHE_CONTROL, "no-cache"),
     ] {
         headers.insert(name, HeaderValue::from_static(value));

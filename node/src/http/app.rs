@@ -19,10 +19,10 @@ use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
 use crate::storage::Storage;
 
-/// Backups at the same time: each reads the disk as fast as it can.
+/// The limit on concurrent backups. Each one reads the disk as fast as it can.
 const BACKUPS: usize = 1;
 
-/// What handlers share. Cheap to clone: a handle.
+/// The state that handlers share. It is a handle, so cloning is cheap.
 #[derive(Clone)]
 pub struct App(Arc<Inner>);
 
@@ -40,13 +40,13 @@ struct Inner {
     problems: Problems,
     sync: Option<String>,
     tracer: Tracer,
-    /// What an answer of a leader says of the leader.
+    /// This node's address, prebuilt for the leader header that it sends while it is the leader.
     own_address: Option<HeaderValue>,
 }
 
 impl App {
-    /// The service in front of a replica, which reaches the leader by `address_overrides`, and over TLS where `tls` is given. Who may
-    /// ask is for `auth` to say.
+    /// Creates the state for serving `replica`. Forwarded requests reach the leader through `address_overrides`, and over TLS if
+    /// `tls` is given. `auth` authenticates and authorizes callers.
     #[must_use]
     pub fn new(
         replica: Replica,
@@ -80,63 +80,59 @@ impl App {
         }))
     }
 
-    /// The same, which knows where the sync service is.
+    /// Sets the address of the sync service.
     ///
     /// # Panics
-    /// When it serves already.
+    /// If the `App` has already been cloned.
     #[must_use]
     pub fn with_sync(mut self, sync: Option<String>) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").sync = sync;
         self
     }
 
-    /// The same, which makes traces.
+    /// Sets the tracer.
     ///
     /// # Panics
-    /// When it serves already.
+    /// If the `App` has already been cloned.
     #[must_use]
     pub fn with_tracer(mut self, tracer: Tracer) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").tracer = tracer;
         self
     }
 
-    /// The replica behind it.
+    /// The local replica.
     #[must_use]
     pub fn replica(&self) -> &Replica {
         &self.0.replica
     }
 
-    /// The feed that it serves.
     pub(crate) fn feed(&self) -> &Feed {
         &self.0.feed
     }
 
-    /// Where the sync service is, when this node was told.
+    /// The address of the sync service, if one is configured.
     pub(crate) fn sync(&self) -> Option<&str> {
         self.0.sync.as_deref()
     }
 
-    /// Makes traces.
     pub(crate) fn tracer(&self) -> &Tracer {
         &self.0.tracer
     }
 
-    /// Answers that were problems.
+    /// The counters of error responses.
     pub(crate) fn problems(&self) -> &Problems {
         &self.0.problems
     }
 
-    /// How requests reach the leader.
     pub(crate) fn forwarder(&self) -> &Forwarder {
         &self.0.forwarder
     }
 
-    /// Who may ask.
     pub(crate) fn auth(&self) -> &Auth {
         &self.0.auth
     }
 
-    /// Where the leader is to be had, as far as this node knows.
+    /// The HTTP address of the leader, if this node knows one.
     pub(crate) fn leader_address(&self) -> Option<HeaderValue> {
         if self.replica().leads() {
             return self.0.own_address.clone();
@@ -150,7 +146,7 @@ impl App {
         self.0.request_timeout
     }
 
-    /// Memory for bodies that are being read or worked on.
+    /// The memory budget for request bodies that are being read or processed.
     pub(crate) fn bodies(&self) -> &MemoryBudget {
         &self.0.bodies
     }
@@ -160,15 +156,15 @@ impl App {
         &self.0.lookups
     }
 
-    /// Whether the disk has room.
+    /// Reports whether disk space is low.
     pub(crate) fn storage(&self) -> &Storage {
         &self.0.storage
     }
 
-    /// A place for one more backup.
+    /// Acquires a permit to stream a backup.
     ///
     /// # Errors
-    /// When as many as may be are being made.
+    /// If the limit on concurrent backups is reached.
     pub(crate) fn admit_backup(&self) -> Result<OwnedSemaphorePermit, Problem> {
         let full = |_| {
             Problem::new(
@@ -179,7 +175,7 @@ impl App {
         self.0.backups.clone().try_acquire_owned().map_err(full)
     }
 
-    /// Says from now on that this node is not ready, since it stops or has stopped, as `reason` says; ends its streams.
+    /// Marks the node as not ready because it is stopping or has stopped, and ends its streams with `reason`.
     pub fn drain(&self, reason: &str) {
         self.0.is_draining.store(true, Ordering::Release);
         self.0.feed.end(Problem::new(ErrorCode::Stopped, reason));

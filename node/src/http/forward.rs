@@ -22,33 +22,33 @@ use tokio::time::timeout;
 
 use crate::auth::AuditedByLeader;
 
-/// How long a connection to the leader may take.
+/// The timeout for connecting to another process.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(1000);
 
-/// How long another process may take to say how it stands.
+/// The timeout for a status query to another member or the sync service.
 pub const QUERY_TIMEOUT: Duration = Duration::from_millis(1000);
 
-/// What another process said.
+/// The buffered response to a status query.
 pub struct QueryResponse {
-    /// The status.
+    /// The HTTP status code.
     pub status: u16,
-    /// What the body is: JSON, or a problem.
+    /// The content type: JSON, or a problem document.
     pub content_type: &'static str,
     /// The body.
     pub body: Bytes,
 }
 
-/// What became of a forwarded request.
+/// The outcome of forwarding a request.
 pub enum Forwarded {
-    /// The leader's answer.
+    /// The leader's response.
     Response(Response),
-    /// The leader cannot be reached, or does not lead any more: nothing was done.
+    /// Nothing was applied: the target is unreachable or is no longer the leader.
     NotTaken,
-    /// It was sent, and no answer came.
+    /// The request was sent but no response arrived, so it may have been applied.
     Unknown,
 }
 
-/// Pools of connections to leaders.
+/// A pooled HTTP client for requests to other members and the sync service.
 pub struct Forwarder {
     pool: Pool,
     address_overrides: AddressOverrides,
@@ -59,10 +59,9 @@ enum Pool {
     Secure(Box<SecurePool>),
 }
 
-/// Connections over TLS.
 type SecureClient = Client<HttpsConnector<HttpConnector>, Body>;
 
-/// A pool over TLS, made anew when the certificates change.
+/// A TLS connection pool that is rebuilt when the certificates are reloaded.
 struct SecurePool {
     tls: Tls,
     made: Mutex<(Arc<ClientConfig>, SecureClient)>,
@@ -106,7 +105,7 @@ fn pool() -> hyper_util::client::legacy::Builder {
 }
 
 impl Forwarder {
-    /// A pool with no connection yet; over TLS where the leader speaks it, as this node does.
+    /// Creates an empty pool. It uses TLS if this node does, because all members are configured alike.
     pub fn new(address_overrides: AddressOverrides, tls: Option<Tls>) -> Self {
         let pool = match tls {
             None => Pool::Plain(pool().build(connector())),
@@ -115,7 +114,6 @@ impl Forwarder {
         Self { pool, address_overrides }
     }
 
-    /// How the addresses of nodes begin.
     fn scheme(&self) -> &'static str {
         match self.pool {
             Pool::Plain(_) => "http",
@@ -131,10 +129,10 @@ impl Forwarder {
         response.map(|response| response.map(Body::new))
     }
 
-    /// Asks a process for JSON at a path, of `max_bytes` at most, as whoever has these credentials.
+    /// Fetches at most `max_bytes` of JSON from `path` on another process, with the given credentials.
     ///
     /// # Errors
-    /// Why there is no answer, as the end of a sentence about that process.
+    /// The reason for the failure, worded to follow the name of that process in a sentence.
     pub async fn get_json(
         &self,
         address: &str,
@@ -160,7 +158,7 @@ impl Forwarder {
         timeout(QUERY_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
     }
 
-    /// Sends a request on to the leader, which works on it for `left` at most.
+    /// Forwards a request to the leader, with `left` as its timeout.
     pub async fn forward(&self, leader: &Member, parts: &Parts, body: Bytes, left: Duration) -> Forwarded {
         let address = self.address_overrides.get(&leader.http).unwrap_or(&leader.http);
         let target = format!("{}://{address}{}", self.scheme(), path(&parts.uri));
@@ -178,16 +176,16 @@ impl Forwarder {
         }
     }
 
-    /// The address of the leader as a redirect's target; the path and query stay.
+    /// The `Location` of a redirect to the leader. It keeps the path and the query.
     pub fn location(&self, leader: &Member, uri: &Uri) -> Option<HeaderValue> {
         HeaderValue::try_from(format!("{}://{}{}", self.scheme(), leader.http, path(uri))).ok()
     }
 }
 
-/// Set on the answer to a forwarded request that was not taken: the node that forwarded it may look for the leader again.
+/// Marks the response to a forwarded request that was not applied. The forwarding node may then retry with another leader.
 const NOT_TAKEN: HeaderName = HeaderName::from_static("holdfast-not-taken");
 
-/// The answer to a forwarded request that reached a node that does not lead.
+/// The response to a forwarded request that reached a node other than the leader.
 pub fn not_taken() -> Response {
     let mut response = problem(&Problem::new(ErrorCode::NoLeader, "leadership is changing"));
     response.headers_mut().insert(NOT_TAKEN, HeaderValue::from_static("1"));

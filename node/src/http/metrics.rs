@@ -12,28 +12,28 @@ use holdfast_replica::{Role, Status};
 
 use super::App;
 
-/// Answers that were problems, by code.
+/// Counts error responses by error code.
 pub struct Problems(Vec<AtomicU64>);
 
 impl Problems {
-    /// None so far.
+    /// Creates the counters, all at zero.
     pub fn new() -> Self {
         Self(ErrorCode::ALL.iter().map(|_| AtomicU64::new(0)).collect())
     }
 
-    /// One more.
+    /// Counts one error response.
     pub fn count(&self, code: ErrorCode) {
         holdfast_metrics::one(&self.0[code as usize]);
     }
 
-    /// Those that there were any of.
+    /// The non-zero counters.
     fn by_code(&self) -> impl Iterator<Item = (ErrorCode, u64)> {
         let counts = self.0.iter().map(|count| count.load(Ordering::Relaxed));
         ErrorCode::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)
     }
 }
 
-/// All numbers as text.
+/// Renders all metrics in the Prometheus text format.
 pub fn text(app: &App) -> String {
     let mut out = Text::default();
     let status = app.replica().status();

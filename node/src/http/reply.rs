@@ -9,7 +9,7 @@ use holdfast_model::{Outcome, Refusal, Reply};
 
 use super::App;
 
-/// The answer to a command; `created` is for commands that make something.
+/// The response for a command's reply. With `created`, a success that is not a replay has status 201.
 pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {

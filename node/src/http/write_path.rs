@@ -27,7 +27,7 @@ use super::{App, count_lookup};
 use crate::auth::{Audited, Caller, Principal, check_commands, needs_admin};
 use crate::errors::{of_admin_error, of_submit_error};
 
-/// What every request may say, by names that need not be read anew for each.
+/// Header names, built at compile time so that they are not parsed for each request.
 const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
 const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
 const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
@@ -35,29 +35,29 @@ const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
 /// The largest body of a single command, in bytes.
 pub const MAX_BODY_BYTES: usize = 8 << 20;
 
-/// The rules that every member knows.
+/// The model version that every release supports.
 const FIRST_MODEL_VERSION: u32 = 1;
 
-/// Between two looks for a leader.
+/// The delay between two attempts to reach a leader.
 const LEADER_RETRY_DELAY: Duration = Duration::from_millis(10);
 
-/// A request that was read whole.
+/// A request whose body has been read into memory.
 pub struct BufferedRequest {
-    /// All but the body.
+    /// The method, URI, headers and extensions.
     pub parts: Parts,
     /// The body.
     pub body: Bytes,
-    /// When its headers had been read, and when its body had.
+    /// When the headers and the body, respectively, had been read.
     read_at: (Instant, Instant),
-    /// The room that the body takes.
+    /// The body's share of the memory budget.
     _held: MemoryPermit,
 }
 
 impl BufferedRequest {
-    /// Reads a request.
+    /// Reads the body of `request` into memory.
     ///
     /// # Errors
-    /// When its body is larger than `max_bytes`, ends too early, finds no room, or does not come in the time of a request.
+    /// If the body exceeds `max_bytes` or the memory budget, is truncated, or does not arrive within the request timeout.
     pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
         let head_read_at = Instant::now();
@@ -65,10 +65,10 @@ impl BufferedRequest {
         Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
     }
 
-    /// The body as JSON; an absent one stands for `{}`.
+    /// Decodes the body as JSON. An empty body is treated as `{}`.
     ///
     /// # Errors
-    /// When it is of another content type, or not what was expected.
+    /// If the content type is not JSON, or the body is not a valid `T`.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
         self.json_with(json_error_code::<T>)
     }
@@ -100,10 +100,10 @@ impl BufferedRequest {
         Ok(head_read_at + Delayed::remaining(&self.parts.extensions, timeout)?)
     }
 
-    /// Whether its caller wants to be sent to the leader rather than have it passed on.
+    /// Whether the client prefers a redirect to the leader over having the request forwarded.
     ///
     /// # Errors
-    /// When the wish is not one.
+    /// If `Holdfast-Redirect` is neither 0 nor 1.
     fn wants_redirect(&self) -> Result<bool, Problem> {
         match self.parts.headers.get(REDIRECT).map(HeaderValue::as_bytes) {
             None | Some(b"0") => Ok(false),
@@ -112,10 +112,10 @@ impl BufferedRequest {
         }
     }
 
-    /// Checks what it says of the way that it is to take: needed only where it is not carried out.
+    /// Validates the timeout and redirect headers. Only a handler that does not execute the request needs to call this.
     ///
     /// # Errors
-    /// When its caller's time or wish for a redirect is not one.
+    /// If either header is malformed, or the deadline may already have passed.
     pub fn validate_routing_headers(&self, app: &App) -> Result<(), Problem> {
         self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
     }
@@ -126,10 +126,10 @@ pub fn is_octets(headers: &HeaderMap) -> bool {
     has_content_type(headers, OCTET_STREAM)
 }
 
-/// The request for a command, with the key that came with it.
+/// Builds the model request for a command, with the `Idempotency-Key` header if there is one.
 ///
 /// # Errors
-/// When the key is not one.
+/// If the idempotency key is invalid.
 pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelRequest, Problem> {
     let text = match parts.headers.get(IDEMPOTENCY_KEY) {
         None => None,
@@ -138,11 +138,11 @@ pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelReques
     request_for(command, route, text, Principal::of(parts))
 }
 
-/// The request of a caller for a command, with the text of a key. A key is the caller's own: another's with the same text
-/// is another key.
+/// Builds the model request for a caller's command and idempotency key. Keys are scoped to the caller, so two callers can use the
+/// same text without colliding.
 ///
 /// # Errors
-/// When the key is not one.
+/// If the idempotency key is invalid.
 pub fn request_for(
     command: Command,
     route: &str,
@@ -159,7 +159,7 @@ pub fn request_for(
         {
             return Err(bad_key());
         }
-        // The fingerprint is taken before ids are made, so that a repeat without one has the same.
+        // The fingerprint is taken before IDs are assigned, so that a retry without an ID has the same fingerprint.
         Some(text) => {
             let caller = actor.as_ref().map(Actor::as_str);
             Some(Key::new(route, caller, text, fingerprint(&command)))
@@ -172,7 +172,7 @@ fn bad_key() -> Problem {
     malformed("Idempotency-Key must have 1 to 255 printable ASCII characters")
 }
 
-/// Carries out one command and answers with what came of it.
+/// Executes one command and converts its reply into a response.
 pub async fn execute(
     app: &App,
     buffered: &BufferedRequest,
@@ -182,7 +182,8 @@ pub async fn execute(
     execute_all(app, buffered, vec![request], |submitted| of_reply(app, &submitted.replies[0], created)).await
 }
 
-/// Carries out commands in one go and answers with what `answer` makes of it. What is for administrators alone is written down.
+/// Executes commands in one log entry and builds the response with `answer`. Requests with admin-only commands are written to the
+/// audit log.
 pub async fn execute_all(
     app: &App,
     buffered: &BufferedRequest,
@@ -217,7 +218,7 @@ async fn authorize_and_execute(
     let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
     let is_new = requests.iter().any(|request| request.command.properties().effect != Effect::Updates);
     let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
-    // Taken out by an attempt, which puts them back when another node leads.
+    // An attempt takes the requests out, and puts them back if another node is the leader.
     let requests = &Mutex::new(requests);
     let traced = app.tracer().is_on().then_some(&buffered.parts.headers);
     let submit = |left: Duration| async move {
@@ -248,10 +249,10 @@ async fn authorize_and_execute(
     }
 }
 
-/// Has the cluster follow rules of this version, which commands need: a member of an older release could not even read them.
+/// Raises the cluster's model version to the one that the commands need. A member on an older release could not decode them.
 ///
 /// # Errors
-/// When there is such a member, or one does not answer.
+/// If a member does not support that version or does not respond.
 async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
     let replica = app.replica();
     if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
@@ -260,7 +261,7 @@ async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<
     Box::pin(replica.raise_model_version(Some(needed), left)).await
 }
 
-/// Changes the cluster and answers with what `answer` makes of it; it is written down.
+/// Runs an administrative change on the leader, builds the response with `answer`, and writes it to the audit log.
 pub async fn administer<T, F>(
     app: &App,
     buffered: &BufferedRequest,
@@ -288,16 +289,16 @@ where
     response
 }
 
-/// One attempt on this node.
+/// The result of one attempt to execute a request on this node.
 pub enum Attempt<T> {
     Done(T),
-    /// Nothing was done: that one leads.
+    /// Nothing was applied, because this other member is the leader.
     Elsewhere(Member),
     Refused(Problem),
 }
 
 impl Attempt<Submitted> {
-    /// The attempt that ended with this result of the replica.
+    /// Converts the result of submitting to the replica.
     pub fn of_submit(result: Result<Submitted, SubmitError>) -> Self {
         match result {
             Ok(submitted) => Self::Done(submitted),
@@ -316,8 +317,8 @@ impl<T> Attempt<T> {
     }
 }
 
-/// Does something here when this node leads, and otherwise passes the request on; looks for the leader until the
-/// request's time is over, as long as nothing has been done, or doing it again has no effect (`can_repeat`).
+/// Runs `attempt` if this node is the leader, and otherwise forwards or redirects the request. Retries until the deadline, as
+/// long as nothing has been applied or the request is idempotent (`can_repeat`).
 async fn on_leader<T, F: Future<Output = Attempt<T>>>(
     app: &App,
     buffered: &BufferedRequest,
@@ -343,7 +344,8 @@ async fn on_leader<T, F: Future<Output = Attempt<T>>>(
         if left.is_zero() {
             return Err(final_response(may_be_done, problem(&of_submit_error(&SubmitError::NoLeader))));
         }
-        // What is seldom done is kept apart: every request's future would have room for it, and is moved some times.
+        // Forwarding is rare, so its future is boxed. Inline, it would enlarge every request's future, which is moved several
+        // times.
         let forward =
             Box::pin(app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left));
         match timeout_at(deadline, forward).await {
@@ -366,8 +368,8 @@ fn unknown() -> Response {
     problem(&of_submit_error(&SubmitError::OutcomeUnknown))
 }
 
-/// What the caller is told in the end. That the last attempt was not taken says nothing of an earlier one that may have
-/// been.
+/// Chooses the response after the last attempt. If an earlier attempt may have been applied, a rejection of the last one does not
+/// prove that nothing was, so the outcome is reported as unknown.
 fn final_response(may_be_done: bool, answer: Response) -> Response {
     let is_not_taken = matches!(
         answer.status(),
@@ -411,7 +413,7 @@ mod tests {
             assert_eq!(told(true, answer).await, (503, "outcome_unknown".to_owned()));
         }
         assert_eq!(told(false, nobody()).await, (503, "no_leader".to_owned()));
-        // What the leader has decided stands, whichever attempt it was.
+        // A decision of the leader is final, whichever attempt it came from.
         let decided = Problem::new(ErrorCode::InsufficientStock, "short");
         assert_eq!(told(true, problem(&decided)).await, (409, "insufficient_stock".to_owned()));
     }

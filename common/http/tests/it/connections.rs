@@ -15,7 +15,7 @@ async fn start(
     crate::common::start(Router::new().route("/", get(|| async { "served" })), connections).await
 }
 
-/// Asks on a new connection, and returns it with what was answered.
+/// Sends a request on a new connection, and returns the connection and the response.
 async fn ask(address: std::net::SocketAddr) -> (TcpStream, String) {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(ASK).await.unwrap();
@@ -47,7 +47,7 @@ async fn clients_that_come_all_at_once_need_not_try_again() {
     let address = listener.local_addr().unwrap();
     let mut waiting = Vec::new();
     for number in 0..500 {
-        // None of them is taken.
+        // The listener never accepts, so all of them stay in the backlog.
         let connecting = timeout(PATIENCE, TcpStream::connect(address));
         let stream = connecting.await.unwrap_or_else(|_| panic!("there is room for {number} only"));
         waiting.push(stream.unwrap());

@@ -18,7 +18,7 @@ use tokio::time::timeout;
 
 const CONNECTIONS: usize = 1_000;
 
-/// Ends the connection. It is sent some times over, since a damaged request may take the first for its body.
+/// A request that closes the connection. It is sent several times, because a corrupt request may consume the first as its body.
 const LAST: &str = "GET /last HTTP/1.1\r\nhost: h\r\nconnection: close\r\n\r\n";
 
 /// Requests of every kind that can make a difference.
@@ -85,15 +85,15 @@ fn router() -> Router {
         .route("/ending", get(|| async { ([("connection", "close")], "ending") }))
 }
 
-/// What a connection answers from the second request on. Hyper has it from the start when the first request comes with the
-/// beginning of the second, which is `cut` bytes long.
+/// The responses from the second request on. If the first `cut` bytes of that request arrive with the first one, it is incomplete
+/// and hyper serves it.
 async fn answers(address: std::net::SocketAddr, request: &[u8], cut: usize) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.set_nodelay(true).unwrap();
     let (begins, ends) = request.split_at(cut);
     stream.write_all(&[ASK, begins].concat()).await.unwrap();
     let mut answers = read_to(&mut stream, "served").await;
-    // It may answer and close before it has heard everything.
+    // The server may respond and close before it has read everything.
     let _ = stream.write_all(&[ends, LAST.repeat(4).as_bytes()].concat()).await;
     answers += &read_to(&mut stream, "\0").await;
     let (_, answers) = answers.split_once("served").unwrap();
@@ -159,7 +159,7 @@ async fn what_is_under_way_when_the_service_stops_is_answered_and_the_last() {
     let slowly = move |uri: Uri| async move {
         noted.0.notify_one();
         noted.1.notified().await;
-        // Of the second hyper is told the length only as it sends it.
+        // The second response is a stream of unknown length, so hyper sends it.
         match uri.path() {
             "/" => "served".into_response(),
             _ => Body::from_stream(stream::iter(["served"].map(Ok::<_, Infallible>))).into_response(),

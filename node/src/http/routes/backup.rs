@@ -20,7 +20,7 @@ use crate::feed::SlowConsumerDetector;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
-/// A backup has everything, the secrets of webhooks included: it is written down who takes one.
+/// Streams a backup. The request is written to the audit log, because a backup contains everything, including webhook secrets.
 pub async fn backup(State(app): State<App>, parts: Parts) -> Response {
     let response = begin(&app, &parts.uri).await.unwrap_or_else(|refused| problem(&refused));
     Audited::new(&parts).write(&response);
@@ -53,17 +53,18 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
     Ok(response)
 }
 
-/// A backup on its way to its reader.
+/// The state of a backup that is being streamed to a client.
 struct BackupStream {
     app: App,
-    /// None once it was given whole, or failed.
+    /// `None` after a failure.
     backup: Option<Backup>,
     patience: SlowConsumerDetector,
     _room: OwnedSemaphorePermit,
 }
 
 impl BackupStream {
-    /// The next part. An error breaks the connection off, so that nobody takes what came for a whole backup.
+    /// Reads the next part. An error aborts the connection, so that the client cannot mistake a partial backup for a complete
+    /// one.
     async fn next(&mut self) -> std::io::Result<Option<Bytes>> {
         let Some(mut backup) = self.backup.take() else { return Ok(None) };
         let failed = |problem: Problem| std::io::Error::other(problem.detail);
@@ -79,7 +80,6 @@ impl BackupStream {
     }
 }
 
-/// Why there is no backup.
 fn of_backup_error(error: &BackupError) -> Problem {
     match error {
         BackupError::Ledger(error) => of_ledger_error(error),

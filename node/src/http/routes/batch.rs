@@ -21,14 +21,14 @@ use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_f
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
 
-/// The largest body of a batch in the compact encoding, in bytes: 1.6 KiB for each of the most commands. Some bytes of it
-/// can stand for twenty times as many in memory.
+/// The largest body of a batch in the compact encoding, in bytes: 1.6 KiB per command of a full batch. It is lower than the JSON
+/// limit because decoding can expand the data twentyfold.
 const MAX_COMPACT_BYTES: usize = 16 << 20;
 
 /// The format byte of the compact encoding, and the longest variable-length `u64`.
 const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
 
-/// The longest key of a whole batch, in bytes.
+/// The longest idempotency key of a whole batch, in bytes.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
 /// The routes of this file and of `calls`.
@@ -49,7 +49,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         let submitted = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
         return Ok(answer(&app, is_octets, &[], &submitted));
     }
-    // What a few bytes stand for may be large, and waits for its turn.
+    // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
     let bytes = app.replica().read(|inventory| inventory.memory_bytes(&requests));
     if bytes > BODIES_BYTES {
         let detail = format!("the batch needs more than {BODIES_BYTES} bytes of memory: send fewer commands");
@@ -76,7 +76,7 @@ fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<Mode
     let key_of_batch = key_of(buffered)?;
     let mut requests = Vec::with_capacity(commands.len());
     for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
-        // A key of the whole batch makes one for each command that has none.
+        // A command without its own idempotency key gets one derived from the batch's key and its position.
         let key = idempotency_key.or_else(|| key_of_batch.map(|text| format!("{text}#{place}")));
         requests.push(request_for(command, "batch", key.as_deref(), Principal::of(&buffered.parts))?);
     }
@@ -115,7 +115,7 @@ fn too_many_commands() -> Problem {
     Problem::new(ErrorCode::TooLarge, format!("a batch may have at most {MAX_BATCH_COMMANDS} commands"))
 }
 
-/// The key of the whole batch: short enough to have a command's place added.
+/// The batch's idempotency key. It must be short enough for a command's position to be appended.
 fn key_of(buffered: &BufferedRequest) -> Result<Option<&str>, Problem> {
     let Some(value) = buffered.parts.headers.get(header::IDEMPOTENCY_KEY) else { return Ok(None) };
     let text = value.to_str().ok().filter(|text| !text.is_empty() && text.len() <= MAX_BATCH_KEY_BYTES);

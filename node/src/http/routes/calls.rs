@@ -15,10 +15,10 @@ use super::dispatch::dispatch;
 use crate::http::App;
 use crate::http::write_path::{BufferedRequest, is_octets};
 
-/// The largest body, in bytes: 4 KiB for each of the most requests. What they are answered with is in memory at once.
+/// The largest body, in bytes: 4 KiB per request at the maximum number of requests. All their responses are in memory at once.
 const MAX_BYTES: usize = 4 << 20;
 
-/// The router that answers each request.
+/// A request extension that carries the router for the embedded requests.
 #[derive(Clone)]
 pub struct CallRouter(pub Router);
 
@@ -39,7 +39,8 @@ pub async fn calls(
     let answers =
         join_all(calls.into_iter().map(|call| execute(&app, &each, credentials, delay, call))).await;
     let mut response = with_body(200, OCTET_STREAM, codec::encode(&answers));
-    // Each was counted by itself, and says what is left: then this one does not count.
+    // The embedded requests were rate limited individually. Copying the last one's rate limit headers keeps the outer request
+    // from being counted as well.
     let limits = answers.last().map(|answer| answer.headers.iter()).into_iter().flatten();
     for (name, value) in limits.filter(|(name, _)| name.starts_with(header::RATE_LIMIT)) {
         if let (Ok(name), Ok(value)) = (name.parse::<axum::http::HeaderName>(), HeaderValue::from_str(value))
@@ -68,7 +69,7 @@ async fn execute(
         Err(refused) => problem(&refused),
     };
     let (parts, body) = response.into_parts();
-    // It was made whole, and nothing holds it up.
+    // The response is not a stream, so collecting it cannot stall.
     let body = body::to_bytes(body, usize::MAX).await.unwrap_or_default();
     WireAnswer {
         status: parts.status.as_u16(),
@@ -83,10 +84,10 @@ fn texts(headers: &HeaderMap) -> Vec<(String, String)> {
     headers.iter().map(|(name, value)| (name.as_str().to_owned(), text(value))).collect()
 }
 
-/// One of them as the request that it stands for.
+/// Converts an embedded call into an HTTP request.
 ///
 /// # Errors
-/// When it is none, or no change: what is looked at may be a stream that never ends.
+/// If the call is malformed, nested or read-only. The response to a read could be an endless stream.
 fn request(credentials: Option<&HeaderValue>, call: WireCall) -> Result<Request, Problem> {
     let WireCall { method, path, headers, body } = call;
     let method: Method =

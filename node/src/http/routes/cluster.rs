@@ -20,7 +20,7 @@ use crate::errors::{of_admin_error, of_ledger_error};
 use crate::http::App;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
 
-/// How many records are replayed before others get a turn.
+/// How many ledger records the audit replays in one blocking task.
 const REPLAY_STEP: usize = 10_000;
 
 /// The routes of this file and of `backup`.
@@ -42,7 +42,7 @@ async fn status(State(app): State<App>) -> Response {
     json(200, &status_body(&app))
 }
 
-/// How this node and its cluster stand.
+/// The status of this node and its view of the cluster.
 pub fn status_body(app: &App) -> Status {
     let status = app.replica().status();
     let (stats, model_version) =
@@ -154,7 +154,7 @@ async fn raise_model_version(State(app): State<App>, request: Request) -> Handle
     Ok(administer(&app, &buffered, raise, |()| json(200, &status_body(&app))).await)
 }
 
-/// A snapshot of this node, whether it leads or not.
+/// Takes a snapshot on this node, whether or not it is the leader.
 async fn snapshot(State(app): State<App>, parts: Parts) -> Response {
     let response = match app.replica().snapshot(app.request_timeout()).await {
         Ok(index) => json(200, &serde_json::json!({"snapshotIndex": index})),
@@ -201,8 +201,8 @@ fn audit_body(found: &model::Audit, digest: &model::Digest, seq: Seq) -> Audit {
     }
 }
 
-/// The ledger from its start replayed up to `last`, or the first record that does not follow. Reads and replays beside
-/// the threads that serve, a step at a time.
+/// Replays the ledger from `start` to `last`, or returns the first violation. It runs in steps on blocking threads, so that it
+/// does not delay requests.
 async fn replay(app: &App, start: Seq, last: Seq) -> Result<Result<Replay, model::Violation>, Problem> {
     let mut replay = Replay::starting_at(start);
     while replay.last_seq() < last {
@@ -219,7 +219,7 @@ async fn replay(app: &App, start: Seq, last: Seq) -> Result<Result<Replay, model
             return Ok(Err(violation));
         }
         replay = next;
-        // The audit tells how far it came.
+        // The ledger ends early. The audit reports how far the replay got.
         if is_empty {
             break;
         }

@@ -19,8 +19,8 @@ use super::calls::CallRouter;
 use super::inventory;
 use crate::http::App;
 
-/// The service: its routes, and around them what every answer has in common. It stands around the whole router, since a
-/// layer of the router costs a copy of the route and two allocations for each request.
+/// Builds the node's HTTP service. The shared steps wrap the whole router instead of being router layers, because a layer costs a
+/// clone of the route and two allocations per request.
 pub fn app(
     app: &App,
 ) -> impl Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + use<> {
@@ -29,7 +29,7 @@ pub fn app(
     tower::service_fn(move |request: Request| dispatch(app.clone(), router.clone(), request))
 }
 
-/// Answers one request.
+/// Handles one request.
 pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<Response, Infallible> {
     if request.uri().path() == CALLS_PATH {
         request.extensions_mut().insert(CallRouter(router.clone()));
@@ -60,20 +60,20 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
     Ok(response)
 }
 
-/// The row of which a request reserves. Most requests do, and what the router does for one costs the leader a fifteenth of what it
-/// does for a reservation; whatever is unusual about one is for the router.
+/// The row in the path, if the request is an ordinary single-row reservation. Most requests are, and they bypass the router,
+/// which would take a fifteenth of the leader's work per reservation. Anything unusual is left to the router.
 fn reserved_row(request: &Request) -> Option<(StoreId, ItemId)> {
     let (store, rest) = until_slash(request.uri().path().strip_prefix("/inventory/")?)?;
     let (item, "/reserve") = until_slash(rest.strip_prefix("/items/")?)? else { return None };
     (request.method() == Method::POST).then_some((store.parse().ok()?, item.parse().ok()?))
 }
 
-/// A text up to its first slash, and the rest: names are too short for a search to be worth its beginning.
+/// Splits `text` before its first slash. IDs are too short for an optimized search to repay its set-up cost.
 fn until_slash(text: &str) -> Option<(&str, &str)> {
     text.split_at_checked(text.bytes().position(|byte| byte == b'/')?)
 }
 
-/// The span of a request that is traced. What is done for it is within it, here and on the leader.
+/// Starts the request's trace span and makes it the parent of further work, both here and on the leader.
 fn span(app: &App, request: &mut Request) -> Span {
     if !app.tracer().is_on() {
         return Span::default();
@@ -88,7 +88,7 @@ fn span(app: &App, request: &mut Request) -> Span {
     span
 }
 
-/// Every answer tells how far this node is and who leads; a forwarded one tells it of the leader already.
+/// Adds this node's applied sequence and the leader's address. A forwarded response keeps the values that the leader set.
 fn add_cluster_headers(app: &App, mut response: Response) -> Response {
     const APPLIED_SEQ: HeaderName = HeaderName::from_static(header::APPLIED_SEQ);
     const LEADER: HeaderName = HeaderName::from_static(header::LEADER);

@@ -17,7 +17,7 @@ use crate::feed::{FeedQuery, Format, Reader, SnapshotKind, SnapshotStream, Subsc
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
-/// Tells proxies to pass on what comes as it comes.
+/// Tells reverse proxies not to buffer the stream.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
 
 /// The routes of this file.
@@ -46,7 +46,7 @@ async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerRe
     Ok(stream(format.content_type(), reader.into_body()))
 }
 
-/// Where a subscriber is: what it saw last stands over what its address says, which stays as it is when it comes again.
+/// The cursor to resume from. `Last-Event-ID` overrides the `after` parameter, because a client reconnects with its original URL.
 fn cursor(headers: &HeaderMap, after: Option<&str>) -> Result<Option<Cursor>, Problem> {
     let seen = match headers.get(header::LAST_EVENT_ID) {
         None => None,

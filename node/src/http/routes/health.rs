@@ -13,7 +13,7 @@ use super::metrics::metrics;
 use crate::http::App;
 use crate::http::read_path::parse_query;
 
-/// How long an up-to-date read may take for a node to count as ready.
+/// How long a linearizable read may take for the node to count as ready.
 const READY_TIMEOUT: Duration = Duration::from_millis(1000);
 
 /// The routes of this file and of `metrics`.
@@ -29,7 +29,7 @@ async fn live() -> Response {
     json(200, &json!({"live": true}))
 }
 
-/// Ready: it takes part, is not about to stop, and can give an up-to-date answer, which needs a leader and a majority.
+/// A node is ready if it is running, is not draining, and can serve a linearizable read, which needs a leader and a quorum.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = parse_query(&uri, &["verbose"])?.flag("verbose")?;
     let stopped = app.replica().status().stopped;

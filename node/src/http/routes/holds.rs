@@ -57,7 +57,7 @@ async fn open_holds(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &HoldList { holds: holds.iter().map(Hold::from).collect(), total }))
 }
 
-/// The open holds on a row. They are not kept by row, so all are looked at, beside the threads that serve.
+/// Lists the open holds on a row. Holds are not indexed by row, so this scans all of them on a blocking thread.
 async fn holds_on(app: &App, row: RowKey, limit: usize) -> Result<(Vec<HoldView>, u64), Problem> {
     let room = app.feed().admit_snapshot()?;
     let frozen = app.replica().read(Inventory::freeze);
@@ -72,7 +72,7 @@ fn is_open(hold: &HoldView) -> bool {
     hold.status == HoldStatus::Held
 }
 
-/// Time has passed since the last entry.
+/// Updates the hold's remaining time, which the state machine computed as of the last log entry.
 fn refresh_expiry(hold: &mut HoldView, now: ClusterTime) {
     if let Some(left) = hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
         *left = hold.expires_at.map_or(0, |deadline| deadline.since(now));

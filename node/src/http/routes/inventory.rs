@@ -46,12 +46,12 @@ pub fn routes() -> Routes<App> {
 
 type RowPath = Path<(String, String)>;
 
-/// The names in a row's path.
+/// Parses the store and item IDs in a row's path.
 pub fn names(Path((store, item)): &RowPath) -> Result<(StoreId, ItemId), Problem> {
     Ok((id(store)?, id(item)?))
 }
 
-/// There is no such row.
+/// The problem for a row that does not exist.
 pub fn unknown_item(store: &StoreId, item: &ItemId) -> Problem {
     Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}"))
         .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
@@ -69,7 +69,7 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["atSeq"])?;
     let at_seq = params.number("atSeq")?;
     await_consistency(&app, &params).await?;
-    // Both of one moment: a row that is older than the end would have missed what came in between.
+    // Read both under one lock. A row read before the last sequence could miss the movements in between.
     let look = |inventory: &Inventory| (inventory.row(&store, &item), inventory.last_seq());
     let (found, last) = app.replica().read(look);
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
@@ -107,7 +107,7 @@ async fn page(
     Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
 }
 
-/// A command on the row in the path, made of a body.
+/// Builds a command from the request body and the row in the path, and executes it.
 async fn on_row<B: DeserializeOwned>(
     app: &App,
     names: Result<(StoreId, ItemId), Problem>,
@@ -126,7 +126,7 @@ async fn reserve(State(app): State<App>, path: RowPath, request: Request) -> Han
     reserve_row(&app, names(&path), request).await
 }
 
-/// Reserves of one row.
+/// Handles a reservation on one row. `dispatch` also calls it directly, bypassing the router.
 pub async fn reserve_row(
     app: &App,
     row: Result<(StoreId, ItemId), Problem>,
@@ -149,7 +149,7 @@ async fn release(State(app): State<App>, path: RowPath, request: Request) -> Han
     on_part(&app, &path, request, "release", part, command).await
 }
 
-/// A command on what a hold has on the row in the path, made of a body.
+/// Builds and executes a command on the part of a hold that is on the row in the path.
 async fn on_part<B: DeserializeOwned>(
     app: &App,
     path: &RowPath,
@@ -167,7 +167,8 @@ async fn on_part<B: DeserializeOwned>(
     Ok(execute(app, &buffered, request, false).await)
 }
 
-/// What of a hold the path of a row means: so many of that row, or the whole hold when it is on that row alone.
+/// Selects the lines that a confirm or release on a row's path applies to: `qty` units of that row, or without `qty` the whole
+/// hold (`None`), which must then have no other rows.
 async fn lines_on(
     app: &App,
     hold: HoldId,
@@ -182,7 +183,8 @@ async fn lines_on(
     let replica = app.replica();
     let look = || replica.read(|inventory| inventory.hold(hold)).map(|hold| hold.lines);
     let mut rows = look();
-    // One that this node has not heard of is the leader's to judge, which may not have heard of it yet when it has just come to lead.
+    // A follower leaves an unknown hold to the leader. A newly elected leader may not have applied the hold yet, so it waits for
+    // a read barrier and looks again.
     if rows.is_none() && replica.leading().is_none_or(|leader| leader.id == replica.me().id) {
         let barrier = replica.read_barrier(app.request_timeout()).await;
         barrier.map_err(|error| of_read_error(&error))?;

@@ -18,7 +18,7 @@ use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::reply::of_reply;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
 
-/// What the secrets begin with that a node makes, so that they are known for what they are where they lie around.
+/// The prefix of generated secrets, which makes a leaked one recognizable.
 const SECRET_PREFIX: &str = "hfk_";
 
 /// The routes of this file.
@@ -45,7 +45,7 @@ async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
     Ok(json(200, &body))
 }
 
-/// Milliseconds from now until a second since 1970.
+/// Milliseconds from now until a Unix time in seconds.
 fn ms_until(second: u64) -> u64 {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     second.saturating_mul(1000).saturating_sub(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
@@ -60,7 +60,7 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
 
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    // Whoever could make the first key here could make it without one.
+    // With authentication off, anyone could create a key that would be valid once it is turned on.
     if !app.auth().is_on() {
         let detail = "this node was started without --admin-key-file, so authentication is off";
         return Err(Problem::new(ErrorCode::SecurityOff, detail).into());

@@ -26,7 +26,6 @@ pub use self::dispatch::app;
 use crate::dashboard;
 use crate::http::App;
 
-/// All routes.
 fn all() -> Routes<App> {
     inventory::routes()
         .merge(holds::routes())
@@ -45,7 +44,6 @@ fn all() -> Routes<App> {
         .merge(openapi::routes())
 }
 
-/// The router for all routes.
 fn router() -> Router<App> {
     all().into_router()
 }

@@ -16,7 +16,7 @@ use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
-/// How many records are looked through for one page of a filter: a page may end early, with where to go on.
+/// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
 
 /// The routes of this file.
@@ -91,7 +91,7 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
     Ok(json(200, &MovementPage { movements: movements.collect(), next }))
 }
 
-/// Reads the ledger beside the threads that serve.
+/// Reads the ledger on a blocking thread.
 async fn read_ledger<T: Send + 'static>(
     app: &App,
     read: impl FnOnce(&Replica) -> Result<T, LedgerError> + Send + 'static,
@@ -100,7 +100,7 @@ async fn read_ledger<T: Send + 'static>(
     blocking(move || read(&replica)).await?.map_err(|error| of_ledger_error(&error))
 }
 
-/// A row as it was right after `seq`: of the row as it is now, when `last` is the last sequence.
+/// Responds with a row as it was right after `seq`. `row` is its current state, read when `last` was the last sequence.
 pub async fn row_at(app: &App, row: RowView, last: Seq, seq: Seq) -> HandlerResult {
     if seq > last {
         let detail = format!("the last sequence is {last}");

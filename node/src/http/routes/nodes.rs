@@ -17,7 +17,7 @@ use crate::http::App;
 use crate::http::forward::{QUERY_TIMEOUT, QueryResponse};
 use crate::http::read_path::parse_query;
 
-/// The largest answer of a member or service that is shown, in bytes: a page of ten thousand stores.
+/// The largest response accepted from a member or service, in bytes. It fits a page of ten thousand stores.
 const MAX_RESPONSE_BYTES: usize = 8 << 20;
 
 /// The routes of this file.
@@ -36,7 +36,7 @@ async fn nodes(State(app): State<App>, headers: HeaderMap) -> Response {
     json(200, &Nodes { nodes })
 }
 
-/// Asks a member how it stands.
+/// Fetches a member's status, or the reason why it is unavailable.
 async fn member_state(app: &App, member: &MemberStatus, credentials: Option<&HeaderValue>) -> NodeState {
     let at = &member.member;
     let said = if at.id == app.replica().me().id {
@@ -68,7 +68,7 @@ async fn refusals(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &Refusals { codes, rows: rows.collect() }))
 }
 
-/// How far stores are, as the sync service says it.
+/// Proxies the sync service's report of each store's progress.
 async fn stores(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {
     let Some(service) = app.sync() else {
         return Err(Problem::new(ErrorCode::NoSync, "this node was started without --sync-address").into());

@@ -10,7 +10,7 @@ use holdfast_http::{Routes, endpoint};
 
 use crate::http::App;
 
-/// The document, made once.
+/// The serialized document, built on first use.
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| openapi::node().into_json().to_string().into_bytes());
 
 /// The routes of this file.

@@ -70,7 +70,7 @@ async fn order(
     Ok(json(200, &body_at(found, now)))
 }
 
-/// An order as it stands now: time has passed since the last entry.
+/// The response body for an order, with its remaining time as of `now` instead of the last log entry.
 fn body_at(mut order: OrderView, now: ClusterTime) -> Order {
     let deadline = order.hold.expires_at;
     if let Some(left) = order.hold.expires_in_ms.as_mut().filter(|left| **left > 0) {

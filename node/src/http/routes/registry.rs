@@ -32,7 +32,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// Reads a request, makes a command of it, and carries it out.
+/// Buffers a request, builds a command from it, and executes the command.
 async fn on_registry(
     app: &App,
     request: Request,
@@ -86,7 +86,7 @@ async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: P
     Ok(json(200, &Subscription::of(&found, with_secrets)))
 }
 
-/// Whether the caller, who is to sign with them, asks for secrets.
+/// Whether the request asks for the webhook secrets, which the caller needs to sign deliveries.
 fn wants_secrets(params: &Params) -> Result<bool, Problem> {
     match params.text("secrets") {
         None | Some("0") => Ok(false),

@@ -1,4 +1,4 @@
-//! A service on a real socket, and what is said to it.
+//! Helpers that start a server on a real socket and read its responses.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -16,7 +16,7 @@ pub const PATIENCE: Duration = Duration::from_secs(60);
 
 pub const ASK: &[u8] = b"GET / HTTP/1.1\r\nhost: h\r\n\r\n";
 
-/// Serves `router` until what is returned is dropped, on so many connections.
+/// Serves `router` with the given connection limit until the returned sender is dropped.
 pub async fn start(router: Router, connections: usize) -> (SocketAddr, oneshot::Sender<()>, JoinHandle<()>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
@@ -28,13 +28,13 @@ pub async fn start(router: Router, connections: usize) -> (SocketAddr, oneshot::
     (address, stop, serving)
 }
 
-/// What is answered on a connection up to the word `end`, or to its end.
+/// Reads from a connection until the text contains `end` or the connection closes.
 pub async fn read_to(stream: &mut TcpStream, end: &str) -> String {
     let (mut text, mut piece) = (String::new(), [0; 4096]);
     let reading = async {
         while !text.contains(end) {
             match stream.read(&mut piece).await {
-                // It breaks off where the other end has closed before it had heard everything.
+                // The read fails if the server closed the connection with unread input.
                 Ok(0) | Err(_) => break,
                 Ok(read) => text.push_str(std::str::from_utf8(&piece[..read]).unwrap()),
             }
