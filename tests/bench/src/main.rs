@@ -1,5 +1,5 @@
 //! Holdfast measured beside PostgreSQL and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
-//! builds it, gives it a directory and cleans up after it; `docs/PERFORMANCE.md` says what the figures mean.
+//! builds it, gives it a directory and cleans up after it; `docs/performance.md` says what the figures mean.
 
 mod awake;
 mod clients;

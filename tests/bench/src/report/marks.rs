@@ -1,16 +1,15 @@
 //! Blocks of a page between two marks, which the benchmark writes; what people write around them stays.
 
+use super::{blocks, page_of};
 use crate::failure::{Result, fail};
-use crate::parts::Part;
 
 fn marks(name: &str) -> (String, String) {
     (format!("<!-- bench:{name} -->"), format!("<!-- /bench:{name} -->"))
 }
 
-/// A page that has nothing but the marks of every part, and of `others`.
-pub fn empty_page(others: &[&'static str]) -> String {
-    let parts = Part::all().into_iter().map(Part::name).chain(others.iter().copied());
-    parts.map(empty_block).collect::<Vec<_>>().join("\n")
+/// The page at `path` with nothing but the marks of its blocks.
+pub fn empty_page(path: &str) -> String {
+    blocks().filter(|name| page_of(name) == path).map(empty_block).collect::<Vec<_>>().join("\n")
 }
 
 /// A heading, and the marks of a block.
@@ -37,7 +36,7 @@ pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{GOALS, LARGE_GROWTH};
+    use super::super::{MAIN_PAGE, WORKLOADS_PAGE};
     use super::*;
 
     #[test]
@@ -58,12 +57,17 @@ mod tests {
 
     #[test]
     fn there_is_room_for_every_part() {
-        let others = [LARGE_GROWTH, GOALS];
-        for mut page in [empty_page(&others), include_str!("../../../../docs/PERFORMANCE.md").to_owned()] {
-            for name in Part::all().into_iter().map(Part::name).chain(others) {
-                page = replace(&page, name, "x").unwrap();
+        let pages = [
+            (MAIN_PAGE, include_str!("../../../../docs/performance.md")),
+            (WORKLOADS_PAGE, include_str!("../../../../docs/performance/workloads.md")),
+        ];
+        for (path, committed) in pages {
+            for mut page in [empty_page(path), committed.to_owned()] {
+                for name in blocks().filter(|name| page_of(name) == path) {
+                    page = replace(&page, name, "x").unwrap();
+                }
             }
         }
-        replace(include_str!("../../../../docs/SIZING.md"), "sizing", "x").unwrap();
+        replace(include_str!("../../../../docs/operating/sizing.md"), "sizing", "x").unwrap();
     }
 }

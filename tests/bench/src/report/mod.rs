@@ -17,10 +17,12 @@ use crate::parts::{Figures, Part};
 use crate::postgres;
 use crate::room::Room;
 
-/// The page that tables are written into.
-const PAGE: &str = "PERFORMANCE.md";
+/// The page with the goals and the headline workloads.
+const MAIN_PAGE: &str = "performance.md";
+/// The page with the tables of all other workloads. It is in `DIRECTORY`, beside the plots.
+const WORKLOADS_PAGE: &str = "performance/workloads.md";
 /// The page about larger machines, and the block in it.
-const SIZING_PAGE: &str = "SIZING.md";
+const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
 /// The block with the goals of all parts.
 const GOALS: &str = "goals";
@@ -84,9 +86,6 @@ impl Report {
     pub fn write(&self, out: &Path) -> Result<()> {
         let beside = out.join(DIRECTORY);
         fs::create_dir_all(&beside).during(beside.display())?;
-        let page_file = out.join(PAGE);
-        let mut page =
-            fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page(&[LARGE_GROWTH, GOALS]));
         for figures in &self.parts {
             let name = self.block_name(figures);
             let text = serde_json::to_string_pretty(&self.one(figures)).expect("figures have plain keys");
@@ -95,12 +94,11 @@ impl Report {
                 let plot = svg::bars(figures, &theme);
                 save(&beside.join(format!("{name}-{}.svg", theme.name)), &plot)?;
             }
-            page = marks::replace(&page, name, &self.block(figures))?;
+            write_block(out, name, &self.block(figures))?;
         }
-        page = marks::replace(&page, GOALS, &goals::block(&beside)?)?;
-        save(&page_file, &page)?;
+        write_block(out, GOALS, &goals::block(&beside)?)?;
         write_sizing(out)?;
-        eprintln!("written: {} and {}", page_file.display(), beside.display());
+        eprintln!("written: {} and {}", out.join(MAIN_PAGE).display(), beside.display());
         Ok(())
     }
 
@@ -123,9 +121,10 @@ impl Report {
 
     fn block(&self, figures: &Figures) -> String {
         let name = self.block_name(figures);
+        let plot = if page_of(name) == MAIN_PAGE { format!("{DIRECTORY}/{name}") } else { name.to_owned() };
         let picture = format!(
-            "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{DIRECTORY}/{name}-dark.svg\">\n\
-             <img alt=\"{name}: medians, least and most of each series\" src=\"{DIRECTORY}/{name}-light.svg\">\n</picture>"
+            "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{plot}-dark.svg\">\n\
+             <img alt=\"{name}: medians, least and most of each series\" src=\"{plot}-light.svg\">\n</picture>"
         );
         let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
         format!(
@@ -157,9 +156,31 @@ impl Report {
     }
 }
 
+/// The names of all generated blocks on the two performance pages.
+fn blocks() -> impl Iterator<Item = &'static str> {
+    Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH, GOALS])
+}
+
+/// The page that holds a block, relative to the output directory.
+fn page_of(block: &str) -> &'static str {
+    let is_headline = block == GOALS || block == Part::Reserve.name() || block == Part::Batch.name();
+    if is_headline { MAIN_PAGE } else { WORKLOADS_PAGE }
+}
+
+/// Replaces one block on its page, and creates the page if it is missing.
+fn write_block(out: &Path, block: &str, text: &str) -> Result<()> {
+    let path = page_of(block);
+    let file = out.join(path);
+    let page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_page(path));
+    save(&file, &marks::replace(&page, block, text)?)
+}
+
 /// Works out anew what larger machines would do, from all parts that were measured, now or earlier.
 fn write_sizing(out: &Path) -> Result<()> {
     let file = out.join(SIZING_PAGE);
+    if let Some(directory) = file.parent() {
+        fs::create_dir_all(directory).during(directory.display())?;
+    }
     let page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_block(SIZING));
     let block = sizing::Measured::under(&out.join(DIRECTORY)).block();
     save(&file, &marks::replace(&page, SIZING, &block)?)

@@ -1,4 +1,4 @@
-//! What larger machines would do, worked out from what was measured: the block of `SIZING.md`. Every figure names the
+//! What larger machines would do, worked out from what was measured: the block of `sizing.md`. Every figure names the
 //! series that it comes from; one of which a series is not there yet says so.
 
 use std::fs;
