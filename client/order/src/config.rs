@@ -15,14 +15,14 @@ use holdfast_sdk::model::{UrlError, WebhookUrl};
 use holdfast_service::settings::{api_key, endpoints, http_address};
 use serde::Deserialize;
 
-/// The order service of a Holdfast cluster: takes orders and what becomes of their payments, and announces the refunds
-/// that are due. It keeps nothing but its logs; any number of them may run, with the same settings.
+/// The Holdfast order service. It accepts orders and payment outcomes, and announces refunds that are due. It stores nothing
+/// but its logs, so any number of instances can run with the same settings.
 ///
-/// Each setting may be given as a flag, in the environment as HOLDFAST_ORDER_ and its name in capitals
-/// (HOLDFAST_ORDER_HTTP), or in a TOML file by its name with underscores (order_ttl_seconds = 900); a flag stands over
-/// the environment, and the environment over the file.
+/// Each setting can be given as a flag, as an environment variable (HOLDFAST_ORDER_ plus the name in capitals, such as
+/// HOLDFAST_ORDER_HTTP), or in a TOML file under its name with underscores (order_ttl_seconds = 900). A flag overrides the
+/// environment, and the environment overrides the file.
 ///
-/// Exit codes: 0 it was asked to stop and did; 1 it stopped by itself, and the log says why; 2 it could not start.
+/// Exit codes: 0 shut down on request; 1 stopped after an error (see the log); 2 could not start.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-order", version = holdfast_sdk::api::VERSION)]
 struct Cli {
@@ -34,18 +34,17 @@ struct Cli {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LatePayments {
-    /// The stock is taken again and sold, when it is there.
+    /// Reserve the stock again and sell it, if it is available.
     Sell,
-    /// It is to be given back.
+    /// Refund the payment.
     Refund,
 }
 
 settings! {
     config = "HOLDFAST_ORDER_CONFIG";
-    /// Listen on an address that is not loopback without encryption: anybody who reaches it reads and changes
-    /// everything
+    /// Allow listening on a non-loopback address without TLS. Anyone who can reach it can read and change everything
     insecure_listen_any;
-    /// Stop when standard input closes, for programs that start this one and may die
+    /// Stop when standard input closes, so that the service exits with its parent process
     stop_when_stdin_closes;
 
     /// Address for clients [default: 127.0.0.1:8081]
@@ -53,44 +52,44 @@ settings! {
     /// Nodes of the cluster, host:port, separated by commas
     /// [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
     [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
-    /// File with the authorities of the cluster's certificates: the cluster is reached over TLS
+    /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster
     [value_name = "FILE"] ca: PathBuf = "HOLDFAST_CA";
-    /// File with the API key that the cluster is asked with
+    /// File containing the API key for this service's own requests to the cluster
     [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_ORDER_API_KEY_FILE";
-    /// Directory with tls.crt, tls.key and ca.crt: clients are served over TLS
+    /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_ORDER_TLS";
-    /// Seconds that a buyer has to pay an order that does not say it itself [default: 900]
+    /// Seconds allowed for payment, if the order sets no TTL [default: 900]
     [value_name = "SECONDS"] order_ttl_seconds: u64 = "HOLDFAST_ORDER_ORDER_TTL_SECONDS";
-    /// Seconds that a hold without an order lasts when it does not say it itself [default: 900]
+    /// Seconds until a hold without an order expires, if the request sets no TTL [default: 900]
     [value_name = "SECONDS"] hold_ttl_seconds: u64 = "HOLDFAST_ORDER_HOLD_TTL_SECONDS";
-    /// What happens to a payment that comes when its order has expired, unless it says so itself: sell takes the stock
-    /// again, when it is there; refund gives the money back [default: sell]
+    /// How to handle a payment for an expired order, unless the request specifies it: sell reserves the stock again if it is
+    /// available; refund returns the money [default: sell]
     [value_name = "POLICY", value_enum] late_payments: LatePayments = "HOLDFAST_ORDER_LATE_PAYMENTS";
-    /// Where refunds that are due are posted, http://… or https://…; they are only listed when absent
+    /// URL that due refunds are posted to, http://… or https://…. Without it they are only listed
     [value_name = "URL"] refund_url: String = "HOLDFAST_ORDER_REFUND_URL";
-    /// File with the authorities of the certificate of the receiver of refunds [default: those that this machine trusts]
+    /// File containing the CA certificates of the refund receiver [default: those that this machine trusts]
     [value_name = "FILE"] refund_ca: PathBuf = "HOLDFAST_ORDER_REFUND_CA";
-    /// Milliseconds that the receiver of refunds may take to answer [default: 10000]
+    /// Timeout of a request to the refund receiver, in milliseconds [default: 10000]
     [value_name = "MS"] refund_timeout_ms: u64 = "HOLDFAST_ORDER_REFUND_TIMEOUT_MS";
-    /// Milliseconds before the second attempt at a refund; each further one waits up to twice as long [default: 500]
+    /// Milliseconds before the first retry of a refund; the backoff doubles with each attempt [default: 500]
     [value_name = "MS"] refund_backoff_ms: u64 = "HOLDFAST_ORDER_REFUND_BACKOFF_MS";
-    /// Most milliseconds between two attempts at a refund [default: 60000]
+    /// Maximum backoff between refund attempts, in milliseconds [default: 60000]
     [value_name = "MS"] refund_backoff_max_ms: u64 = "HOLDFAST_ORDER_REFUND_BACKOFF_MAX_MS";
-    /// Most requests at once; further ones are answered 503 [default: 1024]
+    /// Maximum number of in-flight requests; further ones get 503 [default: 1024]
     [value_name = "REQUESTS"] max_requests: usize = "HOLDFAST_ORDER_MAX_REQUESTS";
-    /// Connections of clients at the same time; further ones are answered 503 and closed [default: 8192]
+    /// Maximum number of client connections; further ones get 503 and are closed [default: 8192]
     [value_name = "CONNECTIONS"] max_connections: usize = "HOLDFAST_ORDER_MAX_CONNECTIONS";
-    /// Milliseconds after which a request is given up [default: 10000]
+    /// Request timeout in milliseconds [default: 10000]
     [value_name = "MS"] request_timeout_ms: u64 = "HOLDFAST_ORDER_REQUEST_TIMEOUT_MS";
-    /// Milliseconds that the stopping service waits for what is under way [default: 12000]
+    /// Milliseconds to wait for in-flight requests at shutdown [default: 12000]
     [value_name = "MS"] drain_timeout_ms: u64 = "HOLDFAST_ORDER_DRAIN_TIMEOUT_MS";
-    /// Collector that is sent traces of orders by OTLP, such as http://127.0.0.1:4318; none are made when absent
+    /// OTLP collector for order traces, such as http://127.0.0.1:4318. Without it tracing is off
     [value_name = "URL"] otlp_endpoint: String = "HOLDFAST_ORDER_OTLP_ENDPOINT";
     /// Threads that serve requests; 1 is fastest on few cores [default: 1]
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_ORDER_WORKER_THREADS";
     /// Directory for JSON logs, one file a day [default: holdfast-order-log]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_ORDER_LOG_DIR";
-    /// What is logged: error, warn, info, debug, or directives such as info,holdfast_order=debug [default: info]
+    /// Log level: error, warn, info, debug, or directives such as info,holdfast_order=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_ORDER_LOG_LEVEL";
 }
 

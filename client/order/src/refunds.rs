@@ -120,7 +120,7 @@ impl Refunds {
             match one {
                 Ok(one) => seen.push(one),
                 Err(error) => {
-                    tracing::warn!(error, "the refunds that are due cannot be listed; that is tried again");
+                    tracing::warn!(error, "cannot list the due refunds; retrying");
                     is_whole = false;
                 }
             }
@@ -142,7 +142,7 @@ impl Refunds {
                     let attempts = before.map_or(0, |before| before.attempts).saturating_add(1);
                     if attempts == 1 {
                         let Due { order, payment } = &due;
-                        tracing::warn!(%order, %payment, reason, "a refund failed; it is tried again");
+                        tracing::warn!(%order, %payment, reason, "a refund failed; retrying");
                     }
                     failing.insert(due, Failing { attempts, next: self.next_attempt(attempts) });
                 }
@@ -181,8 +181,7 @@ fn is_due(payment: &Payment) -> bool {
 }
 
 fn told(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
-    let senseless =
-        |error: &dyn std::fmt::Display| format!("the list has a payment without a sense: {error}");
+    let senseless = |error: &dyn std::fmt::Display| format!("the cluster listed an invalid payment: {error}");
     let due = Due {
         order: order.order_id.parse().map_err(|error| senseless(&error))?,
         payment: payment.payment_id.parse().map_err(|error| senseless(&error))?,
@@ -215,7 +214,7 @@ async fn finish(
     answer.bytes().await.map_err(|error| error.without_url().to_string())?;
     holdfast_metrics::one(&counters.announced);
     let settled = client.refund_order(*order, &RefundOrder { payment_id: payment.clone() }).await;
-    settled.map_err(|error| format!("it was taken, but not settled: {error}"))?;
+    settled.map_err(|error| format!("the receiver accepted the refund, but settling it failed: {error}"))?;
     holdfast_metrics::one(&counters.settled);
     Ok(())
 }
@@ -260,7 +259,7 @@ impl News {
             }
             Some(Ok(FeedEvent::Bookmark { .. })) => !std::mem::replace(&mut self.has_begun, true),
             Some(Err(error)) if !error.is_final() => {
-                tracing::warn!(%error, "the feed does not answer; it is asked again");
+                tracing::warn!(%error, "the feed is unavailable; reconnecting");
                 false
             }
             // It cannot go on from where it was: what was missed is in the list when another one has begun.

@@ -194,7 +194,7 @@ pub async fn admit(State(app): State<App>, request: Request, next: Next) -> Resp
     let response = match app.permits.try_acquire() {
         Ok(_permit) => next.run(request).await,
         Err(_) => {
-            let detail = format!("{} requests are being answered", app.config.max_requests);
+            let detail = format!("{} requests are already in flight: retry later", app.config.max_requests);
             problem(&Problem::new(ErrorCode::Overloaded, detail))
         }
     };

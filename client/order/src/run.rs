@@ -50,20 +50,20 @@ pub async fn run(config: Config) -> Outcome {
     tokio::pin!(refunding);
     let ended = tokio::select! {
         () = shutdown.wait() => None,
-        ended = &mut serving => Some(format!("clients are not served any more: {ended:?}")),
-        ended = &mut refunding => Some(format!("refunds are not seen to any more: {ended:?}")),
+        ended = &mut serving => Some(format!("the HTTP server stopped: {ended:?}")),
+        ended = &mut refunding => Some(format!("the refund task stopped: {ended:?}")),
     };
     if let Some(reason) = ended {
-        tracing::error!(reason, "this service stops");
+        tracing::error!(reason, "stopping after a fatal error");
         return Outcome::Stopped(reason);
     }
-    tracing::info!("stopping: finishing what is under way");
+    tracing::info!("stopping: draining in-flight work");
     app.is_draining.store(true, Ordering::Release);
     // A refund that is cut off is announced again by whoever looks next.
     refunding.abort();
     stop.send_replace(true);
     if timeout(config.drain_timeout, serving).await.is_err() {
-        tracing::warn!("something was still under way when the time to finish it was over");
+        tracing::warn!("the drain timeout expired with work still in flight");
     }
     app.tracer.flush(LAST_SPANS).await;
     tracing::info!("stopped");

@@ -97,7 +97,7 @@ impl Callers {
         match (values.next(), values.next()) {
             (Some(shown), None) => self.ask(shown).await,
             _ => {
-                let detail = "send credentials, once, as Authorization: Bearer KEY";
+                let detail = "send credentials in exactly one header, as Authorization: Bearer KEY";
                 Err(Problem::new(ErrorCode::Unauthenticated, detail))
             }
         }

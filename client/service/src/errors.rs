@@ -13,7 +13,7 @@ pub fn of_cluster(error: Error) -> Problem {
         Error::OutcomeUnknown(detail) => Problem::new(ErrorCode::OutcomeUnknown, detail),
         Error::Invalid(detail) => malformed(detail),
         Error::Protocol(detail) => {
-            Problem::new(ErrorCode::OutcomeUnknown, format!("the cluster's answer makes no sense: {detail}"))
+            Problem::new(ErrorCode::OutcomeUnknown, format!("invalid response from the cluster: {detail}"))
         }
     }
 }

@@ -17,19 +17,19 @@ pub const MAX_API_KEYS: u64 = 10_000;
 /// The maximum number of stores that a key can list. A caller that needs more needs a key without a store restriction.
 pub const MAX_KEY_STORES: usize = 1000;
 
-/// What a caller may do. Each includes to look.
+/// A set of permissions. Every role includes read access.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
 pub enum Role {
-    /// Look at stock, holds, orders, movements.
+    /// Read stock, holds, orders and movements.
     Read = 1,
-    /// Holds and orders.
+    /// Create and change holds and orders.
     Sell = 2,
-    /// Rows, deliveries, sales that have happened, stocktakes, transfers.
+    /// Manage rows and transfers, and record deliveries, completed sales and stocktakes.
     Stock = 4,
-    /// Everything, keys and members included.
+    /// Full access, including API keys and cluster membership.
     Admin = 8,
 }
 

@@ -31,13 +31,13 @@ macro_rules! schemas {
 schemas! {
     StoreId = id("A store of the chain.", "S1");
     ItemId = id("An item that stores sell.", "SKU-2");
-    EventId = id("An id that a store gave to one of its events; unique within the store.", "E-1");
-    Actor = id("Who asked for a change.", "till-4");
-    Owner = id("Whom a hold is for, in the caller's own words.", "cart-7");
-    PaymentId = id("The id that a payment's provider gave to it.", "pi_31");
-    Reason = text("Why something was changed, for people.", "broken");
-    Description = text("What something is, for people.", "screens of the store");
-    Reference = text("A document that a change belongs to.", "D-31");
+    EventId = id("The id that a store assigned to an event. Unique within the store.", "E-1");
+    Actor = id("The caller that requested a change.", "till-4");
+    Owner = id("The owner of a hold, as named by the caller.", "cart-7");
+    PaymentId = id("The payment provider's id for a payment.", "pi_31");
+    Reason = text("A human-readable reason for a change.", "broken");
+    Description = text("A human-readable description.", "screens of the store");
+    Reference = text("A reference to the business document behind a change.", "D-31");
     HoldId = uuid("A hold.", HoldId::PREFIX);
     TransferId = uuid("A transfer between two stores.", TransferId::PREFIX);
     OrderId = uuid("An order.", OrderId::PREFIX);
@@ -52,12 +52,12 @@ schemas! {
         "type": "string", "pattern": "^[A-Z]{3}$", "examples": ["EUR"],
     });
     WebhookUrl = json_schema!({
-        "description": "Where messages are posted.",
+        "description": "The URL that webhook messages are posted to.",
         "type": "string", "pattern": "^https?://[!-~]+$", "maxLength": MAX_URL_BYTES,
         "examples": ["http://127.0.0.1:9000/hook"],
     });
     Secret = json_schema!({
-        "description": "What messages are signed with: a prefix and the base64 of 24 to 64 bytes.",
+        "description": "The webhook signing secret: a prefix and the base64 of 24 to 64 bytes.",
         "type": "string", "pattern": secret_pattern(),
         "examples": ["whsec_aG9sZGZhc3QtZXhhbXBsZS1zZWNyZXQx"],
     });

@@ -24,11 +24,11 @@ async fn show() -> Response {
 }
 
 fn document() -> Document {
-    let about = "The life of an order, from its place to its payment and, where it must be, its refund.";
+    let about = "Manages orders from placement to payment and refund.";
     let mut document = Document::new("Holdfast order service", about);
     openapi::describe_orders(&mut document);
     openapi::describe_holds_of_a_row(&mut document);
-    openapi::describe_service(&mut document, "Whether the cluster answers", CONTENT_TYPE);
+    openapi::describe_service(&mut document, "Check readiness: the cluster must respond", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
     document
 }

@@ -35,7 +35,7 @@ async fn take(State(app): State<App>, Path(store): Path<String>, request: Reques
     let events = match events::read(&body) {
         Ok(events) => events,
         Err(Unreadable::TooMany(count)) => {
-            let detail = format!("{count} events, at most {} are taken at once", events::MAX_EVENTS);
+            let detail = format!("{count} events: send at most {} per request", events::MAX_EVENTS);
             return Err(Problem::new(ErrorCode::TooLarge, detail).into());
         }
         Err(Unreadable::NotEvents(reason)) => {

@@ -91,14 +91,16 @@ impl Reader {
         let params = Params::of(uri, &["after"])?;
         let resumed = match headers.get("last-event-id") {
             None => None,
-            Some(value) => Some(value.to_str().map_err(|_| malformed("Last-Event-ID is no cursor"))?),
+            Some(value) => {
+                Some(value.to_str().map_err(|_| malformed("Last-Event-ID is not a valid cursor"))?)
+            }
         };
         let cursor = match resumed.filter(|text| !text.is_empty()) {
             Some(text) => Some(id(text)?),
             None => params.id("after")?,
         };
         let place = cursor.map_or(Reset::start(ResetReason::Start), Place::At);
-        let full = |_| Problem::new(ErrorCode::Overloaded, "there are as many streams as are allowed");
+        let full = |_| Problem::new(ErrorCode::Overloaded, "too many open streams: retry later");
         let permit = app.streams.clone().try_acquire_owned().map_err(full)?;
         let (news, views) = (app.wakers.listen(&store), app.views.changes());
         let ready = VecDeque::from([Event::default().retry(RECONNECT).comment("holdfast")]);
@@ -111,8 +113,8 @@ impl Reader {
         let took_nothing = self.given_at.is_some_and(|given| given.elapsed() > limit);
         let next = if took_nothing && !matches!(self.place, Place::Over) {
             let limit_ms = u64::try_from(limit.as_millis()).unwrap_or(u64::MAX);
-            tracing::info!(limit_ms, "the reader of a stream took nothing for too long: it is cut off");
-            let detail = format!("nothing was taken for {limit_ms} ms: go on from the last id");
+            tracing::info!(limit_ms, "ending the stream of a slow consumer");
+            let detail = format!("the client read nothing for {limit_ms} ms: resume from the last id");
             self.end(&Problem::new(ErrorCode::SlowReader, detail).with("limitMs", limit_ms))
         } else {
             self.wait().await

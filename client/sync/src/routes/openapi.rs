@@ -39,13 +39,13 @@ const CLUSTER: &[Code] =
     &[Code::Overloaded, Code::NoLeader, Code::OutcomeUnknown, Code::Stopped, Code::LedgerDamaged];
 
 fn document() -> Document {
-    let about = "Keeps a view of the stock, and passes movements to the stores and events from them.";
+    let about = "Maintains a view of the stock, pushes movements to stores and accepts their events.";
     let mut document = Document::new("Holdfast sync service", about);
     describe_state(&mut document);
     describe_subscriptions(&mut document);
     describe_events(&mut document);
     describe_letters(&mut document);
-    openapi::describe_service(&mut document, "Whether the service is ready", CONTENT_TYPE);
+    openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
     document
 }
@@ -55,33 +55,33 @@ fn describe_state(document: &mut Document) {
     for &route in ViewRoute::ALL {
         match route {
             ViewRoute::Stores => document
-                .operation(route, "stores", "How far the receivers of all stores are")
-                .query::<StoreId>("after", "`next` of the page before.")
+                .operation(route, "stores", "Get each store's delivery progress")
+                .query::<StoreId>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers::<StoresBody>(200, "Some stores.")
+                .answers::<StoresBody>(200, "A page of stores.")
                 .refuses(&[Code::ViewRebuilding]),
             ViewRoute::Rows => document
-                .operation(route, "rows", "A store's rows, as they stood together")
-                .query::<ItemId>("after", "`next` of the page before.")
+                .operation(route, "rows", "List a store's rows, each page from one consistent state")
+                .query::<ItemId>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers::<StatePage>(200, "Some rows.")
+                .answers::<StatePage>(200, "A page of rows.")
                 .refuses(&[Code::ViewRebuilding]),
             ViewRoute::Row => document
-                .operation(route, "row", "One row of the view")
-                .answers::<StateBody>(200, "The row, and how far the view stands.")
+                .operation(route, "row", "Get a row from the view")
+                .answers::<StateBody>(200, "The row and the view's position.")
                 .refuses(&[Code::UnknownItem, Code::ViewRebuilding]),
             ViewRoute::Feed => document
-                .operation(route, "feed", "A store's movements as they come")
+                .operation(route, "feed", "Stream a store's movements")
                 .query::<holdfast_api::Cursor>(
                     "after",
-                    "Right after this cursor; all balances first unless given.",
+                    "Resume after this cursor. By default the stream starts with all balances.",
                 )
                 .parameter(json!({
                     "name": header::LAST_EVENT_ID, "in": "header",
-                    "description": "The cursor of the last event that was seen; stands over `after`.",
+                    "description": "The cursor of the last event received. Overrides `after`.",
                     "schema": {"type": "string"},
                 }))
-                .answers_any(200, "Events whose id is the cursor.", EVENT_STREAM)
+                .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
                 .refuses(&[Code::Overloaded]),
         };
     }
@@ -92,19 +92,19 @@ fn describe_subscriptions(document: &mut Document) {
     for &route in WebhookRoute::ALL {
         match route {
             WebhookRoute::List => document
-                .operation(route, "subscriptions", "A store's webhooks")
-                .answers::<Subscriptions>(200, "All of them.")
+                .operation(route, "subscriptions", "List a store's webhook subscriptions")
+                .answers::<Subscriptions>(200, "The subscriptions.")
                 .refuses(CLUSTER),
             WebhookRoute::Subscribe => document
-                .operation(route, "subscribe", "A webhook, or another secret for one")
+                .operation(route, "subscribe", "Create a webhook subscription or rotate its secret")
                 .takes::<Wanted>()
                 .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
-                .answers::<SubscriptionBody>(200, "The subscription, which was there, with its secret.")
+                .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
                 .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
                 .refuses(CLUSTER),
             WebhookRoute::Unsubscribe => document
-                .operation(route, "unsubscribe", "Ends a webhook")
-                .answers::<SubscriptionBody>(200, "The subscription as it was.")
+                .operation(route, "unsubscribe", "Delete a webhook subscription")
+                .answers::<SubscriptionBody>(200, "The deleted subscription.")
                 .refuses(&[Code::UnknownSubscription])
                 .refuses(CLUSTER),
         };
@@ -116,10 +116,10 @@ fn describe_events(document: &mut Document) {
     for &route in EventRoute::ALL {
         match route {
             EventRoute::Submit => document
-                .operation(route, "takeEvents", "What has happened in a store")
+                .operation(route, "takeEvents", "Submit store events")
                 .takes::<Events>()
-                .answers::<EventResults>(200, "All were applied, now or before.")
-                .answers::<EventResults>(207, "Some were not: each says what became of it.")
+                .answers::<EventResults>(200, "All events were applied, now or earlier.")
+                .answers::<EventResults>(207, "Some events were not applied. See each event's result.")
                 .refuses(&[Code::DeadLetterExists, Code::DeadLetterTooLarge, Code::DeadLettersFull])
                 .refuses(CLUSTER),
         };
@@ -131,20 +131,20 @@ fn describe_letters(document: &mut Document) {
     for &route in DlqRoute::ALL {
         match route {
             DlqRoute::List => document
-                .operation(route, "letters", "What could not be passed on")
-                .query::<StoreId>("storeId", "Only this store's.")
-                .query::<u64>("after", "`next` of the page before.")
+                .operation(route, "letters", "List dead letters")
+                .query::<StoreId>("storeId", "Filter by store.")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers::<LetterPage>(200, "Some letters.")
+                .answers::<LetterPage>(200, "A page of dead letters.")
                 .refuses(CLUSTER),
             DlqRoute::Remove => document
-                .operation(route, "removeLetter", "Throws a letter away")
-                .answers::<Letter>(200, "The letter as it was.")
+                .operation(route, "removeLetter", "Delete a dead letter")
+                .answers::<Letter>(200, "The deleted dead letter.")
                 .refuses(&[Code::UnknownDeadLetter])
                 .refuses(CLUSTER),
             DlqRoute::Replay => document
-                .operation(route, "replayLetter", "Tries a letter again")
-                .answers::<Replayed>(200, "It succeeded, and the letter is gone.")
+                .operation(route, "replayLetter", "Retry a dead letter")
+                .answers::<Replayed>(200, "The retry succeeded and the dead letter was deleted.")
                 .refuses(&[
                     Code::UnknownDeadLetter,
                     Code::UnknownSubscription,

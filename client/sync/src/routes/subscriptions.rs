@@ -32,19 +32,19 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// A subscription that is to be made, or to get another secret.
+/// A request to create a subscription or rotate its secret.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Wanted {
-    /// Where messages are to be posted.
+    /// The URL that messages are posted to.
     #[serde(deserialize_with = "read_post_url")]
     url: WebhookUrl,
-    /// The subscription; one is made when absent. One that is there gets the secret, all else must be the same.
+    /// The subscription's id, generated if omitted. An existing subscription gets the new secret; its other fields must match.
     subscription_id: Option<SubscriptionId>,
-    /// The secret; one is made when absent. The one before it stays live beside it.
+    /// The signing secret, generated if omitted. The previous secret stays valid alongside it.
     #[schemars(with = "Option<holdfast_sdk::model::Secret>")]
     secret: Option<String>,
-    /// What it is for.
+    /// A description of the subscription.
     description: Option<Description>,
 }
 

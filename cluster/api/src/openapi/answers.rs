@@ -19,59 +19,59 @@ macro_rules! answers {
 }
 
 answers! {
-    /// A subscription that was made or ended.
+    /// The subscription that was created or deleted.
     SubscriptionRef {
-        /// Which one.
+        /// The subscription's id.
         subscription_id: SubscriptionId,
     }
-    /// A dead letter that was kept, marked or removed.
+    /// The dead letter that was stored, requeued or deleted.
     DeadLetterRef {
-        /// Which one.
+        /// The dead letter's id.
         dead_letter_id: DeadLetterId,
     }
-    /// Where the ledger starts.
+    /// The start of the retained ledger.
     LedgerStart {
-        /// The oldest sequence that is kept.
+        /// The oldest retained sequence number.
         oldest_seq: u64,
     }
     /// A snapshot that was taken.
     SnapshotTaken {
-        /// The last log index in it.
+        /// The last log index that the snapshot covers.
         snapshot_index: u64,
     }
-    /// A row as it was.
+    /// A row as of a past sequence number.
     RowAt {
         /// The store.
         store_id: StoreId,
         /// The item.
         item_id: ItemId,
-        /// The sequence that was asked for.
+        /// The requested sequence number.
         at_seq: u64,
         /// On hand − reserved.
         available: i64,
-        /// Held for somebody.
+        /// The quantity reserved by holds.
         reserved: u64,
-        /// Physically present.
+        /// The quantity physically present.
         on_hand: i64,
         /// The row's change counter.
         version: u64,
-        /// The row's last movement then.
+        /// The sequence number of the row's last movement at that point.
         last_seq: u64,
     }
-    /// The service lives.
+    /// The liveness response.
     Live {
         /// Always true.
         live: bool,
     }
 }
 
-/// Whether a service is ready.
+/// The readiness response.
 #[derive(Debug, JsonSchema)]
 #[schemars(rename_all = "camelCase")]
 pub struct Ready {
-    /// All checks hold.
+    /// Whether all checks pass.
     pub ready: bool,
-    /// Each check by its name; only where that was asked for.
+    /// The result of each check by name. Present only with `verbose`.
     #[schemars(skip_serializing_if = "Option::is_none")]
     pub checks: Option<BTreeMap<String, bool>>,
 }

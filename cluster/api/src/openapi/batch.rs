@@ -16,7 +16,7 @@ pub(super) fn describe_batch(document: &mut Document) {
     for &route in BatchRoute::ALL {
         match route {
             BatchRoute::Commands => document
-                .operation(route, "batch", "Many commands in one log entry, one outcome each")
+                .operation(route, "batch", "Apply several commands in one log entry")
                 .takes::<BatchBody>()
                 .takes_bytes(OCTET_STREAM)
                 .changes()
@@ -24,9 +24,9 @@ pub(super) fn describe_batch(document: &mut Document) {
                 .answers::<BatchResult>(200, "One outcome for each command, in order.")
                 .answers_any(200, "One outcome for each command, in order.", OCTET_STREAM),
             BatchRoute::Calls => document
-                .operation(route, "calls", "Many requests in one, for services that pass them on")
+                .operation(route, "calls", "Execute several forwarded requests in one call")
                 .takes_bytes(OCTET_STREAM)
-                .answers_any(200, "One answer for each request, in order.", OCTET_STREAM)
+                .answers_any(200, "One response for each request, in order.", OCTET_STREAM)
                 .refuses(&[
                     ErrorCode::Malformed,
                     ErrorCode::Overloaded,

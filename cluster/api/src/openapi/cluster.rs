@@ -23,20 +23,20 @@ pub fn describe_settings(document: &mut Document) {
     for &route in SettingsRoute::ALL {
         match route {
             SettingsRoute::Get => document
-                .operation(route, "settings", "The settings")
+                .operation(route, "settings", "Get the cluster settings")
                 .looks()
                 .answers_schema(200, "All settings.", "application/json", settings(true)),
             SettingsRoute::Configure => document
-                .operation(route, "configure", "Changes settings")
+                .operation(route, "configure", "Update cluster settings")
                 .takes_schema(false, settings(false))
                 .changes()
                 .answers_schema(200, "All settings.", "application/json", settings(true))
                 .refuses(&[Code::SettingOutOfRange]),
             SettingsRoute::TrimLedger => document
-                .operation(route, "trimLedger", "Drops the beginning of the ledger")
+                .operation(route, "trimLedger", "Delete the oldest ledger records")
                 .takes::<TrimLedger>()
                 .changes()
-                .answers::<LedgerStart>(200, "Where it starts now.")
+                .answers::<LedgerStart>(200, "The new start of the ledger.")
                 .refuses(&[Code::SeqAhead]),
         };
     }
@@ -59,55 +59,55 @@ pub fn describe_cluster(document: &mut Document) {
     for &route in ClusterRoute::ALL {
         match route {
             ClusterRoute::Status => document
-                .operation(route, "status", "How this node and its cluster stand")
+                .operation(route, "status", "Get the status of this node and its cluster")
                 .answers::<Status>(200, "Status."),
             ClusterRoute::AddMember => document
-                .operation(route, "addMember", "Admits a member")
+                .operation(route, "addMember", "Add a member")
                 .takes::<AddMember>()
                 .is_done_by_the_leader()
-                .answers::<Status>(200, "Status after it.")
+                .answers::<Status>(200, "The status after the change.")
                 .refuses(CHANGE),
             ClusterRoute::RemoveMember => document
-                .operation(route, "removeMember", "Removes a member")
+                .operation(route, "removeMember", "Remove a member")
                 .is_done_by_the_leader()
-                .answers::<Status>(200, "Status after it.")
+                .answers::<Status>(200, "The status after the change.")
                 .refuses(CHANGE)
                 .refuses(&[Code::UnknownMember, Code::LedgerRebuilding]),
             ClusterRoute::PromoteMember => document
-                .operation(route, "promoteMember", "Makes a learner a voter")
+                .operation(route, "promoteMember", "Promote a learner to voter")
                 .is_done_by_the_leader()
-                .answers::<Status>(200, "Status after it.")
+                .answers::<Status>(200, "The status after the change.")
                 .refuses(CHANGE)
                 .refuses(&[Code::UnknownMember]),
             ClusterRoute::TransferLeadership => document
-                .operation(route, "transferLeadership", "Hands over leadership")
+                .operation(route, "transferLeadership", "Transfer leadership")
                 .may_take::<TransferLeadership>()
                 .is_done_by_the_leader()
-                .answers::<Status>(200, "Status after it.")
+                .answers::<Status>(200, "The status after the change.")
                 .refuses(CHANGE),
             ClusterRoute::RaiseModelVersion => document
-                .operation(route, "raiseModelVersion", "Raises the version of the rules")
+                .operation(route, "raiseModelVersion", "Raise the cluster's model version")
                 .may_take::<RaiseModelVersion>()
                 .is_done_by_the_leader()
-                .answers::<Status>(200, "Status after it.")
+                .answers::<Status>(200, "The status after the change.")
                 .refuses(&[Code::ModelVersion]),
             ClusterRoute::TakeSnapshot => document
-                .operation(route, "takeSnapshot", "A snapshot of this node now")
+                .operation(route, "takeSnapshot", "Take a snapshot on this node")
                 .answers::<SnapshotTaken>(200, "The snapshot.")
                 .refuses(&[Code::NoLeader, Code::OutcomeUnknown, Code::Stopped]),
             ClusterRoute::Backup => document
-                .operation(route, "backup", "A backup of this node, as a file")
+                .operation(route, "backup", "Download a backup of this node")
                 .query::<String>(
                     "since",
-                    "The first line of the backup to go on from; a full one unless given.",
+                    "The first line of the backup to continue from. Omit it for a full backup.",
                 )
                 .looks()
                 .answers_any(200, "The backup.", OCTET_STREAM)
                 .refuses(&[Code::BackupBase, Code::BackupFailed, Code::Overloaded, Code::Stopped])
                 .refuses(LEDGER),
             ClusterRoute::Audit => document
-                .operation(route, "audit", "Whether the invariants hold, by the state and by the ledger")
-                .answers::<Audit>(200, "What was found.")
+                .operation(route, "audit", "Check the invariants against the state and the ledger")
+                .answers::<Audit>(200, "The audit report.")
                 .refuses(LEDGER)
                 .refuses(&[Code::Malformed]),
         };
@@ -115,18 +115,18 @@ pub fn describe_cluster(document: &mut Document) {
     for &route in OverviewRoute::ALL {
         match route {
             OverviewRoute::Nodes => document
-                .operation(route, "nodes", "How all members stand, each by its own word")
+                .operation(route, "nodes", "Get the status that each member reports")
                 .answers::<Nodes>(200, "The members."),
             OverviewRoute::Refusals => document
-                .operation(route, "refusals", "What was refused since this node started")
+                .operation(route, "refusals", "Count the requests rejected since this node started")
                 .pages()
-                .answers::<Refusals>(200, "By code, and the rows that were short most often.")
+                .answers::<Refusals>(200, "Counts by error code, and the rows that lacked stock most often.")
                 .refuses(&[Code::Malformed]),
             OverviewRoute::Stores => document
-                .operation(route, "stores", "How far stores are, as the sync service says it")
-                .query::<holdfast_model::StoreId>("after", "`next` of the page before.")
+                .operation(route, "stores", "Get each store's delivery progress from the sync service")
+                .query::<holdfast_model::StoreId>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers_any(200, "Some stores: see the sync service.", "application/json")
+                .answers_any(200, "A page of stores, in the sync service's format.", "application/json")
                 .refuses(&[Code::Malformed, Code::NoSync, Code::SyncUnavailable, Code::ViewRebuilding]),
         };
     }
@@ -134,13 +134,13 @@ pub fn describe_cluster(document: &mut Document) {
     for &route in DashboardRoute::ALL {
         match route {
             DashboardRoute::Page => document
-                .operation(route, "dashboard", "A page that shows the cluster")
+                .operation(route, "dashboard", "Get the dashboard page")
                 .answers_any(200, "The page.", "text/html; charset=utf-8"),
             DashboardRoute::File => document
-                .operation(route, "dashboardFile", "What the page needs")
-                .answers_any(200, "A file: style, script or drawing.", "*/*")
+                .operation(route, "dashboardFile", "Get a dashboard asset")
+                .answers_any(200, "A stylesheet, script or image.", "*/*")
                 .refuses(&[Code::UnknownRoute]),
         };
     }
-    super::describe_service(document, "Whether the node is ready", NUMBERS);
+    super::describe_service(document, "Check readiness", NUMBERS);
 }

@@ -218,7 +218,7 @@ impl Document {
                 "schemas": schemas, "headers": headers(),
                 "securitySchemes": {"key": {
                     "type": "http", "scheme": "bearer",
-                    "description": "An API key, where the cluster asks for credentials.",
+                    "description": "An API key. Required if the cluster has authentication turned on.",
                 }},
             },
             "security": [{}, {"key": []}],
@@ -230,19 +230,19 @@ impl Document {
 fn headers() -> Value {
     json!({
         "AppliedSeq": {
-            "description": "The last movement that the answering node had applied.",
+            "description": "The sequence number of the last movement that the responding node had applied.",
             "required": true, "schema": {"type": "integer", "minimum": 0},
         },
         "Leader": {
-            "description": "`host:port` of the leader, as far as the answering node knows.",
+            "description": "The leader's `host:port`, if the responding node knows it.",
             "schema": {"type": "string"},
         },
         "Replayed": {
-            "description": "`true` on the answer to a repeat: nothing changed now.",
+            "description": "`true` if the request was a retry that changed nothing.",
             "schema": {"type": "string", "const": "true"},
         },
         "RetryAfter": {
-            "description": "Seconds after which the same request may succeed.",
+            "description": "Seconds to wait before retrying.",
             "schema": {"type": "integer", "minimum": 0},
         },
         "Location": {
@@ -344,7 +344,7 @@ impl OperationBuilder<'_> {
     /// It answers with a page.
     pub fn pages(self) -> Self {
         let limit = json!({
-            "name": "limit", "in": "query", "description": "The most that a page has; 100 unless given.",
+            "name": "limit", "in": "query", "description": "The maximum page size. Defaults to 100.",
             "schema": {"type": "integer", "minimum": 1, "maximum": 10_000},
         });
         self.parameter(limit)
@@ -352,7 +352,7 @@ impl OperationBuilder<'_> {
 
     /// It answers from the state of a node, as up to date as is asked for.
     pub fn looks(self) -> Self {
-        let about = "`local` does without asking the leader whether this node is up to date.";
+        let about = "`local` skips the check with the leader, so the result may be stale.";
         self.query_of("consistency", &["linearizable", "local"], about)
             .refuses(&[ErrorCode::NoLeader, ErrorCode::Stopped])
     }
@@ -362,7 +362,7 @@ impl OperationBuilder<'_> {
         self.operation().is_change = true;
         let key = json!({
             "name": "Idempotency-Key", "in": "header",
-            "description": "The same key with the same body gives the first outcome again.",
+            "description": "A retry with the same key and body returns the original outcome.",
             "schema": {"type": "string", "minLength": 1, "maxLength": 255, "pattern": "^[!-~]([ -~]*[!-~])?$"},
         });
         self.parameter(key)
@@ -384,16 +384,17 @@ impl OperationBuilder<'_> {
         }
         let time = json!({
             "name": "Holdfast-Timeout-Ms", "in": "header",
-            "description": "How long the caller waits for an answer, in milliseconds.",
+            "description": "How long the client waits for a response, in milliseconds.",
             "schema": {"type": "integer", "minimum": 1, "maximum": u64::MAX},
         });
         let redirect = json!({
             "name": "Holdfast-Redirect", "in": "header",
-            "description": "`1` asks for 307 to the leader instead of passing the request on.",
+            "description": "`1` requests a 307 redirect to the leader instead of forwarding.",
             "schema": {"type": "string", "enum": ["0", "1"]},
         });
         let mut with = refused.parameter(time).parameter(redirect);
-        let answer = json!({"description": "Another node leads, and a redirect was asked for."});
+        let answer =
+            json!({"description": "This node is not the leader, and the client requested a redirect."});
         with.operation().answers.insert(307, answer);
         with.refuses(&[ErrorCode::RequestTimeout, ErrorCode::TooLarge])
     }
@@ -456,7 +457,7 @@ impl OperationBuilder<'_> {
 
     /// It makes something: 201, or 200 when it was made before.
     pub fn creates<T: JsonSchema>(self, about: &str) -> Self {
-        let again = format!("{about}, made before.");
+        let again = format!("{about}, which already existed.");
         self.answers::<T>(201, &format!("{about}.")).answers::<T>(200, &again)
     }
 

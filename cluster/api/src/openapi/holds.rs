@@ -46,45 +46,41 @@ pub fn describe_holds(document: &mut Document) {
     for &route in HoldRoute::ALL {
         match route {
             HoldRoute::Create => document
-                .operation(route, "createHold", "A hold of many lines, all or none")
+                .operation(route, "createHold", "Create a multi-line hold atomically")
                 .takes::<NewHold>()
                 .changes()
                 .creates::<Hold>("The hold")
                 .refuses(RESERVE),
             HoldRoute::List => document
-                .operation(
-                    route,
-                    "openHolds",
-                    "Open holds that have an end, the earliest first, or those of a row",
-                )
+                .operation(route, "openHolds", "List open holds by earliest expiry, or those of one row")
                 .looks()
                 .query::<StoreId>(
                     "storeId",
-                    "With `itemId`: all open holds on this row, those without an end last.",
+                    "With `itemId`, lists all open holds on that row. Holds without an expiry come last.",
                 )
-                .query::<ItemId>("itemId", "With `storeId`.")
+                .query::<ItemId>("itemId", "The row's item. Requires `storeId`.")
                 .pages()
                 .answers::<HoldList>(200, "Open holds.")
                 .refuses(&[Code::Overloaded]),
             HoldRoute::Get => document
-                .operation(route, "hold", "One hold")
+                .operation(route, "hold", "Get a hold")
                 .looks()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(&[Code::UnknownHold]),
             HoldRoute::Confirm => document
-                .operation(route, "confirmHold", "Sells a hold, or lines of it")
+                .operation(route, "confirmHold", "Confirm a hold as sold, fully or partially")
                 .may_take::<ConfirmHold>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(CONFIRM),
             HoldRoute::Release => document
-                .operation(route, "releaseHold", "Gives back a hold, or lines of it")
+                .operation(route, "releaseHold", "Release a hold, fully or partially")
                 .may_take::<ReleaseHold>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(RELEASE),
             HoldRoute::Extend => document
-                .operation(route, "extendHold", "Lets a hold last longer")
+                .operation(route, "extendHold", "Extend a hold")
                 .takes::<Extend>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
@@ -105,7 +101,7 @@ pub(super) fn describe_transfers(document: &mut Document) {
     for &route in TransferRoute::ALL {
         match route {
             TransferRoute::Create => document
-                .operation(route, "createTransfer", "Goods from one store to another")
+                .operation(route, "createTransfer", "Transfer stock between two stores")
                 .takes::<NewTransfer>()
                 .changes()
                 .creates::<Transfer>("The transfer")
@@ -118,12 +114,12 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::QuantityOutOfRange,
                 ]),
             TransferRoute::Get => document
-                .operation(route, "transfer", "One transfer")
+                .operation(route, "transfer", "Get a transfer")
                 .looks()
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[Code::UnknownTransfer]),
             TransferRoute::Receive => document
-                .operation(route, "receiveTransfer", "Books an arrival, whole or in part")
+                .operation(route, "receiveTransfer", "Receive a transfer, fully or partially")
                 .may_take::<ReceiveTransfer>()
                 .changes()
                 .answers::<Transfer>(200, "The transfer.")
@@ -135,13 +131,13 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::IdempotencyKeyRequired,
                 ]),
             TransferRoute::Close => document
-                .operation(route, "closeTransfer", "Ends one whose rest will not arrive")
+                .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
                 .takes::<Close>()
                 .changes()
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
             TransferRoute::Cancel => document
-                .operation(route, "cancelTransfer", "Takes one back")
+                .operation(route, "cancelTransfer", "Cancel a transfer")
                 .may_take::<Cancel>()
                 .changes()
                 .answers::<Transfer>(200, "The transfer.")

@@ -13,20 +13,20 @@ pub fn describe_ledger(document: &mut Document) {
     for &route in MovementRoute::ALL {
         match route {
             MovementRoute::List => document
-                .operation(route, "movements", "The ledger, oldest first")
-                .query::<u64>("after", "After this sequence; 0 unless given.")
-                .query::<StoreId>("storeId", "Only this store's.")
-                .query::<ItemId>("itemId", "Only this item's.")
+                .operation(route, "movements", "List ledger records, oldest first")
+                .query::<u64>("after", "Start after this sequence number. Defaults to 0.")
+                .query::<StoreId>("storeId", "Filter by store.")
+                .query::<ItemId>("itemId", "Filter by item.")
                 .pages()
                 .looks()
-                .answers::<MovementPage>(200, "Some records.")
+                .answers::<MovementPage>(200, "A page of records.")
                 .refuses(LEDGER),
             MovementRoute::History => document
-                .operation(route, "history", "A row's movements, newest first")
-                .query::<u64>("before", "Before this sequence.")
+                .operation(route, "history", "List a row's movements, newest first")
+                .query::<u64>("before", "Start before this sequence number.")
                 .pages()
                 .looks()
-                .answers::<MovementPage>(200, "Some movements.")
+                .answers::<MovementPage>(200, "A page of movements.")
                 .refuses(&[Code::UnknownItem])
                 .refuses(LEDGER),
         };
@@ -39,14 +39,14 @@ pub fn describe_ledger(document: &mut Document) {
     };
     let resumed = json!({
         "name": header::LAST_EVENT_ID, "in": "header",
-        "description": "The cursor of the last event that was seen; stands over `after`.",
+        "description": "The cursor of the last event received. Overrides `after`.",
         "schema": {"type": "string"},
     });
     for &route in FeedRoute::ALL {
         match route {
             FeedRoute::Stream => document
-                .operation(route, "feed", "The ledger as a stream")
-                .query::<Cursor>("after", "Right after this cursor; what comes next unless given.")
+                .operation(route, "feed", "Stream the change feed")
+                .query::<Cursor>("after", "Resume after this cursor. By default only new records are sent.")
                 .parameter(list(
                     "storeId",
                     "Only these stores; at most 1,000 different ones.",
@@ -63,8 +63,8 @@ pub fn describe_ledger(document: &mut Document) {
                     json!({"type": "string"}),
                 ))
                 .parameter(resumed.clone())
-                .answers_any(200, "Events whose id is the cursor.", EVENT_STREAM)
-                .answers_lines::<FeedLine>(200, "Events, or lines.", NDJSON)
+                .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
+                .answers_lines::<FeedLine>(200, "Server-sent events or NDJSON.", NDJSON)
                 .refuses(&[
                     Code::NotAcceptable,
                     Code::CursorAhead,
@@ -73,11 +73,15 @@ pub fn describe_ledger(document: &mut Document) {
                 ])
                 .refuses(&[Code::Overloaded, Code::NoLeader, Code::Stopped]),
             FeedRoute::Snapshot => document
-                .operation(route, "snapshot", "The stock or the open holds at one sequence, as lines")
-                .query::<StoreId>("storeId", "Only what is of this store.")
-                .query_of("of", &["rows", "holds"], "What is wanted; rows unless given.")
+                .operation(route, "snapshot", "Stream the rows or open holds as of one sequence number")
+                .query::<StoreId>("storeId", "Filter by store.")
+                .query_of("of", &["rows", "holds"], "What the snapshot contains. Defaults to `rows`.")
                 .looks()
-                .answers_lines::<SnapshotLine>(200, "A head, the rows or holds, and an end.", NDJSON)
+                .answers_lines::<SnapshotLine>(
+                    200,
+                    "A header line, the rows or holds, and an end line.",
+                    NDJSON,
+                )
                 .refuses(&[Code::Overloaded, Code::Stopped]),
         };
     }

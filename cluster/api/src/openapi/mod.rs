@@ -38,7 +38,7 @@ pub const PATH: &str = DocumentRoute::Get.access().path;
 /// The document of a node.
 #[must_use]
 pub fn node() -> Document {
-    let about = "One member of a cluster. Any member takes any request.";
+    let about = "One node of a cluster. Any node accepts any request.";
     let mut document = Document::of_node("Holdfast inventory service", about);
     describe_stock(&mut document);
     describe_holds_of_a_row(&mut document);
@@ -61,16 +61,16 @@ pub fn describe_service(document: &mut Document, ready: &'static str, numbers: &
     for &route in HealthRoute::ALL {
         match route {
             HealthRoute::Live => document
-                .operation(route, "live", "Whether the service lives")
-                .answers::<Live>(200, "It does."),
+                .operation(route, "live", "Check liveness")
+                .answers::<Live>(200, "The service is running."),
             HealthRoute::Ready => document
                 .operation(route, "ready", ready)
-                .query_of("verbose", &["", "true"], "Names the checks.")
-                .answers::<Ready>(200, "It is ready.")
-                .answers::<Ready>(503, "It is not, or it is about to stop."),
-            HealthRoute::Metrics => document.operation(route, "metrics", "Its numbers").answers_schema(
+                .query_of("verbose", &["", "true"], "Include the result of each check.")
+                .answers::<Ready>(200, "The service is ready.")
+                .answers::<Ready>(503, "The service is not ready or is shutting down."),
+            HealthRoute::Metrics => document.operation(route, "metrics", "Get the metrics").answers_schema(
                 200,
-                "The text format of Prometheus.",
+                "Metrics in the Prometheus text format.",
                 numbers,
                 serde_json::json!({"type": "string"}),
             ),
@@ -81,7 +81,7 @@ pub fn describe_service(document: &mut Document, ready: &'static str, numbers: &
 /// The document itself.
 pub fn describe_itself(document: &mut Document) {
     document.tag("Service");
-    document.operation(DocumentRoute::Get, "document", "This document").answers_any(
+    document.operation(DocumentRoute::Get, "document", "Get this OpenAPI document").answers_any(
         200,
         "The document",
         "application/json",

@@ -12,37 +12,37 @@ pub fn describe_orders(document: &mut Document) {
     for &route in OrderRoute::ALL {
         match route {
             OrderRoute::Place => document
-                .operation(route, "placeOrder", "Places an order and holds its goods")
+                .operation(route, "placeOrder", "Place an order and reserve its stock")
                 .takes::<PlaceOrder>()
                 .changes()
                 .creates::<Order>("The order")
                 .refuses(RESERVE)
                 .refuses(&[Code::OrderExists]),
             OrderRoute::List => document
-                .operation(route, "orders", "Orders, all or by status")
+                .operation(route, "orders", "List orders")
                 .query_of(
                     "status",
                     &["PLACED", "PAID", "CANCELLED", "EXPIRED", "REFUND_DUE"],
-                    "Only those that stand there; `REFUND_DUE`: those for which money is owed.",
+                    "Filter by status. `REFUND_DUE` selects orders with an outstanding refund.",
                 )
-                .query::<u64>("after", "`next` of the page before.")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<OrderPage>(200, "Some orders."),
+                .answers::<OrderPage>(200, "A page of orders."),
             OrderRoute::Get => document
-                .operation(route, "order", "One order")
+                .operation(route, "order", "Get an order")
                 .looks()
                 .answers::<Order>(200, "The order.")
                 .refuses(&[Code::UnknownOrder]),
             OrderRoute::ReplaceLines => document
-                .operation(route, "replaceOrderLines", "Other lines for an order")
+                .operation(route, "replaceOrderLines", "Replace an order's lines")
                 .takes::<ReplaceOrderLines>()
                 .changes()
                 .answers::<Order>(200, "The order.")
                 .refuses(RESERVE)
                 .refuses(&[Code::UnknownOrder, Code::OrderConflict]),
             OrderRoute::Pay => document
-                .operation(route, "payOrder", "How a payment went")
+                .operation(route, "payOrder", "Record the outcome of a payment")
                 .takes::<PayOrder>()
                 .changes()
                 .answers::<Order>(200, "The order.")
@@ -53,13 +53,13 @@ pub fn describe_orders(document: &mut Document) {
                     Code::OrderConflict,
                 ]),
             OrderRoute::Cancel => document
-                .operation(route, "cancelOrder", "Takes an order back before it is paid")
+                .operation(route, "cancelOrder", "Cancel an unpaid order")
                 .may_take::<Cancel>()
                 .changes()
                 .answers::<Order>(200, "The order.")
                 .refuses(&[Code::UnknownOrder, Code::OrderConflict]),
             OrderRoute::Refund => document
-                .operation(route, "refundOrder", "A payment was given back")
+                .operation(route, "refundOrder", "Record that a payment was refunded")
                 .takes::<RefundOrder>()
                 .changes()
                 .answers::<Order>(200, "The order.")

@@ -10,7 +10,7 @@ use crate::{
     SubscriptionPage,
 };
 
-const SECRETS: &str = "`1` shows the secrets.";
+const SECRETS: &str = "`1` includes the secrets.";
 
 /// What is kept for stores.
 pub fn describe_registry(document: &mut Document) {
@@ -18,59 +18,59 @@ pub fn describe_registry(document: &mut Document) {
     for &route in RegistryRoute::ALL {
         match route {
             RegistryRoute::Subscribe => document
-                .operation(route, "createSubscription", "A subscription, or another secret for one")
+                .operation(route, "createSubscription", "Create a subscription or rotate its secret")
                 .takes::<NewSubscription>()
                 .changes()
                 .creates::<SubscriptionRef>("The subscription")
                 .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull]),
             RegistryRoute::ListSubscriptions => document
-                .operation(route, "subscriptions", "Subscriptions")
-                .query::<StoreId>("storeId", "Only this store's.")
-                .query::<u64>("after", "`next` of the page before.")
+                .operation(route, "subscriptions", "List subscriptions")
+                .query::<StoreId>("storeId", "Filter by store.")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .query_of("secrets", &["0", "1"], SECRETS)
                 .pages()
                 .looks()
-                .answers::<SubscriptionPage>(200, "Some subscriptions."),
+                .answers::<SubscriptionPage>(200, "A page of subscriptions."),
             RegistryRoute::GetSubscription => document
-                .operation(route, "subscription", "One subscription")
+                .operation(route, "subscription", "Get a subscription")
                 .query_of("secrets", &["0", "1"], SECRETS)
                 .looks()
                 .answers::<Subscription>(200, "The subscription.")
                 .refuses(&[Code::UnknownSubscription]),
             RegistryRoute::Unsubscribe => document
-                .operation(route, "removeSubscription", "Ends a subscription")
+                .operation(route, "removeSubscription", "Delete a subscription")
                 .changes()
                 .answers::<SubscriptionRef>(200, "The subscription.")
                 .refuses(&[Code::UnknownSubscription, Code::UnsupportedMediaType]),
             RegistryRoute::KeepLetter => document
-                .operation(route, "keepDeadLetter", "Keeps what could not be delivered")
+                .operation(route, "keepDeadLetter", "Store a dead letter")
                 .takes::<NewDeadLetter>()
                 .changes()
-                .creates::<DeadLetterRef>("The letter")
+                .creates::<DeadLetterRef>("The dead letter")
                 .refuses(&[Code::DeadLetterExists, Code::DeadLetterTooLarge, Code::DeadLettersFull]),
             RegistryRoute::ListLetters => document
-                .operation(route, "deadLetters", "Dead letters")
-                .query::<StoreId>("storeId", "Only this store's.")
-                .query_of("status", &["DEAD", "REQUEUED"], "Only those that stand there.")
-                .query::<u64>("after", "`next` of the page before.")
+                .operation(route, "deadLetters", "List dead letters")
+                .query::<StoreId>("storeId", "Filter by store.")
+                .query_of("status", &["DEAD", "REQUEUED"], "Filter by status.")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<DeadLetterPage>(200, "Some letters."),
+                .answers::<DeadLetterPage>(200, "A page of dead letters."),
             RegistryRoute::GetLetter => document
-                .operation(route, "deadLetter", "One dead letter")
+                .operation(route, "deadLetter", "Get a dead letter")
                 .looks()
-                .answers::<DeadLetter>(200, "The letter.")
+                .answers::<DeadLetter>(200, "The dead letter.")
                 .refuses(&[Code::UnknownDeadLetter]),
             RegistryRoute::RemoveLetter => document
-                .operation(route, "removeDeadLetter", "Takes a letter away")
+                .operation(route, "removeDeadLetter", "Delete a dead letter")
                 .changes()
-                .answers::<DeadLetterRef>(200, "The letter.")
+                .answers::<DeadLetterRef>(200, "The dead letter.")
                 .refuses(&[Code::UnknownDeadLetter, Code::UnsupportedMediaType]),
             RegistryRoute::RequeueLetter => document
-                .operation(route, "requeueDeadLetter", "Marks a letter to be tried again")
+                .operation(route, "requeueDeadLetter", "Mark a dead letter for retry")
                 .may_take::<Retire>()
                 .changes()
-                .answers::<DeadLetterRef>(200, "The letter.")
+                .answers::<DeadLetterRef>(200, "The dead letter.")
                 .refuses(&[Code::UnknownDeadLetter]),
         };
     }

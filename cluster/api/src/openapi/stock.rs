@@ -18,74 +18,74 @@ pub fn describe_stock(document: &mut Document) {
     for &route in StockRoute::ALL {
         match route {
             StockRoute::Get => document
-                .operation(route, "row", "One row, now or as it was")
-                .query::<u64>("atSeq", "Right after this movement.")
+                .operation(route, "row", "Get a row, now or at a past sequence number")
+                .query::<u64>("atSeq", "Read the row as of this sequence number.")
                 .looks()
-                .answers_one_of::<Row, RowAt>(200, "The row; as it was when `atSeq` was given.")
+                .answers_one_of::<Row, RowAt>(200, "The row, as of `atSeq` if given.")
                 .refuses(&[Code::UnknownItem])
                 .refuses(LEDGER),
             StockRoute::ListByStore => document
-                .operation(route, "rowsOfStore", "A store's rows")
-                .query::<u64>("after", "`next` of the page before.")
+                .operation(route, "rowsOfStore", "List a store's rows")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<RowPage>(200, "Some rows."),
+                .answers::<RowPage>(200, "A page of rows."),
             StockRoute::ListByItem => document
-                .operation(route, "rowsOfItem", "An item in every store")
-                .query::<u64>("after", "`next` of the page before.")
+                .operation(route, "rowsOfItem", "List an item's rows across stores")
+                .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<RowPage>(200, "Some rows."),
+                .answers::<RowPage>(200, "A page of rows."),
             StockRoute::Create => document
-                .operation(route, "createSku", "A new row")
+                .operation(route, "createSku", "Create a row")
                 .takes::<NewSku>()
                 .changes()
                 .creates::<Row>("The row")
                 .refuses(&[Code::SkuExists]),
             StockRoute::Remove => document
-                .operation(route, "removeRow", "Takes an empty row away")
+                .operation(route, "removeRow", "Delete an empty row")
                 .changes()
-                .answers::<Row>(200, "The row as it was.")
+                .answers::<Row>(200, "The deleted row.")
                 .refuses(&[Code::UnknownItem, Code::NotEmpty, Code::UnsupportedMediaType]),
             StockRoute::Adjust => document
-                .operation(route, "adjust", "Corrects what is available")
+                .operation(route, "adjust", "Adjust the available quantity")
                 .takes::<Adjust>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem, Code::BelowZero, Code::VersionConflict]),
             StockRoute::Count => document
-                .operation(route, "count", "A stocktake")
+                .operation(route, "count", "Record a stocktake")
                 .takes::<Count>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(EVENT)
                 .refuses(LEDGER),
             StockRoute::Sale => document
-                .operation(route, "recordSale", "A sale that has happened")
+                .operation(route, "recordSale", "Record a completed sale")
                 .takes::<Sale>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(EVENT),
             StockRoute::Receive => document
-                .operation(route, "receive", "Goods that have arrived")
+                .operation(route, "receive", "Record a delivery")
                 .takes::<Receive>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(EVENT),
             StockRoute::SetPolicy => document
-                .operation(route, "setPolicy", "What may be sold of a row")
+                .operation(route, "setPolicy", "Set a row's selling policy")
                 .may_take::<Policy>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem, Code::VersionConflict]),
             StockRoute::Retire => document
-                .operation(route, "retire", "A row takes no new holds")
+                .operation(route, "retire", "Retire a row, so that it accepts no new holds")
                 .may_take::<Retire>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem]),
             StockRoute::Reactivate => document
-                .operation(route, "reactivate", "Lets a retired row take holds again")
+                .operation(route, "reactivate", "Reactivate a retired row")
                 .may_take::<Retire>()
                 .changes()
                 .answers::<Row>(200, "The row.")
@@ -100,19 +100,19 @@ pub fn describe_holds_of_a_row(document: &mut Document) {
     for &route in RowHoldRoute::ALL {
         match route {
             RowHoldRoute::Reserve => document
-                .operation(route, "reserve", "A hold of one line")
+                .operation(route, "reserve", "Reserve stock with a single-line hold")
                 .takes::<Reserve>()
                 .changes()
                 .creates::<Hold>("The hold")
                 .refuses(RESERVE),
             RowHoldRoute::Confirm => document
-                .operation(route, "confirm", "Sells a hold of this row, or a part")
+                .operation(route, "confirm", "Confirm a hold on this row, fully or partially")
                 .takes::<Confirm>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(super::holds::CONFIRM),
             RowHoldRoute::Release => document
-                .operation(route, "release", "Gives back a hold of this row, or a part")
+                .operation(route, "release", "Release a hold on this row, fully or partially")
                 .takes::<Release>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
