@@ -24,13 +24,13 @@ use crate::config::RefundSettings;
 use crate::metrics::Counters;
 
 /// Refunds that are announced at the same time.
-const AT_ONCE: usize = 8;
+const MAX_CONCURRENT_REFUNDS: usize = 8;
 
 /// The record of the feed after which the list is longer.
 const REFUND_DUE: &str = "ORDER_REFUND_DUE";
 
 /// Before a feed that a node refused is asked for anew.
-const FEED_AGAIN: Duration = Duration::from_secs(1);
+const RESUBSCRIBE_DELAY: Duration = Duration::from_secs(1);
 
 /// A payment that is to be given back.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -41,7 +41,7 @@ struct Due {
 
 /// A refund whose last attempt failed.
 #[derive(Debug)]
-struct Failing {
+struct RetryState {
     attempts: u32,
     next: Instant,
 }
@@ -53,7 +53,7 @@ pub struct Refunds {
     settings: RefundSettings,
     counters: Arc<Counters>,
     failing_count: Arc<AtomicU64>,
-    failing: HashMap<Due, Failing>,
+    failing: HashMap<Due, RetryState>,
 }
 
 impl Refunds {
@@ -81,11 +81,11 @@ impl Refunds {
 
     /// Does so for ever.
     pub async fn run(mut self) {
-        let mut news = News::new(self.client.clone());
+        let mut news = RefundWatcher::new(self.client.clone());
         // What the list has is seen only by a look after the feed has begun.
         news.wait().await;
         loop {
-            let again = self.look().await;
+            let again = self.scan().await;
             let timer = match again {
                 Some(moment) => Either::Left(sleep_until(moment)),
                 None => Either::Right(future::pending()),
@@ -98,11 +98,12 @@ impl Refunds {
     }
 
     /// Tries everything in the list whose time has come; says when to look again even if nothing happens.
-    async fn look(&mut self) -> Option<Instant> {
+    async fn scan(&mut self) -> Option<Instant> {
         let (client, http, settings) = (&self.client, &self.http, &self.settings);
         let (counters, failing) = (&self.counters, &self.failing);
         let started = Instant::now();
-        let is_waiting = |due: &Due| failing.get(due).is_some_and(|failing: &Failing| failing.next > started);
+        let is_waiting =
+            |due: &Due| failing.get(due).is_some_and(|failing: &RetryState| failing.next > started);
         let mut tried = due(client)
             .map(|found| async move {
                 match found {
@@ -114,7 +115,7 @@ impl Refunds {
                     Err(error) => Err(error),
                 }
             })
-            .buffer_unordered(AT_ONCE);
+            .buffer_unordered(MAX_CONCURRENT_REFUNDS);
         let (mut seen, mut is_whole) = (Vec::new(), true);
         while let Some(one) = tried.next().await {
             match one {
@@ -144,7 +145,7 @@ impl Refunds {
                         let Due { order, payment } = &due;
                         tracing::warn!(%order, %payment, reason, "a refund failed; retrying");
                     }
-                    failing.insert(due, Failing { attempts, next: self.next_attempt(attempts) });
+                    failing.insert(due, RetryState { attempts, next: self.next_attempt(attempts) });
                 }
             }
         }
@@ -168,9 +169,12 @@ fn due(client: &Client) -> impl Stream<Item = Result<(Due, Value), String>> + us
     let orders = client.orders(Some(payment_state_name(PaymentState::RefundDue)));
     orders.flat_map(|order| {
         stream::iter(match order {
-            Ok(order) => {
-                order.payments.iter().filter(|payment| is_due(payment)).map(|p| told(&order, p)).collect()
-            }
+            Ok(order) => order
+                .payments
+                .iter()
+                .filter(|payment| is_due(payment))
+                .map(|p| announcement(&order, p))
+                .collect(),
             Err(error) => vec![Err(error.to_string())],
         })
     })
@@ -180,7 +184,7 @@ fn is_due(payment: &Payment) -> bool {
     payment.status == payment_state_name(PaymentState::RefundDue)
 }
 
-fn told(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
+fn announcement(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
     let senseless = |error: &dyn std::fmt::Display| format!("the cluster listed an invalid payment: {error}");
     let due = Due {
         order: order.order_id.parse().map_err(|error| senseless(&error))?,
@@ -220,14 +224,14 @@ async fn finish(
 }
 
 /// Tells when the list may be longer.
-struct News {
+struct RefundWatcher {
     client: Client,
     feed: BoxStream<'static, Result<FeedEvent, FeedError>>,
     /// The feed has said where it begins.
     has_begun: bool,
 }
 
-impl News {
+impl RefundWatcher {
     fn new(client: Client) -> Self {
         let feed = Self::from_now(&client);
         Self { client, feed, has_begun: false }
@@ -264,7 +268,7 @@ impl News {
             }
             // It cannot go on from where it was: what was missed is in the list when another one has begun.
             Some(Err(_)) | None => {
-                let pause = stream::once(sleep(FEED_AGAIN)).filter_map(|()| future::ready(None));
+                let pause = stream::once(sleep(RESUBSCRIBE_DELAY)).filter_map(|()| future::ready(None));
                 self.feed = pause.chain(Self::from_now(&self.client)).boxed();
                 self.has_begun = false;
                 false
@@ -332,7 +336,7 @@ mod tests {
         }))
         .unwrap();
         let owed: Vec<_> = order.payments.iter().filter(|payment| is_due(payment)).collect();
-        let (found, body) = told(&order, owed[0]).unwrap();
+        let (found, body) = announcement(&order, owed[0]).unwrap();
         assert_eq!((owed.len(), found), (1, due("p2")));
         assert_eq!((&body["amountMinor"], &body["reference"]), (&json!(5), &json!("customer 7")));
     }

@@ -27,7 +27,7 @@ use crate::app::App;
 const MAX_BODY_BYTES: usize = 8 << 20;
 
 /// A request that was read whole.
-pub struct Whole {
+pub struct BufferedRequest {
     headers: HeaderMap,
     extensions: Extensions,
     body: Bytes,
@@ -35,7 +35,7 @@ pub struct Whole {
     _held: MemoryPermit,
 }
 
-impl Whole {
+impl BufferedRequest {
     /// Reads a request.
     ///
     /// # Errors
@@ -68,7 +68,7 @@ impl Whole {
     ///
     /// # Errors
     /// When no node took it, or its outcome is not known.
-    pub async fn pass_on<B: Serialize>(
+    pub async fn forward_write<B: Serialize>(
         &self,
         app: &App,
         method: Method,
@@ -142,17 +142,17 @@ fn name_of(method: &Method, path: &str, order: Option<OrderId>) -> String {
 fn order_of(answer: &Answer) -> Option<OrderId> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
-    struct Told {
+    struct OrderRef {
         order_id: OrderId,
     }
-    serde_json::from_slice::<Told>(&answer.body).ok().map(|told| told.order_id)
+    serde_json::from_slice::<OrderRef>(&answer.body).ok().map(|told| told.order_id)
 }
 
 /// Passes a look on; the cluster says what is wrong with its query.
 ///
 /// # Errors
 /// When no node answers.
-pub async fn look(
+pub async fn forward_read(
     app: &App,
     headers: &HeaderMap,
     path: String,
@@ -209,7 +209,7 @@ pub async fn admit(State(app): State<App>, request: Request, next: Next) -> Resp
 }
 
 /// How many requests are being answered.
-pub fn under_way(app: &App) -> u64 {
+pub fn in_flight_requests(app: &App) -> u64 {
     app.config.max_requests.saturating_sub(app.permits.available_permits()) as u64
 }
 

@@ -18,7 +18,7 @@ use crate::config::Config;
 use crate::refunds::Refunds;
 
 /// How long the collector of traces may take for the last ones.
-const LAST_SPANS: Duration = Duration::from_secs(1);
+const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs the service until it is asked to stop.
 pub async fn run(config: Config) -> Outcome {
@@ -46,7 +46,7 @@ pub async fn run(config: Config) -> Outcome {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.wait_for(|stop| *stop).await;
     }));
-    let refunding = tokio::spawn(see_to(refunds));
+    let refunding = tokio::spawn(run_refunds(refunds));
     tokio::pin!(refunding);
     let ended = tokio::select! {
         () = shutdown.wait() => None,
@@ -65,12 +65,12 @@ pub async fn run(config: Config) -> Outcome {
     if timeout(config.drain_timeout, serving).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");
     }
-    app.tracer.flush(LAST_SPANS).await;
+    app.tracer.flush(TRACE_FLUSH_TIMEOUT).await;
     tracing::info!("stopped");
     Outcome::ShutDown
 }
 
-async fn see_to(refunds: Option<Refunds>) {
+async fn run_refunds(refunds: Option<Refunds>) {
     match refunds {
         Some(refunds) => refunds.run().await,
         None => std::future::pending().await,

@@ -22,16 +22,16 @@ use tokio::time::Instant;
 use crate::of_cluster;
 
 /// What the cluster said of a caller holds for as long: so long a key may still be good here after it was revoked.
-const HOLDS: Duration = Duration::from_secs(5);
+const CACHE_TTL: Duration = Duration::from_secs(5);
 
 /// While the cluster cannot be asked it holds for as long: what a service has of its own is to be had then, too.
-const HOLDS_WITHOUT_CLUSTER: Duration = Duration::from_secs(300);
+const STALE_CACHE_TTL: Duration = Duration::from_secs(300);
 
 /// So many callers are remembered; for others the cluster is asked each time.
-const MAX_REMEMBERED: usize = 20_000;
+const MAX_CACHED_CALLERS: usize = 20_000;
 
 /// What is remembered of what a caller shows.
-type Shown = [u8; 32];
+type CredentialHash = [u8; 32];
 
 /// The callers of a service. Cheap to clone: a handle.
 #[derive(Clone)]
@@ -41,19 +41,19 @@ struct Inner {
     client: Client,
     table: &'static [Access],
     rate_limiter: Option<RateLimiter>,
-    known: Mutex<HashMap<Shown, Known>>,
+    known: Mutex<HashMap<CredentialHash, CachedCaller>>,
 }
 
 /// What the cluster said of a caller, and when it was asked.
 #[derive(Clone)]
-struct Known {
+struct CachedCaller {
     at: Instant,
     caller: WhoAmI,
 }
 
-impl Known {
+impl CachedCaller {
     /// Whether it still holds, when it does so for `limit`: no longer than what the caller shows is good.
-    fn holds(&self, limit: Duration) -> bool {
+    fn is_valid(&self, limit: Duration) -> bool {
         let good = self.caller.expires_in_ms.map(Duration::from_millis);
         self.at.elapsed() < good.map_or(limit, |good| good.min(limit))
     }
@@ -68,7 +68,7 @@ impl Callers {
     }
 
     /// Whether a request is let in, and what is left to its caller.
-    async fn judge(&self, parts: &Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
+    async fn authorize(&self, parts: &Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(self.0.table, parts.method.as_str(), parts.uri.path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
@@ -95,7 +95,7 @@ impl Callers {
     async fn caller(&self, headers: &HeaderMap) -> Result<WhoAmI, Problem> {
         let mut values = headers.get_all(AUTHORIZATION).iter();
         match (values.next(), values.next()) {
-            (Some(shown), None) => self.ask(shown).await,
+            (Some(shown), None) => self.authenticate(shown).await,
             _ => {
                 let detail = "send credentials in exactly one header, as Authorization: Bearer KEY";
                 Err(Problem::new(ErrorCode::Unauthenticated, detail))
@@ -103,20 +103,20 @@ impl Callers {
         }
     }
 
-    async fn ask(&self, shown: &HeaderValue) -> Result<WhoAmI, Problem> {
-        let mark: Shown = Sha256::digest(shown.as_bytes()).into();
+    async fn authenticate(&self, shown: &HeaderValue) -> Result<WhoAmI, Problem> {
+        let mark: CredentialHash = Sha256::digest(shown.as_bytes()).into();
         let known = self.known().get(&mark).cloned();
-        if let Some(known) = known.as_ref().filter(|known| known.holds(HOLDS)) {
+        if let Some(known) = known.as_ref().filter(|known| known.is_valid(CACHE_TTL)) {
             return Ok(known.caller.clone());
         }
         let at = Instant::now();
         match self.0.client.on_behalf(Some(shown)).who_am_i().await {
             Ok(caller) => {
-                self.remember(mark, Known { at, caller: caller.clone() });
+                self.remember(mark, CachedCaller { at, caller: caller.clone() });
                 Ok(caller)
             }
             Err(Error::Unavailable { detail, problem }) => {
-                let still = known.filter(|known| known.holds(HOLDS_WITHOUT_CLUSTER));
+                let still = known.filter(|known| known.is_valid(STALE_CACHE_TTL));
                 still
                     .map(|known| known.caller)
                     .ok_or_else(|| of_cluster(Error::Unavailable { detail, problem }))
@@ -128,26 +128,30 @@ impl Callers {
         }
     }
 
-    fn remember(&self, mark: Shown, caller: Known) {
+    fn remember(&self, mark: CredentialHash, caller: CachedCaller) {
         let mut known = self.known();
-        if known.len() >= MAX_REMEMBERED {
-            known.retain(|_, known| known.holds(HOLDS));
+        if known.len() >= MAX_CACHED_CALLERS {
+            known.retain(|_, known| known.is_valid(CACHE_TTL));
         }
-        if known.len() < MAX_REMEMBERED {
+        if known.len() < MAX_CACHED_CALLERS {
             known.insert(mark, caller);
         }
     }
 
-    fn known(&self) -> std::sync::MutexGuard<'_, HashMap<Shown, Known>> {
+    fn known(&self) -> std::sync::MutexGuard<'_, HashMap<CredentialHash, CachedCaller>> {
         self.0.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// Lets requests in whose caller may ask, where callers are judged at all.
-pub async fn let_in(State(callers): State<Option<Callers>>, request: Request, next: Next) -> Response {
+pub async fn require_access(
+    State(callers): State<Option<Callers>>,
+    request: Request,
+    next: Next,
+) -> Response {
     let Some(callers) = callers else { return next.run(request).await };
     let (parts, body) = request.into_parts();
-    let (judged, left) = callers.judge(&parts).await;
+    let (judged, left) = callers.authorize(&parts).await;
     let mut response = match judged {
         Ok(()) => next.run(Request::from_parts(parts, body)).await,
         Err(refused) => problem(&refused),
@@ -164,16 +168,16 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn what_the_cluster_said_holds_no_longer_than_the_token_that_was_shown() {
-        let known = |expires_in_ms| Known {
+        let known = |expires_in_ms| CachedCaller {
             at: Instant::now(),
             caller: WhoAmI { name: None, roles: Vec::new(), stores: None, expires_in_ms },
         };
         let (key, token, over) = (known(None), known(Some(60_000)), known(Some(0)));
-        let hold = || [&key, &token, &over].map(|known| known.holds(HOLDS_WITHOUT_CLUSTER));
+        let hold = || [&key, &token, &over].map(|known| known.is_valid(STALE_CACHE_TTL));
         assert_eq!(hold(), [true, true, false]);
         tokio::time::advance(Duration::from_secs(60)).await;
         assert_eq!(hold(), [true, false, false]);
-        tokio::time::advance(HOLDS_WITHOUT_CLUSTER).await;
+        tokio::time::advance(STALE_CACHE_TTL).await;
         assert_eq!(hold(), [false; 3]);
     }
 }

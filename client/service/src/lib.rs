@@ -6,6 +6,6 @@ mod errors;
 pub mod settings;
 mod tls;
 
-pub use callers::{Callers, let_in};
+pub use callers::{Callers, require_access};
 pub use errors::of_cluster;
 pub use tls::certificates;

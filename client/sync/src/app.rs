@@ -9,7 +9,7 @@ use axum::{Router, middleware};
 use holdfast_api::{ErrorCode, Problem, access};
 use holdfast_http::{MemoryBudget, with_problems};
 use holdfast_sdk::Client;
-use holdfast_service::{Callers, let_in};
+use holdfast_service::{Callers, require_access};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 
@@ -115,6 +115,7 @@ impl App {
 pub fn router(app: &App) -> Router {
     let Config { api_key, rate_limit, .. } = &app.config;
     let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), access::SYNC, *rate_limit));
-    let judged = with_problems(routes::router()).layer(middleware::from_fn_with_state(callers, let_in));
+    let judged =
+        with_problems(routes::router()).layer(middleware::from_fn_with_state(callers, require_access));
     judged.with_state(app.clone())
 }

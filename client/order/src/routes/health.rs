@@ -12,14 +12,14 @@ use serde_json::json;
 
 use crate::app::App;
 use crate::metrics::{self, Gauges};
-use crate::relay::{refunds_failing, under_way};
+use crate::relay::{in_flight_requests, refunds_failing};
 
 /// The routes of this file.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HealthRoute::Live => endpoint(live),
         HealthRoute::Ready => endpoint(ready),
-        HealthRoute::Metrics => endpoint(numbers),
+        HealthRoute::Metrics => endpoint(serve_metrics),
     })
 }
 
@@ -41,10 +41,10 @@ async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     }
 }
 
-async fn numbers(State(app): State<App>) -> Response {
+async fn serve_metrics(State(app): State<App>) -> Response {
     let gauges = Gauges {
         ready: !app.is_draining() && app.cluster_answers().await,
-        requests: under_way(&app),
+        requests: in_flight_requests(&app),
         refunds_failing: refunds_failing(&app),
     };
     response::with_body(200, CONTENT_TYPE, metrics::text(&app.counters, &app.times, &gauges).into_bytes())

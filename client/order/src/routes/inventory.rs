@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 
 use super::new_hold_id;
 use crate::app::App;
-use crate::relay::Whole;
+use crate::relay::BufferedRequest;
 
 /// The row of a path.
 type Row = Path<(String, String)>;
@@ -29,7 +29,7 @@ pub fn routes() -> Routes<App> {
 
 /// No hold that is made here lasts for ever: whoever made it may die before it is confirmed.
 async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
-    let complete = |whole: &Whole, mut body: Reserve| {
+    let complete = |whole: &BufferedRequest, mut body: Reserve| {
         body.ttl_seconds.get_or_insert(app.config.hold_ttl_seconds);
         if !whole.has_key() {
             body.hold_id.get_or_insert_with(new_hold_id);
@@ -52,11 +52,11 @@ async fn answer<B: Serialize + DeserializeOwned>(
     row: &(String, String),
     action: &str,
     request: Request,
-    complete: impl FnOnce(&Whole, B) -> B,
+    complete: impl FnOnce(&BufferedRequest, B) -> B,
 ) -> HandlerResult {
-    let whole = Whole::read(app, request).await?;
+    let whole = BufferedRequest::read(app, request).await?;
     let (store, item): (StoreId, ItemId) = (id(&row.0)?, id(&row.1)?);
     let body = complete(&whole, whole.json()?);
     let path = format!("/inventory/{store}/items/{item}/{action}");
-    Ok(whole.pass_on(app, Method::POST, path, &body, None).await?)
+    Ok(whole.forward_write(app, Method::POST, path, &body, None).await?)
 }

@@ -17,11 +17,11 @@ use crate::relay::admit;
 /// All routes. Whether the service lives is told however much it has to do.
 pub fn router(app: &App) -> Router<App> {
     let admission = middleware::from_fn_with_state(app.clone(), admit);
-    passed_on().into_router().route_layer(admission).merge(own().into_router())
+    forwarded().into_router().route_layer(admission).merge(own().into_router())
 }
 
 /// The routes that the cluster answers.
-fn passed_on() -> Routes<App> {
+fn forwarded() -> Routes<App> {
     orders::routes().merge(inventory::routes())
 }
 

@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_document_and_the_router_have_the_same_routes() {
-        let served = routes::passed_on().merge(routes::own()).mounted();
+        let served = routes::forwarded().merge(routes::own()).mounted();
         assert!(served.contains(&("PUT".to_owned(), "/orders/{orderId}/lines".to_owned())));
         assert_eq!(document().routes(), served);
     }

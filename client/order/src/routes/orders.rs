@@ -15,7 +15,7 @@ use uuid::Uuid;
 use super::new_hold_id;
 use crate::app::App;
 use crate::config::LatePayments;
-use crate::relay::{Whole, look};
+use crate::relay::{BufferedRequest, forward_read};
 
 /// The routes of this file.
 pub fn routes() -> Routes<App> {
@@ -56,18 +56,18 @@ impl Payment {
 
 /// No order that is placed here lasts for ever: its buyer may never come back.
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
-    let whole = Whole::read(&app, request).await?;
+    let whole = BufferedRequest::read(&app, request).await?;
     let mut body: PlaceOrder = whole.json()?;
     body.ttl_seconds.get_or_insert(app.config.order_ttl_seconds);
     if !whole.has_key() {
         body.order_id.get_or_insert_with(|| OrderId::from_uuid(Uuid::now_v7()));
         body.hold_id.get_or_insert_with(new_hold_id);
     }
-    Ok(whole.pass_on(&app, Method::POST, "/orders".to_owned(), &body, body.order_id).await?)
+    Ok(whole.forward_write(&app, Method::POST, "/orders".to_owned(), &body, body.order_id).await?)
 }
 
 async fn list(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {
-    Ok(look(&app, &headers, "/orders".to_owned(), uri.query()).await?)
+    Ok(forward_read(&app, &headers, "/orders".to_owned(), uri.query()).await?)
 }
 
 async fn order(
@@ -77,11 +77,11 @@ async fn order(
     uri: Uri,
 ) -> HandlerResult {
     let order: OrderId = id(&order)?;
-    Ok(look(&app, &headers, format!("/orders/{order}"), uri.query()).await?)
+    Ok(forward_read(&app, &headers, format!("/orders/{order}"), uri.query()).await?)
 }
 
 async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let complete = |whole: &Whole, mut body: ReplaceOrderLines| {
+    let complete = |whole: &BufferedRequest, mut body: ReplaceOrderLines| {
         if !whole.has_key() {
             body.hold_id.get_or_insert_with(new_hold_id);
         }
@@ -94,7 +94,7 @@ async fn replace_lines(State(app): State<App>, Path(order): Path<String>, reques
 /// told is kept.
 async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let policy = app.config.late_payments;
-    let complete = |_: &Whole, body: Payment| body.under(policy);
+    let complete = |_: &BufferedRequest, body: Payment| body.under(policy);
     on_order(&app, (Method::POST, &order, "payment"), request, complete).await
 }
 
@@ -110,10 +110,10 @@ async fn on_order<A: DeserializeOwned, B: Serialize>(
     app: &App,
     (method, order, action): (Method, &str, &str),
     request: Request,
-    complete: impl FnOnce(&Whole, A) -> B,
+    complete: impl FnOnce(&BufferedRequest, A) -> B,
 ) -> HandlerResult {
-    let whole = Whole::read(app, request).await?;
+    let whole = BufferedRequest::read(app, request).await?;
     let order: OrderId = id(order)?;
     let body = complete(&whole, whole.json()?);
-    Ok(whole.pass_on(app, method, format!("/orders/{order}/{action}"), &body, Some(order)).await?)
+    Ok(whole.forward_write(app, method, format!("/orders/{order}/{action}"), &body, Some(order)).await?)
 }

@@ -46,12 +46,12 @@ fn shown(letter: &DeadLetter) -> Result<Letter, Problem> {
         status: letter.status.clone(),
         at: letter.at.clone(),
         reason: letter.reason.clone(),
-        body: said(&body(letter)?),
+        body: display_body(&body(letter)?),
     })
 }
 
 /// What a letter says: JSON where it is JSON, otherwise text.
-fn said(body: &[u8]) -> Box<RawValue> {
+fn display_body(body: &[u8]) -> Box<RawValue> {
     // What makes no tree, since it nests too deep, would make the whole page unreadable to others.
     let json = serde_json::from_slice::<Value>(body).and_then(|_| serde_json::from_slice(body));
     json.unwrap_or_else(|_| to_raw_value(&String::from_utf8_lossy(body)).expect("a text can be written"))
@@ -118,16 +118,16 @@ mod tests {
     fn a_letter_is_shown_as_json_where_it_is_json() {
         let deep = "[".repeat(1000) + &"]".repeat(1000);
         for (body, shown) in [(r#"{"b": 1, "a": 2}"#, r#"{"b": 1, "a": 2}"#), ("{oops", r#""{oops""#)] {
-            assert_eq!(said(body.as_bytes()).get(), shown);
+            assert_eq!(display_body(body.as_bytes()).get(), shown);
         }
-        assert_eq!(said(deep.as_bytes()).get(), format!("\"{deep}\""));
-        assert_eq!(said(b"\xff").get(), "\"\u{fffd}\"");
+        assert_eq!(display_body(deep.as_bytes()).get(), format!("\"{deep}\""));
+        assert_eq!(display_body(b"\xff").get(), "\"\u{fffd}\"");
     }
 
     #[test]
     fn a_page_of_letters_costs_little_more_than_one() {
         let body = format!("[{}]", vec![r#"{"":0}"#; 5000].join(","));
-        let page = |letters: usize| (0..letters).map(|_| said(body.as_bytes())).collect::<Vec<_>>();
+        let page = |letters: usize| (0..letters).map(|_| display_body(body.as_bytes())).collect::<Vec<_>>();
         let (one, many) = (peak_bytes(|| page(1)).1, peak_bytes(|| page(20)).1);
         assert!(many < 2 * one, "{many} and {one} bytes");
     }

@@ -51,7 +51,7 @@ pub async fn feed(
 struct Reader {
     app: App,
     store: StoreId,
-    place: Place,
+    place: StreamPosition,
     ready: VecDeque<Event>,
     news: watch::Receiver<u64>,
     views: watch::Receiver<u64>,
@@ -61,7 +61,7 @@ struct Reader {
 }
 
 /// Where a reader is.
-enum Place {
+enum StreamPosition {
     /// It has everything up to here.
     At(Cursor),
     /// It is getting the balances of all rows.
@@ -80,8 +80,8 @@ struct Reset {
 }
 
 impl Reset {
-    const fn start(reason: ResetReason) -> Place {
-        Place::Reset(Self { reason, start: None, part: 1, after: None })
+    const fn start(reason: ResetReason) -> StreamPosition {
+        StreamPosition::Reset(Self { reason, start: None, part: 1, after: None })
     }
 }
 
@@ -99,7 +99,7 @@ impl Reader {
             Some(text) => Some(id(text)?),
             None => params.id("after")?,
         };
-        let place = cursor.map_or(Reset::start(ResetReason::Start), Place::At);
+        let place = cursor.map_or(Reset::start(ResetReason::Start), StreamPosition::At);
         let full = |_| Problem::new(ErrorCode::Overloaded, "too many open streams: retry later");
         let permit = app.streams.clone().try_acquire_owned().map_err(full)?;
         let (news, views) = (app.wakers.listen(&store), app.views.changes());
@@ -111,7 +111,7 @@ impl Reader {
     async fn next(&mut self) -> Option<Event> {
         let limit = self.app.config.stall;
         let took_nothing = self.given_at.is_some_and(|given| given.elapsed() > limit);
-        let next = if took_nothing && !matches!(self.place, Place::Over) {
+        let next = if took_nothing && !matches!(self.place, StreamPosition::Over) {
             let limit_ms = u64::try_from(limit.as_millis()).unwrap_or(u64::MAX);
             tracing::info!(limit_ms, "ending the stream of a slow consumer");
             let detail = format!("the client read nothing for {limit_ms} ms: resume from the last id");
@@ -125,7 +125,7 @@ impl Reader {
 
     /// The last event: it has no id, so that the reader goes on from what it had before.
     fn end(&mut self, problem: &Problem) -> Option<Event> {
-        self.place = Place::Over;
+        self.place = StreamPosition::Over;
         self.ready.clear();
         event("error", None, problem).ok()
     }
@@ -138,7 +138,7 @@ impl Reader {
             if let Some(event) = self.ready.pop_front() {
                 return Some(event);
             }
-            if matches!(self.place, Place::Over) {
+            if matches!(self.place, StreamPosition::Over) {
                 return None;
             }
             if *stop.borrow() {
@@ -150,7 +150,7 @@ impl Reader {
             let was_read = self.app.views.current().is_some_and(|view| {
                 self.read(&view).inspect_err(|error| self.app.views.report(&view, error)).is_ok()
             });
-            if !was_read || self.ready.is_empty() && matches!(self.place, Place::At(_)) {
+            if !was_read || self.ready.is_empty() && matches!(self.place, StreamPosition::At(_)) {
                 tokio::select! {
                     _ = self.news.changed() => {}
                     _ = self.views.changed() => {}
@@ -165,12 +165,12 @@ impl Reader {
     fn read(&mut self, view: &Arc<Generation>) -> Result<(), ViewError> {
         let epoch = view.mark().epoch;
         match &mut self.place {
-            Place::Over => Ok(()),
-            Place::At(at) if at.epoch.as_ref().is_some_and(|of| *of != epoch) => {
+            StreamPosition::Over => Ok(()),
+            StreamPosition::At(at) if at.epoch.as_ref().is_some_and(|of| *of != epoch) => {
                 self.place = Reset::start(ResetReason::OtherEpoch);
                 Ok(())
             }
-            Place::At(at) => {
+            StreamPosition::At(at) => {
                 match view.entries(&self.store, at.seq, CHUNK, CHUNK_BYTES)? {
                     Entries::Missed => self.place = Reset::start(ResetReason::Behind),
                     Entries::Next(entries) => {
@@ -183,12 +183,12 @@ impl Reader {
                 }
                 Ok(())
             }
-            Place::Reset(_) => self.read_reset(view),
+            StreamPosition::Reset(_) => self.read_reset(view),
         }
     }
 
     fn read_reset(&mut self, view: &Arc<Generation>) -> Result<(), ViewError> {
-        let Place::Reset(reset) = &mut self.place else { return Ok(()) };
+        let StreamPosition::Reset(reset) = &mut self.place else { return Ok(()) };
         let start = match reset.start.take() {
             Some((number, mark)) if number == view.number => mark,
             _ => {
@@ -203,7 +203,7 @@ impl Reader {
         let id = page.next.is_none().then(|| at.to_string());
         self.ready.push_back(event("reset", id, &body)?);
         match page.next {
-            None => self.place = Place::At(at),
+            None => self.place = StreamPosition::At(at),
             Some(next) => {
                 reset.after =
                     Some(next.parse().map_err(|_| ViewError::Damaged("an item's name".to_owned()))?);

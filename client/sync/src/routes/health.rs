@@ -21,7 +21,7 @@ pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HealthRoute::Live => endpoint(live),
         HealthRoute::Ready => endpoint(ready),
-        HealthRoute::Metrics => endpoint(numbers),
+        HealthRoute::Metrics => endpoint(serve_metrics),
     })
 }
 
@@ -52,7 +52,7 @@ async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(response::json(status, &body))
 }
 
-async fn numbers(State(app): State<App>) -> Response {
+async fn serve_metrics(State(app): State<App>) -> Response {
     let view = app.views.current();
     let seq = view.as_ref().map_or(0, |view| view.seq());
     let used = app.config.max_streams - app.streams.available_permits().min(app.config.max_streams);

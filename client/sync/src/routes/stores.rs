@@ -32,11 +32,11 @@ pub async fn stores(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(json(200, &body))
 }
 
-type Stands = (Head, Vec<Standing>);
+type StoreProgress = (Head, Vec<Standing>);
 
-fn standings(app: &App, view: &Generation) -> BTreeMap<StoreId, Stands> {
+fn standings(app: &App, view: &Generation) -> BTreeMap<StoreId, StoreProgress> {
     let heads = view.heads().into_iter().map(|(store, head)| (store, (head, Vec::new())));
-    let mut stores: BTreeMap<StoreId, Stands> = heads.collect();
+    let mut stores: BTreeMap<StoreId, StoreProgress> = heads.collect();
     for (store, standings) in app.delivered.standings() {
         stores.entry(store).or_default().1 = standings;
     }

@@ -15,7 +15,7 @@ use crate::{
 const CHANGE: &[Code] = &[Code::InvalidMembership, Code::MembershipBusy];
 
 /// The content type of numbers.
-const NUMBERS: &str = "text/plain; version=0.0.4; charset=utf-8";
+const METRICS_CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// Replicated settings, and where the ledger starts.
 pub fn describe_settings(document: &mut Document) {
@@ -142,5 +142,5 @@ pub fn describe_cluster(document: &mut Document) {
                 .refuses(&[Code::UnknownRoute]),
         };
     }
-    super::describe_service(document, "Check readiness", NUMBERS);
+    super::describe_service(document, "Check readiness", METRICS_CONTENT_TYPE);
 }
