@@ -1,4 +1,4 @@
-//! The service as a router: what handlers share, and what every answer has in common.
+//! The state that handlers share, and the router with its middleware. `run` builds both.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -15,10 +15,10 @@ use crate::config::Config;
 use crate::metrics::Counters;
 use crate::routes;
 
-/// How long the cluster may take to show that it answers.
+/// The timeout of the readiness check's read from the cluster.
 const READY_WITHIN: Duration = Duration::from_secs(2);
 
-/// What handlers share. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the state that handlers share.
 #[derive(Clone)]
 pub struct App(Arc<Shared>);
 
@@ -26,21 +26,21 @@ pub struct App(Arc<Shared>);
 pub struct Shared {
     /// The settings.
     pub config: Config,
-    /// The cluster.
+    /// The client for the cluster.
     pub client: Client,
-    /// Makes traces of orders.
+    /// Records order traces.
     pub tracer: Tracer,
-    /// What is counted.
+    /// The counters exported as metrics.
     pub counters: Arc<Counters>,
-    /// How long requests took.
+    /// The request duration histogram.
     pub times: Histogram,
     /// Refunds whose last attempt failed.
     pub refunds_failing: Arc<AtomicU64>,
-    /// One permit for each request that is being answered.
+    /// Limits the number of in-flight requests.
     pub permits: Semaphore,
-    /// Memory for bodies that are being read or worked on.
+    /// The memory budget for request bodies.
     pub bodies: MemoryBudget,
-    /// The service is about to stop.
+    /// Set when shutdown begins.
     pub is_draining: AtomicBool,
 }
 
@@ -53,17 +53,17 @@ impl std::ops::Deref for App {
 }
 
 impl App {
-    /// The service made of its parts.
+    /// Wraps the shared state in a handle.
     pub fn new(shared: Shared) -> Self {
         Self(Arc::new(shared))
     }
 
-    /// Whether the service is about to stop.
+    /// Whether shutdown has begun.
     pub fn is_draining(&self) -> bool {
         self.is_draining.load(Ordering::Acquire)
     }
 
-    /// Whether the cluster answers an up-to-date read now.
+    /// Whether a linearizable read from the cluster succeeds.
     pub async fn cluster_answers(&self) -> bool {
         let look = Relay::get("/config", READY_WITHIN.min(self.config.request_timeout));
         self.client.relay(&look).await.is_ok_and(|answer| answer.status == 200)

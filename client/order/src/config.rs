@@ -1,4 +1,4 @@
-//! Settings: flags, then the environment, then a file, then defaults.
+//! Parses and validates the settings for `main`. Flags override the environment, then the file, then the defaults.
 
 use std::ffi::OsString;
 use std::net::SocketAddr;
@@ -30,7 +30,7 @@ struct Cli {
     settings: Settings,
 }
 
-/// What happens to a payment that comes when its order has expired.
+/// How to handle a payment for an expired order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LatePayments {
@@ -93,62 +93,62 @@ settings! {
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_ORDER_LOG_LEVEL";
 }
 
-/// Everything that the running service needs to know.
+/// The validated settings of the order service.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// Where clients are served.
+    /// The address to listen on.
     pub http: SocketAddr,
     /// Nodes of the cluster, `host:port`.
     pub endpoints: Vec<String>,
-    /// The authorities of the cluster's certificates; none without TLS.
+    /// The CA file for TLS to the cluster, if any.
     pub ca: Option<PathBuf>,
-    /// What the cluster is asked with.
+    /// The API key for the service's own requests.
     pub api_key: Option<ApiKey>,
-    /// Where the certificates for clients are; none without TLS.
+    /// The directory of server certificates, if TLS is on.
     pub tls: Option<PathBuf>,
-    /// How long a buyer has to pay, in seconds, when the order does not say.
+    /// The default TTL of an unpaid order.
     pub order_ttl_seconds: u64,
-    /// How long a hold without an order lasts, in seconds, when it does not say.
+    /// The default TTL of a hold without an order.
     pub hold_ttl_seconds: u64,
-    /// What happens to a payment that comes when its order has expired, when it does not say.
+    /// The default policy for a payment on an expired order.
     pub late_payments: LatePayments,
-    /// How refunds are announced; none when they are only listed.
+    /// How refunds are announced. With `None`, they are only listed.
     pub refunds: Option<RefundSettings>,
-    /// Most requests at once.
+    /// The maximum number of in-flight requests.
     pub max_requests: usize,
-    /// Connections of clients at the same time.
+    /// The maximum number of client connections.
     pub max_connections: usize,
     /// How long a request may take.
     pub request_timeout: Duration,
-    /// How long the stopping service waits for what is under way.
+    /// How long shutdown waits for in-flight requests.
     pub drain_timeout: Duration,
-    /// The collector of traces.
+    /// The URL of the OTLP trace collector.
     pub otlp_endpoint: Option<String>,
-    /// What the process needs.
+    /// Process-level settings, such as logging and threads.
     pub process: Process,
 }
 
 /// How refunds are announced.
 #[derive(Debug, Clone)]
 pub struct RefundSettings {
-    /// Where they are posted.
+    /// The URL of the refund receiver.
     pub url: reqwest::Url,
-    /// The authorities of the receiver's certificate; those that this machine trusts when absent.
+    /// The CA file for the receiver's certificate. Defaults to the system's trust store.
     pub ca: Option<PathBuf>,
-    /// How long the receiver may take.
+    /// The timeout of one request to the receiver.
     pub timeout: Duration,
-    /// The wait before the second attempt.
+    /// The backoff before the first retry.
     pub first_backoff: Duration,
-    /// No wait is longer.
+    /// The maximum backoff.
     pub max_backoff: Duration,
 }
 
-/// The longest life of an order or hold that can be a default, in seconds: a year.
+/// The largest default TTL of an order or hold: one year.
 const MAX_TTL_SECONDS: u64 = 31_536_000;
 
 impl Config {
-    /// Reads the command line and the environment of this process. Ends the process for `--help`, `--version`, and for a
-    /// command line that cannot be read.
+    /// Reads the settings from the command line and the environment. Exits the process on `--help`, `--version` or a command
+    /// line that cannot be parsed.
     ///
     /// # Errors
     /// When a setting is wrong.

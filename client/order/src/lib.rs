@@ -1,7 +1,7 @@
-//! The order service: leads an order through its life by requests to the cluster, and sees to the refunds that are due.
+//! The order service forwards order requests to the cluster and processes the refunds that are due.
 //!
-//! It keeps nothing. An order and its hold are one piece of replicated state, so a process that dies between two steps
-//! leaves no half of one behind, and two at once decide nothing that the cluster does not decide.
+//! The service is stateless. An order and its hold change atomically in the replicated state, so a crash leaves nothing half
+//! done, and concurrent instances cannot make conflicting decisions.
 
 mod app;
 mod config;

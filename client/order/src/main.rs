@@ -1,11 +1,11 @@
-//! The process `holdfast-order`.
+//! The entry point of `holdfast-order`.
 
 use std::process::ExitCode;
 
 use holdfast_order::{Config, run};
 use holdfast_process::run_process;
 
-/// What comes and goes over HTTP is made of many small pieces.
+/// HTTP handling makes many small allocations, which mimalloc serves quickly.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

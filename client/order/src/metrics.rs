@@ -1,4 +1,4 @@
-//! Numbers about the service in the text format of Prometheus.
+//! The service's Prometheus metrics, served by the health routes.
 
 use holdfast_metrics::{Histogram, Text, counters, process};
 
@@ -17,18 +17,18 @@ counters! {
     failed_attempts = "holdfast_order_refund_attempts_failed_total";
 }
 
-/// What stands at the moment.
+/// The gauge values at the time of a scrape.
 #[derive(Debug, Default)]
 pub struct Gauges {
     /// Whether the service is ready.
     pub ready: bool,
-    /// Requests that are being answered.
+    /// The number of in-flight requests.
     pub requests: u64,
     /// Refunds whose last attempt failed.
     pub refunds_failing: u64,
 }
 
-/// The text of all numbers.
+/// Renders all metrics in the Prometheus text format.
 pub fn text(counters: &Counters, times: &Histogram, gauges: &Gauges) -> String {
     let mut out = Text::default();
     counters.write(&mut out);

@@ -1,9 +1,9 @@
-//! Sees to the refunds that are due: announces each to whoever gives money back, and settles it with the cluster once
-//! that one has taken it.
+//! The background task that processes due refunds. It announces each one to the refund receiver and, once the receiver accepts
+//! it, settles it in the cluster.
 //!
-//! The cluster's list says what is to be done, and the feed only when to look at it; so nothing has to be kept here, and
-//! what a crash cut off is in the list of the next process. A refund is announced at least once, by each service that
-//! runs, always under the payment's id as its idempotency key.
+//! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
+//! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
+//! refund: delivery is at least once, with the payment id as the idempotency key.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -23,16 +23,15 @@ use tokio::time::{Instant, sleep, sleep_until};
 use crate::config::RefundSettings;
 use crate::metrics::Counters;
 
-/// Refunds that are announced at the same time.
 const MAX_CONCURRENT_REFUNDS: usize = 8;
 
-/// The record of the feed after which the list is longer.
+/// The kind of feed record that signals a new due refund.
 const REFUND_DUE: &str = "ORDER_REFUND_DUE";
 
-/// Before a feed that a node refused is asked for anew.
+/// The delay before resubscribing after the feed ends or is rejected.
 const RESUBSCRIBE_DELAY: Duration = Duration::from_secs(1);
 
-/// A payment that is to be given back.
+/// Identifies a payment that must be refunded.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Due {
     order: OrderId,
@@ -57,10 +56,10 @@ pub struct Refunds {
 }
 
 impl Refunds {
-    /// Before the first look.
+    /// Creates the task without starting it.
     ///
     /// # Errors
-    /// When the file of authorities cannot be used, or there can be no HTTP client.
+    /// If the CA file cannot be used or the HTTP client cannot be built.
     pub fn new(
         client: Client,
         settings: RefundSettings,
@@ -79,10 +78,10 @@ impl Refunds {
         Ok(Self { client, http, settings, counters, failing_count, failing: HashMap::new() })
     }
 
-    /// Does so for ever.
+    /// Processes refunds until the task is aborted.
     pub async fn run(mut self) {
         let mut news = RefundWatcher::new(self.client.clone());
-        // What the list has is seen only by a look after the feed has begun.
+        // Scan only after the feed has started. Otherwise a refund that becomes due in between would be missed.
         news.wait().await;
         loop {
             let again = self.scan().await;
@@ -97,7 +96,7 @@ impl Refunds {
         }
     }
 
-    /// Tries everything in the list whose time has come; says when to look again even if nothing happens.
+    /// Attempts every due refund that is not in backoff. Returns when to scan again if the feed stays silent.
     async fn scan(&mut self) -> Option<Instant> {
         let (client, http, settings) = (&self.client, &self.http, &self.settings);
         let (counters, failing) = (&self.counters, &self.failing);
@@ -130,7 +129,7 @@ impl Refunds {
         self.note(seen, is_whole)
     }
 
-    /// Remembers what failed, and forgets what is no longer due.
+    /// Schedules retries of failed refunds. After a complete scan, also forgets refunds that are no longer due.
     fn note(&mut self, seen: Vec<(Due, Option<Result<(), String>>)>, is_whole: bool) -> Option<Instant> {
         let mut failing = if is_whole { HashMap::new() } else { std::mem::take(&mut self.failing) };
         for (due, done) in seen {
@@ -156,7 +155,7 @@ impl Refunds {
         next.into_iter().chain(list_again).min()
     }
 
-    /// Doubles with each attempt; half of it is random, so that refunds which failed together do not come back together.
+    /// Computes exponential backoff. Half of the delay is jitter, so that refunds that failed together do not retry together.
     fn next_attempt(&self, attempts: u32) -> Instant {
         let doubled = self.settings.first_backoff.saturating_mul(1 << (attempts - 1).min(20));
         let wait = doubled.min(self.settings.max_backoff);
@@ -164,7 +163,7 @@ impl Refunds {
     }
 }
 
-/// Every payment that is to be given back, with what its receiver is told; ends after an error.
+/// Streams every due refund with the request body for the receiver. The stream ends if listing fails.
 fn due(client: &Client) -> impl Stream<Item = Result<(Due, Value), String>> + use<> {
     let orders = client.orders(Some(payment_state_name(PaymentState::RefundDue)));
     orders.flat_map(|order| {
@@ -197,8 +196,8 @@ fn announcement(order: &Order, payment: &Payment) -> Result<(Due, Value), String
     Ok((due, body))
 }
 
-/// Announces a refund and, once it was taken, settles it. Between the two a crash leaves it due: then it is announced
-/// again, under the same key.
+/// Announces a refund and settles it once the receiver accepts it. A crash between the two steps leaves it due, so it is
+/// announced again with the same idempotency key.
 async fn finish(
     client: &Client,
     http: &reqwest::Client,
@@ -214,7 +213,7 @@ async fn finish(
     if !status.is_success() {
         return Err(format!("the receiver answered {status}"));
     }
-    // An answer that breaks off may be one of something in between.
+    // Read the whole body, because a truncated response may have come from a proxy rather than the receiver.
     answer.bytes().await.map_err(|error| error.without_url().to_string())?;
     holdfast_metrics::one(&counters.announced);
     let settled = client.refund_order(*order, &RefundOrder { payment_id: payment.clone() }).await;
@@ -223,11 +222,11 @@ async fn finish(
     Ok(())
 }
 
-/// Tells when the list may be longer.
+/// Watches the feed for newly due refunds.
 struct RefundWatcher {
     client: Client,
     feed: BoxStream<'static, Result<FeedEvent, FeedError>>,
-    /// The feed has said where it begins.
+    /// Whether the current subscription has reported its starting position.
     has_begun: bool,
 }
 
@@ -242,7 +241,7 @@ impl RefundWatcher {
         client.subscribe(None, &filter).boxed()
     }
 
-    /// Returns once after the feed has begun, and then for each time that something was due, however much.
+    /// Returns when a subscription starts or a refund becomes due. Events that are already waiting are coalesced.
     async fn wait(&mut self) {
         loop {
             let event = self.feed.next().await;
@@ -266,7 +265,7 @@ impl RefundWatcher {
                 tracing::warn!(%error, "the feed is unavailable; reconnecting");
                 false
             }
-            // It cannot go on from where it was: what was missed is in the list when another one has begun.
+            // The feed cannot be resumed. Subscribe again; the scan that follows finds any missed refunds.
             Some(Err(_)) | None => {
                 let pause = stream::once(sleep(RESUBSCRIBE_DELAY)).filter_map(|()| future::ready(None));
                 self.feed = pause.chain(Self::from_now(&self.client)).boxed();

@@ -1,5 +1,4 @@
-//! The way of every request: read, completed by what this service decides, passed on to the cluster, and answered as the
-//! cluster answers.
+//! Forwards requests to the cluster and relays its responses. The route handlers call it after filling in defaults.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant, SystemTime};
@@ -23,15 +22,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::app::App;
 
-/// The largest body, in bytes: as large as a node's.
+/// The maximum size of a request body.
 const MAX_BODY_BYTES: usize = 8 << 20;
 
-/// A request that was read whole.
+/// A request whose body has been read into memory.
 pub struct BufferedRequest {
     headers: HeaderMap,
     extensions: Extensions,
     body: Bytes,
-    /// The room that the body takes.
+    /// The body's share of the memory budget.
     _held: MemoryPermit,
 }
 
@@ -46,7 +45,7 @@ impl BufferedRequest {
         Ok(Self { headers: parts.headers, extensions: parts.extensions, body, _held: held })
     }
 
-    /// The body as JSON; an absent one stands for `{}`.
+    /// Parses the body as JSON. An empty body is treated as `{}`.
     ///
     /// # Errors
     /// When it is of another content type, or not what was expected.
@@ -58,16 +57,16 @@ impl BufferedRequest {
         json_object(&self.headers, &self.body)
     }
 
-    /// Whether a key makes a repeat safe. Then no id is made here: the repeat would bring another one, and be another
-    /// request under the same key.
+    /// Whether the request has an idempotency key. If so, the service must not generate ids: a retry would get different ones
+    /// and count as a different request under the same key.
     pub fn has_key(&self) -> bool {
         self.headers.contains_key(header::IDEMPOTENCY_KEY)
     }
 
-    /// Passes a change on, with its key. `order` is what it is about, when that is known before it is answered.
+    /// Forwards a write with its idempotency key. `order` is the affected order, if known before the response.
     ///
     /// # Errors
-    /// When no node took it, or its outcome is not known.
+    /// If a header is invalid, no node accepted the request, or its outcome is unknown.
     pub async fn forward_write<B: Serialize>(
         &self,
         app: &App,
@@ -79,7 +78,7 @@ impl BufferedRequest {
         let (start, is_traced) = (SystemTime::now(), app.tracer.is_on());
         let name = if is_traced { name_of(&method, &path, order) } else { String::new() };
         let bad_key = || malformed("Idempotency-Key must have 1 to 255 printable ASCII characters");
-        // The cluster judges who asks: what this service may do by itself is for nobody else.
+        // Forward the caller's credentials, so that the caller never gains this service's own permissions.
         let client = app.client.on_behalf(self.headers.get(AUTHORIZATION));
         let client = match self.headers.get(header::IDEMPOTENCY_KEY) {
             None => client,
@@ -106,7 +105,7 @@ impl BufferedRequest {
         Ok(response(answer))
     }
 
-    /// What is done about an order, in its trace, which begins when it is placed.
+    /// Starts a span in the order's trace. Placing the order starts the trace.
     fn span(&self, app: &App, order: OrderId, name: String) -> Span {
         let order = order.uuid();
         let span = match name == PLACED {
@@ -116,7 +115,7 @@ impl BufferedRequest {
         span.caused_by(&self.headers)
     }
 
-    /// How long it may be worked on: as long as any request, or as its caller waits when that is shorter.
+    /// Returns the configured request timeout, or the client's timeout if that is shorter.
     fn time(&self, app: &App) -> Result<Duration, Problem> {
         let Some(value) = self.headers.get(header::TIMEOUT_MS) else {
             return Ok(app.config.request_timeout);
@@ -129,7 +128,7 @@ impl BufferedRequest {
     }
 }
 
-/// What a span is named by which an order is placed.
+/// The span name of a request that places an order.
 const PLACED: &str = "POST /orders";
 
 /// The name of a request's span: its route.
@@ -138,7 +137,7 @@ fn name_of(method: &Method, path: &str, order: Option<OrderId>) -> String {
     format!("{method} {path}")
 }
 
-/// The order that an answer tells of.
+/// Extracts the order id from a response body.
 fn order_of(answer: &Answer) -> Option<OrderId> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
@@ -148,7 +147,7 @@ fn order_of(answer: &Answer) -> Option<OrderId> {
     serde_json::from_slice::<OrderRef>(&answer.body).ok().map(|told| told.order_id)
 }
 
-/// Passes a look on; the cluster says what is wrong with its query.
+/// Forwards a read. The cluster validates the query string.
 ///
 /// # Errors
 /// When no node answers.
@@ -164,7 +163,7 @@ pub async fn forward_read(
     Ok(response(client.relay(&relay).await.map_err(of_cluster)?))
 }
 
-/// What the cluster answered. Who leads it is left out: that is no address of this service.
+/// Converts the cluster's response for the client. The leader header is omitted, because it is not an address of this service.
 fn response(answer: Answer) -> Response {
     let content_type = if answer.status < 400 { "application/json" } else { PROBLEM_JSON };
     let mut response = with_body(answer.status, content_type, answer.body.into());
@@ -188,7 +187,7 @@ fn response(answer: Answer) -> Response {
     response
 }
 
-/// Lets so many requests in at once, and counts what became of them.
+/// Middleware that limits in-flight requests and records their outcome and duration.
 pub async fn admit(State(app): State<App>, request: Request, next: Next) -> Response {
     let start = Instant::now();
     let response = match app.permits.try_acquire() {
@@ -208,12 +207,12 @@ pub async fn admit(State(app): State<App>, request: Request, next: Next) -> Resp
     response
 }
 
-/// How many requests are being answered.
+/// Returns the number of in-flight requests.
 pub fn in_flight_requests(app: &App) -> u64 {
     app.config.max_requests.saturating_sub(app.permits.available_permits()) as u64
 }
 
-/// How many refunds fail at the moment.
+/// Returns the number of refunds whose last attempt failed.
 pub fn refunds_failing(app: &App) -> u64 {
     app.refunds_failing.load(Ordering::Relaxed)
 }

@@ -1,4 +1,4 @@
-//! The service's life: start, serve, and stop when asked.
+//! Starts the HTTP server and the refund task, and shuts them down gracefully. `main` calls it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,7 +17,7 @@ use crate::app::{App, Shared, router};
 use crate::config::Config;
 use crate::refunds::Refunds;
 
-/// How long the collector of traces may take for the last ones.
+/// How long shutdown waits for the remaining spans to be exported.
 const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Runs the service until it is asked to stop.
@@ -59,7 +59,7 @@ pub async fn run(config: Config) -> Outcome {
     }
     tracing::info!("stopping: draining in-flight work");
     app.is_draining.store(true, Ordering::Release);
-    // A refund that is cut off is announced again by whoever looks next.
+    // An interrupted refund stays due, so the next scan by any instance announces it again.
     refunding.abort();
     stop.send_replace(true);
     if timeout(config.drain_timeout, serving).await.is_err() {

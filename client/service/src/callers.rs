@@ -1,4 +1,5 @@
-//! Who asks a service that answers by itself: the cluster says so, and what it said holds for some seconds.
+//! Authenticates and authorizes requests that a service handles itself. The cluster identifies each caller, and the result is
+//! cached for a few seconds. The sync service installs this as middleware.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,19 +22,19 @@ use tokio::time::Instant;
 
 use crate::of_cluster;
 
-/// What the cluster said of a caller holds for as long: so long a key may still be good here after it was revoked.
+/// How long a caller's identity is cached. A revoked key can keep working here for this long.
 const CACHE_TTL: Duration = Duration::from_secs(5);
 
-/// While the cluster cannot be asked it holds for as long: what a service has of its own is to be had then, too.
+/// How long a cached identity stays usable while the cluster is unavailable, so that the service can still serve its own data.
 const STALE_CACHE_TTL: Duration = Duration::from_secs(300);
 
-/// So many callers are remembered; for others the cluster is asked each time.
+/// The cache capacity. Callers that do not fit are authenticated by the cluster on every request.
 const MAX_CACHED_CALLERS: usize = 20_000;
 
-/// What is remembered of what a caller shows.
+/// The SHA-256 of an `Authorization` header, used as the cache key.
 type CredentialHash = [u8; 32];
 
-/// The callers of a service. Cheap to clone: a handle.
+/// Authenticates, authorizes and rate-limits a service's callers. Clones share one cache.
 #[derive(Clone)]
 pub struct Callers(Arc<Inner>);
 
@@ -44,7 +45,7 @@ struct Inner {
     known: Mutex<HashMap<CredentialHash, CachedCaller>>,
 }
 
-/// What the cluster said of a caller, and when it was asked.
+/// A caller's identity and the time at which it was requested from the cluster.
 #[derive(Clone)]
 struct CachedCaller {
     at: Instant,
@@ -52,7 +53,7 @@ struct CachedCaller {
 }
 
 impl CachedCaller {
-    /// Whether it still holds, when it does so for `limit`: no longer than what the caller shows is good.
+    /// Whether the entry is younger than `limit` and the caller's token has not expired.
     fn is_valid(&self, limit: Duration) -> bool {
         let good = self.caller.expires_in_ms.map(Duration::from_millis);
         self.at.elapsed() < good.map_or(limit, |good| good.min(limit))
@@ -60,14 +61,15 @@ impl CachedCaller {
 }
 
 impl Callers {
-    /// Callers of the routes of `table`, as the cluster of `client` knows them; each may ask `rate_limit` times a second.
+    /// Enforces the access rules in `table`, authenticating through `client`. Each caller may send `rate_limit` requests per
+    /// second.
     #[must_use]
     pub fn new(client: Client, table: &'static [Access], rate_limit: Option<u32>) -> Self {
         let rate_limiter = rate_limit.map(RateLimiter::new);
         Self(Arc::new(Inner { client, table, rate_limiter, known: Mutex::default() }))
     }
 
-    /// Whether a request is let in, and what is left to its caller.
+    /// Decides whether to allow a request, and returns the caller's rate limit status.
     async fn authorize(&self, parts: &Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(self.0.table, parts.method.as_str(), parts.uri.path());
         if access.need == Need::Nothing {
@@ -77,7 +79,7 @@ impl Callers {
             Ok(caller) => caller,
             Err(refused) => return (Err(refused), None),
         };
-        // Where the cluster asks nobody for credentials, nobody needs any here.
+        // If the cluster has authentication turned off, so does this service.
         let Some(name) = &caller.name else { return (Ok(()), None) };
         let left = self.0.rate_limiter.as_ref().map(|rate_limiter| rate_limiter.count(name.as_str()));
         if let Some(over) = left.filter(|left| left.is_over) {
@@ -91,7 +93,7 @@ impl Callers {
         (judged.may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0)), left)
     }
 
-    /// Who shows what these headers have.
+    /// Identifies the caller from the `Authorization` header.
     async fn caller(&self, headers: &HeaderMap) -> Result<WhoAmI, Problem> {
         let mut values = headers.get_all(AUTHORIZATION).iter();
         match (values.next(), values.next()) {
@@ -143,7 +145,7 @@ impl Callers {
     }
 }
 
-/// Lets requests in whose caller may ask, where callers are judged at all.
+/// Middleware that rejects unauthorized and rate-limited requests. Without `Callers`, it allows every request.
 pub async fn require_access(
     State(callers): State<Option<Callers>>,
     request: Request,

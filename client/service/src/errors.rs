@@ -4,7 +4,7 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Error;
 
-/// Why the cluster did not do what it was asked.
+/// Converts an SDK error into the problem to return to the client.
 pub fn of_cluster(error: Error) -> Problem {
     match error {
         Error::Refused(problem) => *problem,

@@ -14,10 +14,10 @@ pub fn http_address(text: &str, example: &str, any: bool) -> Result<SocketAddr, 
     listen_address("http", text, any, example, "--tls")
 }
 
-/// The nodes of a cluster, separated by commas; those of a local one when absent.
+/// Parses a comma-separated list of nodes. The default is the local three-node cluster.
 ///
 /// # Errors
-/// When there is none.
+/// If the list is empty.
 pub fn endpoints(text: Option<&str>) -> Result<Vec<String>, ConfigError> {
     let text = text.unwrap_or("127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282");
     let endpoints: Vec<String> =
@@ -28,10 +28,10 @@ pub fn endpoints(text: Option<&str>) -> Result<Vec<String>, ConfigError> {
     Ok(endpoints)
 }
 
-/// The key in a file; none without a file.
+/// Reads the API key from `file`, if one is given.
 ///
 /// # Errors
-/// When there is none in it.
+/// If the file is empty or cannot be read.
 pub fn api_key(file: Option<&Path>) -> Result<Option<ApiKey>, ConfigError> {
     let Some(path) = file else { return Ok(None) };
     match std::fs::read_to_string(path) {

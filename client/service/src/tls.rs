@@ -4,10 +4,10 @@ use std::path::Path;
 
 use holdfast_tls::{Tls, Use};
 
-/// Opens the certificates for clients in `dir`, and has them read again when they change; none without a directory.
+/// Loads the server certificates from `dir`, if given, and spawns a task that reloads them when they change.
 ///
 /// # Errors
-/// When they cannot be used, in words.
+/// A message that says why the certificates cannot be used.
 pub fn certificates(dir: Option<&Path>) -> Result<Option<Tls>, String> {
     let Some(dir) = dir else { return Ok(None) };
     let tls = Tls::open(dir, Use::Clients).map_err(|error| format!("tls: {error}"))?;

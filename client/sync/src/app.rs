@@ -1,4 +1,4 @@
-//! The service as a router: what handlers share, and what every answer has in common.
+//! The state that handlers share, and the router with its middleware. `run` builds both.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -23,7 +23,7 @@ use crate::sinks::Standing;
 use crate::view::{Generation, ViewError, Views};
 use crate::wakers::Wakers;
 
-/// What handlers share. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the state that handlers share.
 #[derive(Clone)]
 pub struct App(Arc<Shared>);
 
@@ -31,35 +31,35 @@ pub struct App(Arc<Shared>);
 pub struct Shared {
     /// The settings.
     pub config: Config,
-    /// The cluster.
+    /// The client for the cluster.
     pub client: Client,
     /// The view.
     pub views: Views,
-    /// Tells of new movements.
+    /// Wakes a store's consumers when it has new movements.
     pub wakers: Wakers,
-    /// How far the view is behind.
+    /// Tracks the view's lag behind the cluster.
     pub progress: Arc<Progress>,
-    /// How far each subscription is.
+    /// The delivery progress of each subscription.
     pub delivered: Arc<Delivered>,
     /// Subscriptions and dead letters.
     pub registry: Registry,
-    /// Says that a subscription was changed here.
+    /// Notified when this instance changes a subscription.
     pub changed: Arc<Notify>,
-    /// Sends messages.
+    /// Sends webhook messages.
     pub sender: Sender,
-    /// Makes traces of orders.
+    /// Records order traces.
     pub tracer: Tracer,
-    /// What is counted.
+    /// The counters exported as metrics.
     pub counters: Arc<Counters>,
-    /// How the brokers stand that are given the feed.
+    /// The status of each broker sink.
     pub sinks: Vec<Arc<Standing>>,
-    /// One permit for each stream to a store.
+    /// Limits the number of open feed streams.
     pub streams: Arc<Semaphore>,
-    /// Memory for bodies that are being read or worked on.
+    /// The memory budget for request bodies.
     pub bodies: MemoryBudget,
     /// Becomes true when the service stops.
     pub stop: watch::Receiver<bool>,
-    /// The service is about to stop.
+    /// Set when shutdown begins.
     pub is_draining: AtomicBool,
 }
 
@@ -72,27 +72,28 @@ impl std::ops::Deref for App {
 }
 
 impl App {
-    /// The service made of its parts.
+    /// Wraps the shared state in a handle.
     pub fn new(shared: Shared) -> Self {
         Self(Arc::new(shared))
     }
 
-    /// The view in use.
+    /// Returns the current generation of the view.
     ///
     /// # Errors
-    /// While the first one is being built.
+    /// If no view has been built yet.
     pub fn view(&self) -> Result<Arc<Generation>, Problem> {
         let missing = || Problem::new(ErrorCode::ViewRebuilding, "the view is being built from a snapshot");
         self.views.current().ok_or_else(missing)
     }
 
-    /// What to answer when the view cannot be read: another one is being built then.
+    /// Reports a failed read of the view, which triggers a rebuild, and returns the problem for the client.
     pub fn unreadable(&self, view: &Generation, error: &ViewError) -> Problem {
         self.views.report(view, error);
         Problem::new(ErrorCode::ViewRebuilding, error.to_string())
     }
 
-    /// The cluster as whoever asks: what is done for them is their doing, and not this service's.
+    /// Returns a client that acts on behalf of the caller, so that changes are attributed to the caller and not to this
+    /// service.
     pub fn client_for(&self, headers: &HeaderMap) -> Client {
         match self.config.api_key {
             Some(_) => self.client.on_behalf(headers.get(AUTHORIZATION)),
@@ -100,18 +101,18 @@ impl App {
         }
     }
 
-    /// Whether the view is near enough to the cluster, and the service is not about to stop.
+    /// Whether the view's lag is within the limit and shutdown has not begun.
     pub fn is_ready(&self) -> bool {
         !self.is_draining.load(Ordering::Acquire) && self.is_near()
     }
 
-    /// Whether there is a view that is near enough to the cluster.
+    /// Whether a view exists and its lag is within the readiness limit.
     pub fn is_near(&self) -> bool {
         self.views.current().is_some() && self.progress.lag_ms() <= self.config.ready_lag_ms
     }
 }
 
-/// The service's router. Callers are judged where this service shows the cluster a key of its own.
+/// Builds the router. Callers are authenticated only if this service has its own API key.
 pub fn router(app: &App) -> Router {
     let Config { api_key, rate_limit, .. } = &app.config;
     let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), access::SYNC, *rate_limit));

@@ -1,4 +1,4 @@
-//! Whether the service lives and is ready, and its numbers.
+//! The liveness, readiness and metrics routes.
 
 use axum::extract::State;
 use axum::http::Uri;
@@ -14,7 +14,7 @@ use crate::app::App;
 use crate::metrics::{self, Gauges};
 use crate::relay::{in_flight_requests, refunds_failing};
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HealthRoute::Live => endpoint(live),
@@ -27,7 +27,7 @@ async fn live() -> Response {
     response::json(200, &json!({"live": true}))
 }
 
-/// Ready: the cluster answers, and the service is not about to stop.
+/// The service is ready if the cluster responds and shutdown has not begun.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
     let (answers, stays) = (app.cluster_answers().await, !app.is_draining());

@@ -1,4 +1,4 @@
-//! Holds of one line, without an order.
+//! The routes for single-line holds that belong to no order.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Method;
@@ -15,10 +15,10 @@ use super::new_hold_id;
 use crate::app::App;
 use crate::relay::BufferedRequest;
 
-/// The row of a path.
+/// The store id and item id from the path.
 type Row = Path<(String, String)>;
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         RowHoldRoute::Reserve => endpoint(reserve),
@@ -27,7 +27,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// No hold that is made here lasts for ever: whoever made it may die before it is confirmed.
+/// Every hold created here gets a TTL, because the client may crash before confirming it.
 async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
     let complete = |whole: &BufferedRequest, mut body: Reserve| {
         body.ttl_seconds.get_or_insert(app.config.hold_ttl_seconds);

@@ -1,4 +1,4 @@
-//! Paths and what answers them, a file for each family.
+//! The HTTP routes, with one module per group. `app` mounts them.
 
 mod health;
 mod inventory;
@@ -14,13 +14,13 @@ use uuid::Uuid;
 use crate::app::App;
 use crate::relay::admit;
 
-/// All routes. Whether the service lives is told however much it has to do.
+/// Builds the router. The health and OpenAPI routes bypass the in-flight limit, so they respond under overload.
 pub fn router(app: &App) -> Router<App> {
     let admission = middleware::from_fn_with_state(app.clone(), admit);
     forwarded().into_router().route_layer(admission).merge(own().into_router())
 }
 
-/// The routes that the cluster answers.
+/// The routes that are forwarded to the cluster.
 fn forwarded() -> Routes<App> {
     orders::routes().merge(inventory::routes())
 }

@@ -1,4 +1,4 @@
-//! What this service's routes take and answer, as OpenAPI.
+//! Builds and serves this service's OpenAPI document.
 
 use std::sync::LazyLock;
 
@@ -11,10 +11,10 @@ use holdfast_metrics::CONTENT_TYPE;
 
 use crate::app::App;
 
-/// The document, made once.
+/// The serialized document, built on first use.
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| document().into_json().to_string().into_bytes());
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|DocumentRoute::Get| endpoint(show))
 }

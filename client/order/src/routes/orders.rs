@@ -1,4 +1,4 @@
-//! Orders: placed, changed, paid, taken back, given their money back.
+//! The routes that place, read, change, pay, cancel and refund orders.
 
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Method, Uri};
@@ -17,7 +17,7 @@ use crate::app::App;
 use crate::config::LatePayments;
 use crate::relay::{BufferedRequest, forward_read};
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         OrderRoute::Place => endpoint(place),
@@ -30,19 +30,19 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// How a payment went, as its provider says it.
+/// The outcome of a payment, as reported by the payment provider.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Payment {
-    /// The provider's id of it.
+    /// The provider's id for the payment.
     payment_id: PaymentId,
     /// `SUCCEEDED` or `FAILED`.
     outcome: String,
-    /// How much it was, in the currency's minor units.
+    /// The amount in the currency's minor units.
     amount_minor: Option<u64>,
     /// The currency.
     currency: Option<Currency>,
-    /// When the order has expired, take the stock again or do not; the service's policy when absent.
+    /// Whether to reserve the stock again if the order has expired. Defaults to the service's policy.
     reacquire: Option<bool>,
 }
 
@@ -54,7 +54,7 @@ impl Payment {
     }
 }
 
-/// No order that is placed here lasts for ever: its buyer may never come back.
+/// Every order placed here gets a TTL, because the buyer may never return.
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
     let whole = BufferedRequest::read(&app, request).await?;
     let mut body: PlaceOrder = whole.json()?;
@@ -90,8 +90,7 @@ async fn replace_lines(State(app): State<App>, Path(order): Path<String>, reques
     on_order(&app, (Method::PUT, &order, "lines"), request, complete).await
 }
 
-/// A provider is answered with success only once the cluster has kept what it says, so that none is lost that it was
-/// told is kept.
+/// Responds with success only after the cluster has committed the outcome, so an acknowledged payment is never lost.
 async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let policy = app.config.late_payments;
     let complete = |_: &BufferedRequest, body: Payment| body.under(policy);

@@ -1,4 +1,4 @@
-//! What could not be passed on: looked at, tried again, or thrown away by a person.
+//! The routes with which an operator lists, retries and deletes dead letters.
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
@@ -20,7 +20,7 @@ use crate::events;
 use crate::push::Message;
 use crate::registry::{Registry, Subscription, Undelivered};
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         DlqRoute::List => endpoint(list),
@@ -37,7 +37,7 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(response::json(200, &LetterPage { letters, next: page.next }))
 }
 
-/// A letter as it is shown.
+/// Converts a dead letter to its response form.
 fn shown(letter: &DeadLetter) -> Result<Letter, Problem> {
     Ok(Letter {
         letter_id: letter.dead_letter_id.clone(),
@@ -50,9 +50,9 @@ fn shown(letter: &DeadLetter) -> Result<Letter, Problem> {
     })
 }
 
-/// What a letter says: JSON where it is JSON, otherwise text.
+/// Returns a dead letter's body as JSON if it is valid JSON, and otherwise as a string.
 fn display_body(body: &[u8]) -> Box<RawValue> {
-    // What makes no tree, since it nests too deep, would make the whole page unreadable to others.
+    // JSON that nests too deeply to parse is shown as a string, because clients could not parse the page otherwise.
     let json = serde_json::from_slice::<Value>(body).and_then(|_| serde_json::from_slice(body));
     json.unwrap_or_else(|_| to_raw_value(&String::from_utf8_lossy(body)).expect("a text can be written"))
 }
@@ -77,11 +77,11 @@ async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts
     Ok(response::json(200, &try_again(&app, client, &found).await?))
 }
 
-/// Tries a letter once more; only what has succeeded is removed. A crash in between leaves the letter, and trying again is
-/// safe: an event has its id, and a receiver passes over what it has. `client` is who asks for it.
+/// Retries a dead letter on behalf of `client` and deletes it on success. A crash in between leaves the letter, and another
+/// retry is safe: events are deduplicated by id, and receivers skip messages that they already have.
 ///
 /// # Errors
-/// When it failed again, or could not be removed.
+/// If the retry fails or the dead letter cannot be deleted.
 pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<Replayed, Problem> {
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
     let result = if found.direction == "FROM_STORE" {

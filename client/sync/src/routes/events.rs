@@ -1,4 +1,4 @@
-//! What has happened in the stores.
+//! The route through which stores submit events.
 
 use axum::extract::{Path, Request, State};
 use holdfast_api::routes::EventRoute;
@@ -13,12 +13,12 @@ use crate::app::App;
 use crate::body::{EventResults, EventStatus};
 use crate::events::{self, Unreadable};
 
-/// The largest body, in bytes.
+/// The maximum size of a request body.
 const MAX_BODY_BYTES: usize = 8 << 20;
-/// Some events were not applied: each says what became of it (RFC 4918, section 11.1).
+/// The status when some events were not applied; each has its own result (RFC 4918, section 11.1).
 const MULTI_STATUS: u16 = 207;
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|EventRoute::Submit| endpoint(take))
 }
@@ -44,7 +44,7 @@ async fn take(State(app): State<App>, Path(store): Path<String>, request: Reques
         }
     };
     let client = app.client_for(&parts.headers);
-    // To its end even when the caller hangs up: what was applied and what was not is then told apart by a repeat.
+    // A separate task finishes even if the client disconnects. A retry then shows which events were applied.
     let applying = tokio::spawn(async move {
         let applied = events::apply(&app, &client, &store, events).await;
         drop(held);

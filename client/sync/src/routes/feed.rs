@@ -1,4 +1,5 @@
-//! A store's movements as server-sent events (HTML standard, section 9.2): first its balances, or what follows a cursor.
+//! Streams a store's movements as server-sent events (HTML standard, section 9.2). A stream resumes after a cursor or starts
+//! with a reset, which sends all balances.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -22,15 +23,15 @@ use crate::app::App;
 use crate::body::ResetBody;
 use crate::view::{Entries, Generation, Mark, ResetReason, ViewError};
 
-/// Something is said at least so often, so that both sides notice a connection that is gone.
+/// The longest silence on a stream, so that both sides notice a dead connection.
 const KEEP_ALIVE: Duration = Duration::from_secs(5);
-/// How long a reader is to wait before it connects again.
+/// The reconnection delay sent to the client.
 const RECONNECT: Duration = Duration::from_secs(1);
-/// Movements that are read at once.
+/// The maximum number of movements per read of the view.
 const CHUNK: usize = 200;
-/// And about so many bytes of them: what a reader that does not read costs.
+/// The approximate byte limit per read, which bounds the memory that a stalled client uses.
 const CHUNK_BYTES: usize = 64 << 10;
-/// Rows in a part of a reset.
+/// The number of rows in each part of a reset.
 const RESET_ROWS: usize = 500;
 
 pub async fn feed(
@@ -47,7 +48,7 @@ pub async fn feed(
     Ok(Sse::new(events).into_response())
 }
 
-/// One who reads a store's feed.
+/// The state of one client's stream.
 struct Reader {
     app: App,
     store: StoreId,
@@ -55,25 +56,24 @@ struct Reader {
     ready: VecDeque<Event>,
     news: watch::Receiver<u64>,
     views: watch::Receiver<u64>,
-    /// When it was given something last. It is asked for more as soon as its connection has room.
+    /// When the last event was yielded. The stream is polled again as soon as the connection can take more data.
     given_at: Option<Instant>,
     _permit: OwnedSemaphorePermit,
 }
 
-/// Where a reader is.
 enum StreamPosition {
-    /// It has everything up to here.
+    /// All movements up to this cursor have been queued for the client.
     At(Cursor),
-    /// It is getting the balances of all rows.
+    /// The client is receiving the balances of all rows.
     Reset(Reset),
-    /// It has been told why there is no more.
+    /// The final error event has been sent.
     Over,
 }
 
-/// How far a reset is.
+/// The progress of a reset.
 struct Reset {
     reason: ResetReason,
-    /// The view that it is of and how far that was at the start; none before the first part.
+    /// The view's generation number and position when the reset began. `None` before the first part.
     start: Option<(u64, Mark)>,
     part: u32,
     after: Option<ItemId>,
@@ -107,7 +107,7 @@ impl Reader {
         Ok(Self { app, store, place, ready, news, views, given_at: None, _permit: permit })
     }
 
-    /// The next event; none at the end.
+    /// Returns the next event, or `None` when the stream has ended.
     async fn next(&mut self) -> Option<Event> {
         let limit = self.app.config.stall;
         let took_nothing = self.given_at.is_some_and(|given| given.elapsed() > limit);
@@ -123,14 +123,14 @@ impl Reader {
         next
     }
 
-    /// The last event: it has no id, so that the reader goes on from what it had before.
+    /// Ends the stream with an error event. The event has no id, so the client resumes from its previous cursor.
     fn end(&mut self, problem: &Problem) -> Option<Event> {
         self.place = StreamPosition::Over;
         self.ready.clear();
         event("error", None, problem).ok()
     }
 
-    /// Waits for an event: one that says nothing, when there is none for long.
+    /// Waits for the next event, or returns a keep-alive comment after `KEEP_ALIVE`.
     async fn wait(&mut self) -> Option<Event> {
         let mut stop = self.app.stop.clone();
         let keep_alive_at = Instant::now() + KEEP_ALIVE;
@@ -161,7 +161,7 @@ impl Reader {
         }
     }
 
-    /// Reads what comes next.
+    /// Queues the next events from the view.
     fn read(&mut self, view: &Arc<Generation>) -> Result<(), ViewError> {
         let epoch = view.mark().epoch;
         match &mut self.place {

@@ -1,4 +1,4 @@
-//! Whether the service lives and is ready, and its numbers.
+//! The liveness, readiness and metrics routes.
 
 use std::sync::atomic::Ordering;
 
@@ -16,7 +16,7 @@ use super::stores::delivery_lag;
 use crate::app::App;
 use crate::metrics::{self, Gauges};
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HealthRoute::Live => endpoint(live),
@@ -29,7 +29,7 @@ async fn live() -> Response {
     response::json(200, &json!({"live": true}))
 }
 
-/// Ready: there is a view, its lag is below the limit, and the service is not about to stop.
+/// The service is ready if it has a view whose lag is within the limit and shutdown has not begun.
 async fn ready(State(app): State<App>, uri: Uri) -> HandlerResult {
     let is_verbose = Params::of(&uri, &["verbose"])?.flag("verbose")?;
     let is_ready = app.is_ready();

@@ -1,4 +1,4 @@
-//! Paths and what answers them, a file for each family.
+//! The HTTP routes, with one module per group. `app` mounts them.
 
 mod dead_letters;
 mod events;

@@ -1,4 +1,4 @@
-//! What this service's routes take and answer, as OpenAPI.
+//! Builds and serves this service's OpenAPI document.
 
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -22,10 +22,10 @@ use crate::body::{
 use crate::events::{MAX_EVENTS, StoreEvent};
 use holdfast_metrics::CONTENT_TYPE;
 
-/// The document, made once.
+/// The serialized document, built on first use.
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| document().into_json().to_string().into_bytes());
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|DocumentRoute::Get| endpoint(show))
 }
@@ -34,7 +34,7 @@ async fn show() -> Response {
     with_body(200, "application/json", DOCUMENT.clone())
 }
 
-/// What the cluster may answer in place of doing what it is asked.
+/// Error codes of any operation that calls the cluster.
 const CLUSTER: &[Code] =
     &[Code::Overloaded, Code::NoLeader, Code::OutcomeUnknown, Code::Stopped, Code::LedgerDamaged];
 
@@ -162,7 +162,7 @@ fn describe_letters(document: &mut Document) {
     }
 }
 
-/// One event, or many.
+/// The schema of a request body with one event or several.
 struct Events;
 
 impl JsonSchema for Events {

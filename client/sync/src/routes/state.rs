@@ -1,4 +1,4 @@
-//! The stock as the view has it.
+//! The routes that read stock from the view.
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
@@ -14,7 +14,7 @@ use super::stores::stores;
 use crate::app::App;
 use crate::body::{RowBody, StateBody, StatePage, cursor};
 
-/// The routes of this file and of `feed` and `stores`.
+/// The routes that read the view, including those handled in `feed` and `stores`.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         ViewRoute::Stores => endpoint(stores),

@@ -1,4 +1,4 @@
-//! How far the receivers of all stores are.
+//! Reports each store's webhook delivery progress, for the stores route and the metrics.
 
 use std::collections::BTreeMap;
 
@@ -43,13 +43,13 @@ fn standings(app: &App, view: &Generation) -> BTreeMap<StoreId, StoreProgress> {
     stores
 }
 
-/// How many records of the feed the receiver lacks that is furthest behind, over all stores.
+/// Returns the lag of the slowest receiver across all stores, in feed records.
 pub fn delivery_lag(app: &App, view: &Generation) -> u64 {
     let all = standings(app, view);
     all.values().filter_map(|(head, standings)| Some(behind(*head, delivered(standings)?))).max().unwrap_or(0)
 }
 
-/// What the receiver has that is furthest behind; none when one has nothing, or there is none.
+/// Returns the lowest delivered sequence number, or `None` if there are no receivers or one has received nothing.
 fn delivered(standings: &[Standing]) -> Option<u64> {
     let each: Option<Vec<u64>> = standings.iter().map(|standing| standing.delivered_seq).collect();
     each?.into_iter().min()

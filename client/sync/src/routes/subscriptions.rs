@@ -1,4 +1,4 @@
-//! Where a store's messages go.
+//! The routes that manage a store's webhook subscriptions.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
@@ -20,10 +20,10 @@ use crate::body::{SubscriptionBody, Subscriptions};
 use crate::push::Secret;
 use crate::registry::{Registry, Subscription};
 
-/// The largest body here, in bytes.
+/// The maximum size of a request body.
 const MAX_BODY_BYTES: usize = 64 << 10;
 
-/// The routes of this file.
+/// Returns this module's routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         WebhookRoute::List => endpoint(list),

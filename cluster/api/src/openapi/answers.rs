@@ -1,4 +1,4 @@
-//! Answers that are too small to have a type elsewhere.
+//! Schemas of small responses that have no Rust type elsewhere.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Many commands in one request: each has the members of the body of its own route, and what the path names there.
+//! Describes the batch routes. A batch command has the body fields of its own route, plus that route's path parameters.
 
 use std::borrow::Cow;
 
@@ -10,7 +10,7 @@ use crate::batch::{OperationSchema, operation_schemas};
 use crate::routes::{BatchRoute, Route};
 use crate::{BatchBody, BatchCommand, BatchResult, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM};
 
-/// Many commands at once.
+/// Adds the batch operations.
 pub(super) fn describe_batch(document: &mut Document) {
     document.tag("Batches");
     for &route in BatchRoute::ALL {
@@ -63,7 +63,7 @@ impl JsonSchema for BatchCommand {
     }
 }
 
-/// The body of the command's own route with more members.
+/// Extends the body schema of the command's own route with `op`, `idempotencyKey` and the path ids.
 fn command_schema(OperationSchema { op, ids, body }: OperationSchema) -> Value {
     let mut schema = json!(body);
     let mut required = schema["required"].as_array().cloned().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Settings, members, and how a node stands.
+//! Describes the settings, membership, status and dashboard routes.
 
 use holdfast_model::Setting;
 use serde_json::{Map, Value, json};
@@ -11,13 +11,12 @@ use crate::{
     TransferLeadership, TrimLedger,
 };
 
-/// What a change of the cluster is refused with.
+/// Error codes of a membership or leadership change.
 const CHANGE: &[Code] = &[Code::InvalidMembership, Code::MembershipBusy];
 
-/// The content type of numbers.
 const METRICS_CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// Replicated settings, and where the ledger starts.
+/// Adds the operations for replicated settings and ledger trimming.
 pub fn describe_settings(document: &mut Document) {
     document.tag("Settings");
     for &route in SettingsRoute::ALL {
@@ -42,7 +41,7 @@ pub fn describe_settings(document: &mut Document) {
     }
 }
 
-/// The settings by name, each in its range.
+/// The schema of the settings, each with its range. With `is_whole`, every setting is required.
 fn settings(is_whole: bool) -> Value {
     let property = |setting: Setting| {
         let (least, most) = setting.range();
@@ -53,7 +52,7 @@ fn settings(is_whole: bool) -> Value {
     json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false})
 }
 
-/// Members, leadership, and whether all is well.
+/// Adds the membership, leadership, status, dashboard and health operations.
 pub fn describe_cluster(document: &mut Document) {
     document.tag("Cluster");
     for &route in ClusterRoute::ALL {

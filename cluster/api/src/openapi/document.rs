@@ -1,4 +1,4 @@
-//! A document under construction.
+//! The builder that the `describe_*` functions add operations to.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::{ErrorCode, PROBLEM_JSON, Problem};
 
 /// The version of OpenAPI.
 const OPENAPI: &str = "3.1.1";
-/// Where schemas lie in the document.
+/// The JSON pointer to the document's schemas.
 const SCHEMAS: &str = "/components/schemas";
 /// The content type of most bodies.
 const JSON: &str = "application/json";
@@ -25,9 +25,9 @@ pub struct Document {
     about: &'static str,
     is_node: bool,
     tag: &'static str,
-    /// Schemas of what is read from callers.
+    /// Generates request schemas.
     read: SchemaGenerator,
-    /// Schemas of what is written to them.
+    /// Generates response schemas.
     written: SchemaGenerator,
     operations: Vec<Operation>,
 }
@@ -46,7 +46,7 @@ struct Operation {
     codes: BTreeSet<ErrorCode>,
 }
 
-/// Says more of the operation that was added last.
+/// Adds details to the most recently added operation.
 pub struct OperationBuilder<'a>(&'a mut Document);
 
 fn generator(contract: Contract) -> SchemaGenerator {
@@ -58,7 +58,7 @@ fn generator(contract: Contract) -> SchemaGenerator {
 }
 
 impl Document {
-    /// The document of a service around the cluster.
+    /// Creates an empty document for a service that is a client of the cluster.
     #[must_use]
     pub fn new(title: &'static str, about: &'static str) -> Self {
         Self {
@@ -72,13 +72,13 @@ impl Document {
         }
     }
 
-    /// The document of a node: its answers say how far it is and who leads.
+    /// Creates an empty document for a node, whose responses carry the applied sequence number and the leader's address.
     #[must_use]
     pub fn of_node(title: &'static str, about: &'static str) -> Self {
         Self { is_node: true, ..Self::new(title, about) }
     }
 
-    /// The family of the operations that follow.
+    /// Sets the tag of the operations added after this call.
     pub fn tag(&mut self, tag: &'static str) {
         self.tag = tag;
     }
@@ -94,7 +94,7 @@ impl Document {
         self.add(definition.method, definition.path, id, summary)
     }
 
-    /// Adds an operation that only looks.
+    /// Adds a `GET` operation.
     pub fn get(
         &mut self,
         path: &'static str,
@@ -104,7 +104,7 @@ impl Document {
         self.add("get", path, id, summary)
     }
 
-    /// Adds an operation.
+    /// Adds a `POST` operation.
     pub fn post(
         &mut self,
         path: &'static str,
@@ -114,7 +114,7 @@ impl Document {
         self.add("post", path, id, summary)
     }
 
-    /// Adds an operation.
+    /// Adds a `PUT` operation.
     pub fn put(
         &mut self,
         path: &'static str,
@@ -124,7 +124,7 @@ impl Document {
         self.add("put", path, id, summary)
     }
 
-    /// Adds an operation.
+    /// Adds a `DELETE` operation.
     pub fn delete(
         &mut self,
         path: &'static str,
@@ -179,7 +179,7 @@ impl Document {
         json!({"name": name, "in": "path", "required": true, "schema": schema})
     }
 
-    /// Every method and path, as a router has them.
+    /// Returns the method and path of every operation, for comparison with a router.
     #[must_use]
     pub fn routes(&self) -> BTreeSet<(String, String)> {
         let route = |one: &Operation| (one.method.to_uppercase(), one.path.to_owned());
@@ -189,8 +189,8 @@ impl Document {
     /// The document as JSON.
     ///
     /// # Panics
-    /// When two types of one name have different schemas, or an operation was added twice: both are slips of whoever
-    /// wrote the document, and every use of it shows them.
+    /// If two types with the same name have different schemas, or an operation was added twice. Both are programming errors
+    /// that show up on every call.
     #[must_use]
     pub fn into_json(mut self) -> Value {
         self.written.subschema_for::<Problem>();
@@ -226,7 +226,7 @@ impl Document {
     }
 }
 
-/// Headers that answers have.
+/// The response headers that operations refer to.
 fn headers() -> Value {
     json!({
         "AppliedSeq": {
@@ -305,7 +305,7 @@ impl Operation {
     }
 }
 
-/// An answer with a problem of one of `codes`, which have one status.
+/// Builds the error response for `codes`, which all have the same HTTP status.
 fn refusal(codes: &[ErrorCode]) -> Value {
     let titles: Vec<String> =
         codes.iter().map(|code| format!("`{}`: {}.", code.as_str(), code.title())).collect();
@@ -321,19 +321,19 @@ impl OperationBuilder<'_> {
         self.0.operations.last_mut().expect("a builder follows an operation")
     }
 
-    /// A parameter of the query.
+    /// Adds a query parameter.
     pub fn query<T: JsonSchema>(self, name: &str, about: &str) -> Self {
         let schema = self.0.read.subschema_for::<T>();
         self.parameter(json!({"name": name, "in": "query", "description": about, "schema": schema}))
     }
 
-    /// A parameter of the query that is one of some words.
+    /// Adds a query parameter whose value is one of `words`.
     pub fn query_of(self, name: &str, words: &[&str], about: &str) -> Self {
         let schema = json!({"type": "string", "enum": words});
         self.parameter(json!({"name": name, "in": "query", "description": about, "schema": schema}))
     }
 
-    /// A parameter with its own schema.
+    /// Adds a parameter given as an OpenAPI parameter object.
     pub fn parameter(mut self, parameter: Value) -> Self {
         let operation = self.operation();
         operation.codes.insert(ErrorCode::Malformed);
@@ -341,7 +341,7 @@ impl OperationBuilder<'_> {
         self
     }
 
-    /// It answers with a page.
+    /// Adds the `limit` parameter of a paginated operation.
     pub fn pages(self) -> Self {
         let limit = json!({
             "name": "limit", "in": "query", "description": "The maximum page size. Defaults to 100.",
@@ -350,14 +350,14 @@ impl OperationBuilder<'_> {
         self.parameter(limit)
     }
 
-    /// It answers from the state of a node, as up to date as is asked for.
+    /// Marks the operation as a read of node state, with a `consistency` parameter.
     pub fn looks(self) -> Self {
         let about = "`local` skips the check with the leader, so the result may be stale.";
         self.query_of("consistency", &["linearizable", "local"], about)
             .refuses(&[ErrorCode::NoLeader, ErrorCode::Stopped])
     }
 
-    /// It changes something: a repeat with the same key has one effect.
+    /// Marks the operation as a write that an `Idempotency-Key` makes safe to retry.
     pub fn changes(mut self) -> Self {
         self.operation().is_change = true;
         let key = json!({
@@ -370,7 +370,7 @@ impl OperationBuilder<'_> {
             .is_done_by_the_leader()
     }
 
-    /// Only the leader does it: another node passes it on, or says who leads.
+    /// Marks the operation as leader-only. Other nodes forward the request or redirect the client.
     pub fn is_done_by_the_leader(self) -> Self {
         let refused = self.refuses(&[
             ErrorCode::Malformed,
@@ -399,12 +399,12 @@ impl OperationBuilder<'_> {
         with.refuses(&[ErrorCode::RequestTimeout, ErrorCode::TooLarge])
     }
 
-    /// It reads a body.
+    /// Declares a required JSON request body.
     pub fn takes<T: JsonSchema>(self) -> Self {
         self.takes_body::<T>(true)
     }
 
-    /// It reads a body; none stands for one without members.
+    /// Declares an optional JSON request body. A missing body is treated as `{}`.
     pub fn may_take<T: JsonSchema>(self) -> Self {
         self.takes_body::<T>(false)
     }
@@ -414,7 +414,7 @@ impl OperationBuilder<'_> {
         self.takes_schema(is_required, json!(schema))
     }
 
-    /// It reads a body of a schema.
+    /// Declares a JSON request body with an explicit schema.
     pub fn takes_schema(mut self, is_required: bool, schema: Value) -> Self {
         self.operation().body = Some(json!({"required": is_required, "content": {JSON: {"schema": schema}}}));
         self.refuses(&[
@@ -426,47 +426,47 @@ impl OperationBuilder<'_> {
         ])
     }
 
-    /// Its body is of another content type, in bytes; or may also be, where it is described otherwise before.
+    /// Declares a binary request body, as an alternative to any body already declared.
     pub fn takes_bytes(mut self, content_type: &str) -> Self {
         let body = self.operation().body.get_or_insert_with(|| json!({"required": true, "content": {}}));
         body["content"][content_type] = json!({"schema": {"type": "string", "format": "binary"}});
         self
     }
 
-    /// It answers with a body.
+    /// Declares a JSON response.
     pub fn answers<T: JsonSchema>(self, status: u16, about: &str) -> Self {
         let schema = self.0.written.subschema_for::<T>();
         self.answers_schema(status, about, JSON, json!(schema))
     }
 
-    /// It answers with one of two bodies.
+    /// Declares a JSON response that has one of two types.
     pub fn answers_one_of<A: JsonSchema, B: JsonSchema>(self, status: u16, about: &str) -> Self {
         let written = &mut self.0.written;
         let either = json!({"anyOf": [written.subschema_for::<A>(), written.subschema_for::<B>()]});
         self.answers_schema(status, about, JSON, either)
     }
 
-    /// It answers with lines, each of them JSON of a type that is among the schemas.
+    /// Declares a response in which each line is a JSON value of type `T`.
     pub fn answers_lines<T: JsonSchema>(self, status: u16, about: &str, content_type: &str) -> Self {
-        // The content is no JSON text itself, so the schema of a line stands beside it.
+        // The body as a whole is not JSON, so the description refers to the schema of a line.
         let line = json!(self.0.written.subschema_for::<T>());
         let reference = line["$ref"].as_str().unwrap_or_default();
         let about = format!("{about} Each line is JSON of `{reference}`.");
         self.answers_schema(status, &about, content_type, json!({"type": "string"}))
     }
 
-    /// It makes something: 201, or 200 when it was made before.
+    /// Declares the responses of a create operation: 201, or 200 if the resource already existed.
     pub fn creates<T: JsonSchema>(self, about: &str) -> Self {
         let again = format!("{about}, which already existed.");
         self.answers::<T>(201, &format!("{about}.")).answers::<T>(200, &again)
     }
 
-    /// It answers with a body that is described elsewhere.
+    /// Declares a response without a schema.
     pub fn answers_any(self, status: u16, about: &str, content_type: &str) -> Self {
         self.answers_schema(status, about, content_type, json!({}))
     }
 
-    /// It answers with a body of a schema.
+    /// Declares a response with an explicit schema.
     pub fn answers_schema(mut self, status: u16, about: &str, content_type: &str, schema: Value) -> Self {
         let answer = self.operation().answers.entry(status).or_insert_with(|| json!({"content": {}}));
         answer["description"] = json!(about);
@@ -474,7 +474,7 @@ impl OperationBuilder<'_> {
         self
     }
 
-    /// It may be answered with a problem of these codes.
+    /// Adds error codes that the operation can return.
     pub fn refuses(mut self, codes: &[ErrorCode]) -> Self {
         self.operation().codes.extend(codes);
         self

@@ -1,4 +1,4 @@
-//! Holds of many lines, and transfers.
+//! Describes the routes for multi-line holds and transfers.
 
 use holdfast_model::{ItemId, StoreId};
 
@@ -9,7 +9,7 @@ use crate::{
     ReceiveTransfer, ReleaseHold, Transfer,
 };
 
-/// What selling a hold is refused with.
+/// Error codes of confirming a hold.
 pub(super) const CONFIRM: &[Code] = &[
     Code::UnknownHold,
     Code::UnknownItem,
@@ -26,7 +26,7 @@ pub(super) const CONFIRM: &[Code] = &[
     Code::QuantityOutOfRange,
 ];
 
-/// What giving back a hold is refused with.
+/// Error codes of releasing a hold.
 pub(super) const RELEASE: &[Code] = &[
     Code::UnknownHold,
     Code::HoldExpired,
@@ -40,7 +40,7 @@ pub(super) const RELEASE: &[Code] = &[
     Code::QuantityOutOfRange,
 ];
 
-/// Holds over any rows.
+/// Adds the operations for multi-line holds.
 pub fn describe_holds(document: &mut Document) {
     document.tag("Holds");
     for &route in HoldRoute::ALL {
@@ -95,7 +95,7 @@ pub fn describe_holds(document: &mut Document) {
     }
 }
 
-/// Goods on their way between stores.
+/// Adds the operations for transfers between stores.
 pub(super) fn describe_transfers(document: &mut Document) {
     document.tag("Transfers");
     for &route in TransferRoute::ALL {

@@ -1,10 +1,10 @@
-//! API keys, and who asks.
+//! Describes the routes for API keys and the caller's identity.
 
 use super::Document;
 use crate::routes::{KeyRoute, Route};
 use crate::{ApiKeyList, ErrorCode as Code, MadeApiKey, NewApiKey, WhoAmI};
 
-/// Who may do what.
+/// Adds the operations for API keys and the caller's identity.
 pub fn describe_keys(document: &mut Document) {
     document.tag("Callers");
     for &route in KeyRoute::ALL {

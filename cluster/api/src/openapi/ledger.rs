@@ -1,4 +1,4 @@
-//! The ledger as pages and as streams.
+//! Describes the routes that read the ledger, in pages or as streams.
 
 use holdfast_model::{ItemId, StoreId};
 use serde_json::json;
@@ -7,7 +7,7 @@ use super::{Document, LEDGER};
 use crate::routes::{FeedRoute, MovementRoute, Route};
 use crate::{Cursor, EVENT_STREAM, ErrorCode as Code, FeedLine, MovementPage, NDJSON, SnapshotLine, header};
 
-/// Movements, the feed, and a snapshot to start from.
+/// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
 pub fn describe_ledger(document: &mut Document) {
     document.tag("Movements");
     for &route in MovementRoute::ALL {

@@ -1,7 +1,7 @@
-//! The contract as an OpenAPI 3.1 document: schemas come from the types that are sent and read, so they cannot differ
-//! from them; what an operation takes and refuses is said here, beside the codes that it is refused with.
+//! Builds the OpenAPI 3.1 documents. Schemas are derived from the request and response types, so they cannot drift from them.
+//! Each operation's parameters and error codes are declared here.
 //!
-//! A service puts its document together from the families of operations that it serves.
+//! Each service assembles its document from the route groups that it serves.
 
 mod answers;
 mod batch;
@@ -32,7 +32,7 @@ pub use stock::{describe_holds_of_a_row, describe_stock};
 use crate::ErrorCode;
 use crate::routes::{DocumentRoute, HealthRoute, Route};
 
-/// Where every service has its document.
+/// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
 
 /// The document of a node.
@@ -55,7 +55,8 @@ pub fn node() -> Document {
     document
 }
 
-/// Whether a service lives and is ready, as it says that, and its numbers of a content type.
+/// Adds the liveness, readiness and metrics operations. `ready` is the readiness summary and `numbers` is the content type of
+/// the metrics.
 pub fn describe_service(document: &mut Document, ready: &'static str, numbers: &str) {
     document.tag("Service");
     for &route in HealthRoute::ALL {
@@ -78,7 +79,7 @@ pub fn describe_service(document: &mut Document, ready: &'static str, numbers: &
     }
 }
 
-/// The document itself.
+/// Adds the operation that serves the document itself.
 pub fn describe_itself(document: &mut Document) {
     document.tag("Service");
     document.operation(DocumentRoute::Get, "document", "Get this OpenAPI document").answers_any(
@@ -88,7 +89,7 @@ pub fn describe_itself(document: &mut Document) {
     );
 }
 
-/// What a reservation is refused with.
+/// Error codes of a reservation.
 const RESERVE: &[ErrorCode] = &[
     ErrorCode::UnknownItem,
     ErrorCode::ItemRetired,
@@ -100,7 +101,7 @@ const RESERVE: &[ErrorCode] = &[
     ErrorCode::QuantityOutOfRange,
 ];
 
-/// What reading the ledger is refused with.
+/// Error codes of a ledger read.
 const LEDGER: &[ErrorCode] =
     &[ErrorCode::CursorCompacted, ErrorCode::SeqAhead, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged];
 

@@ -1,4 +1,4 @@
-//! Orders, at a node or at the order service.
+//! Describes the order routes, which both the node and the order service serve.
 
 use super::{Document, RESERVE};
 use crate::routes::{OrderRoute, Route};
@@ -6,7 +6,7 @@ use crate::{
     Cancel, ErrorCode as Code, Order, OrderPage, PayOrder, PlaceOrder, RefundOrder, ReplaceOrderLines,
 };
 
-/// The life of an order.
+/// Adds the order operations.
 pub fn describe_orders(document: &mut Document) {
     document.tag("Orders");
     for &route in OrderRoute::ALL {

@@ -1,4 +1,4 @@
-//! Subscriptions and dead letters, as a node keeps them.
+//! Describes the node's routes for subscriptions and dead letters.
 
 use holdfast_model::StoreId;
 
@@ -12,7 +12,7 @@ use crate::{
 
 const SECRETS: &str = "`1` includes the secrets.";
 
-/// What is kept for stores.
+/// Adds the operations for subscriptions and dead letters.
 pub fn describe_registry(document: &mut Document) {
     document.tag("Subscriptions and dead letters");
     for &route in RegistryRoute::ALL {

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-/// Every path with every method that it takes (`HEAD` aside, which comes with `GET`) in the debug text of an axum router,
-/// which has no other way to tell them. What it cannot read is left out, so a comparison fails when the text's form changes.
+/// Extracts every method and path from an axum router's `Debug` output, except `HEAD`, which `GET` implies. Routes that cannot
+/// be parsed are omitted, so a comparison fails if the format changes.
 #[deprecated(note = "axum's `Debug` output is not stable; use the table in `routes` instead")]
 #[must_use]
 pub fn routes_in(router: &str) -> BTreeSet<(String, String)> {
-    // Routes come first, each with its id and the methods that it allows; what paths the ids stand for comes after.
+    // The output lists each route's id and allowed methods first, and then maps ids to paths.
     let Some((routes, paths)) = router.split_once("node: Node { paths: {") else { return BTreeSet::new() };
     let paths = paths.split_once('}').map_or("", |_| paths);
     let path_of = |id: &str| {

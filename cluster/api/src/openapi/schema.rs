@@ -1,13 +1,13 @@
-//! Schemas of fields whose Rust type says less than what they take.
+//! Schemas for fields that are more constrained than their Rust type.
 
 use holdfast_model::Setting;
 use schemars::{Schema, SchemaGenerator, json_schema};
 
-/// No quantity and no total passes this.
+/// The maximum of any quantity or total.
 pub const MAX_TOTAL: u64 = holdfast_model::MAX_TOTAL;
-/// No correction passes this, up or down.
+/// The maximum magnitude of an adjustment.
 pub const MAX_DELTA: i64 = MAX_TOTAL.cast_signed();
-/// The longest life of a hold that the settings can allow, in seconds.
+/// The longest hold TTL that the settings can allow, in seconds.
 pub const MAX_TTL_SECONDS: u64 = Setting::MaxTtlMs.range().1 / 1000;
 
 /// An RFC 3339 timestamp.

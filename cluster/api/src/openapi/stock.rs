@@ -1,4 +1,4 @@
-//! Stock rows.
+//! Describes the routes for stock rows and single-line holds.
 
 use super::answers::RowAt;
 use super::{Document, LEDGER, RESERVE};
@@ -8,11 +8,11 @@ use crate::{
     RowPage, Sale,
 };
 
-/// What an event of a store is refused with.
+/// Error codes of a store event.
 const EVENT: &[Code] =
     &[Code::UnknownItem, Code::EventExists, Code::EventTooOld, Code::EventTableFull, Code::ModelVersion];
 
-/// Rows: made, looked at, corrected, counted, sold from and received into.
+/// Adds the operations that create, read and change stock rows.
 pub fn describe_stock(document: &mut Document) {
     document.tag("Stock");
     for &route in StockRoute::ALL {
@@ -94,7 +94,7 @@ pub fn describe_stock(document: &mut Document) {
     }
 }
 
-/// Holds of one line, made and ended at its row.
+/// Adds the operations that reserve, confirm and release a hold through its row's path.
 pub fn describe_holds_of_a_row(document: &mut Document) {
     document.tag("Stock");
     for &route in RowHoldRoute::ALL {
