@@ -78,7 +78,8 @@ impl Judged<'_> {
             Scope::Parameter => {
                 let mut named = parameters.iter().filter(|(name, _)| name == "storeId").peekable();
                 if named.peek().is_none() {
-                    let detail = format!("{} must say in which of its stores: storeId", self.name);
+                    let detail =
+                        format!("{} is restricted to specific stores; pass the storeId parameter", self.name);
                     return Err(Problem::new(ErrorCode::Forbidden, detail));
                 }
                 named.try_for_each(|(_, text)| self.needs_named(text))
@@ -117,7 +118,7 @@ impl Judged<'_> {
     /// Why it may not do what is about all stores.
     #[must_use]
     pub fn in_some_stores(self) -> Problem {
-        Problem::new(ErrorCode::Forbidden, format!("{} may act in some stores alone", self.name))
+        Problem::new(ErrorCode::Forbidden, format!("{} is restricted to specific stores", self.name))
     }
 }
 

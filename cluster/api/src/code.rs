@@ -38,167 +38,167 @@ macro_rules! codes {
 }
 
 codes! {
-    /// The request cannot be read.
-    Malformed = "malformed", 400, "The request cannot be read";
-    /// A part of a hold or transfer without a key.
-    IdempotencyKeyRequired = "idempotency_key_required", 400, "A part needs an Idempotency-Key";
-    /// Nobody known asks.
-    Unauthenticated = "unauthenticated", 401, "The caller is not known";
-    /// The caller may not.
-    Forbidden = "forbidden", 403, "The caller may not do this";
-    /// No such path.
+    /// The request could not be parsed, or one of its values is invalid.
+    Malformed = "malformed", 400, "The request is malformed";
+    /// A partial confirm, release or transfer receipt was sent without an idempotency key.
+    IdempotencyKeyRequired = "idempotency_key_required", 400, "An Idempotency-Key header is required";
+    /// The request has no valid credentials.
+    Unauthenticated = "unauthenticated", 401, "Authentication is required";
+    /// The caller lacks the required role or has no access to the store.
+    Forbidden = "forbidden", 403, "Permission denied";
+    /// No route matches the path.
     UnknownRoute = "unknown_route", 404, "There is nothing at this path";
-    /// No such row.
+    /// The store has no stock row for the item.
     UnknownItem = "unknown_item", 404, "The store does not have this item";
-    /// No such hold.
+    /// No hold has this id.
     UnknownHold = "unknown_hold", 404, "There is no such hold";
-    /// No such transfer.
+    /// No transfer has this id.
     UnknownTransfer = "unknown_transfer", 404, "There is no such transfer";
-    /// No such member.
+    /// No cluster member has this id.
     UnknownMember = "unknown_member", 404, "There is no such member";
-    /// No such order.
+    /// No order has this id.
     UnknownOrder = "unknown_order", 404, "There is no such order";
-    /// No such payment.
+    /// The order has no payment with this id.
     UnknownPayment = "unknown_payment", 404, "The order has no such payment";
-    /// No such subscription.
+    /// No subscription has this id.
     UnknownSubscription = "unknown_subscription", 404, "There is no such subscription";
-    /// No such dead letter.
+    /// No dead letter has this id.
     UnknownDeadLetter = "unknown_dead_letter", 404, "There is no such dead letter";
-    /// No such API key.
+    /// No API key has this name.
     UnknownApiKey = "unknown_api_key", 404, "There is no such API key";
-    /// No form of the answer that the caller accepts.
-    NotAcceptable = "not_acceptable", 406, "There is no form of the answer that is accepted";
-    /// The path does not take this method.
-    MethodNotAllowed = "method_not_allowed", 405, "The path does not take this method";
-    /// The body did not come in time.
-    RequestTimeout = "request_timeout", 408, "The body did not come in time";
-    /// The row exists.
-    SkuExists = "sku_exists", 409, "The store has this item already";
-    /// The row takes no new holds.
+    /// The route cannot respond in any media type that the client accepts.
+    NotAcceptable = "not_acceptable", 406, "No available media type matches the Accept header";
+    /// The path exists but does not support the HTTP method.
+    MethodNotAllowed = "method_not_allowed", 405, "The method is not allowed for this path";
+    /// The request body did not arrive before the timeout.
+    RequestTimeout = "request_timeout", 408, "Timed out reading the request body";
+    /// The stock row already exists.
+    SkuExists = "sku_exists", 409, "The item already exists in this store";
+    /// The row is retired and accepts no new holds.
     ItemRetired = "item_retired", 409, "The item is retired in this store";
-    /// Not enough.
+    /// At least one row has too little stock for the request.
     InsufficientStock = "insufficient_stock", 409, "There is not enough stock";
-    /// The hold id was used for something else.
-    HoldExists = "hold_exists", 409, "The hold id was used for something else";
-    /// The hold is over.
+    /// A hold with this id was created with different parameters.
+    HoldExists = "hold_exists", 409, "The hold id is already in use";
+    /// The hold's deadline has passed.
     HoldExpired = "hold_expired", 409, "The hold has expired";
-    /// The hold was given back.
+    /// The hold has already been released.
     HoldReleased = "hold_released", 409, "The hold was released";
-    /// The hold was sold.
+    /// The hold has already been confirmed.
     HoldConfirmed = "hold_confirmed", 409, "The hold was confirmed";
-    /// More than the hold has.
-    ExceedsHold = "exceeds_hold", 409, "The hold has less than that";
-    /// The hold is an order's.
-    HoldOfOrder = "hold_of_order", 409, "The hold is an order's and ends with it alone";
-    /// The order id was used for something else.
-    OrderExists = "order_exists", 409, "The order id was used for something else";
-    /// The order is past that.
-    OrderConflict = "order_conflict", 409, "The order's state does not allow it";
-    /// The payment was told otherwise before.
-    PaymentExists = "payment_exists", 409, "The payment was told otherwise before";
-    /// Nothing is owed for the payment.
-    RefundNotDue = "refund_not_due", 409, "Nothing is owed for the payment";
-    /// The order keeps as many payments as it may.
+    /// The request confirms or releases more than the hold still reserves.
+    ExceedsHold = "exceeds_hold", 409, "The quantity exceeds what the hold reserves";
+    /// The hold belongs to an order and can only be ended through that order.
+    HoldOfOrder = "hold_of_order", 409, "The hold belongs to an order";
+    /// An order with this id was placed with different parameters.
+    OrderExists = "order_exists", 409, "The order id is already in use";
+    /// The operation is not valid in the order's current state.
+    OrderConflict = "order_conflict", 409, "The order's state does not allow this operation";
+    /// The payment was already reported with a different outcome or amount.
+    PaymentExists = "payment_exists", 409, "The payment conflicts with an earlier report";
+    /// The payment is not awaiting a refund.
+    RefundNotDue = "refund_not_due", 409, "No refund is due for the payment";
+    /// The order has reached its limit of recorded payments.
     TooManyPayments = "too_many_payments", 409, "The order has too many payments";
-    /// The subscription id was used for something else.
-    SubscriptionExists = "subscription_exists", 409, "The subscription id was used for something else";
-    /// The name or secret is another key's.
-    ApiKeyExists = "api_key_exists", 409, "The name or secret is another API key's";
-    /// Credentials are not asked for.
-    SecurityOff = "security_off", 409, "Credentials are not asked for here";
-    /// The letter's id was used for something else.
-    DeadLetterExists = "dead_letter_exists", 409, "The letter's id was used for something else";
-    /// The correction would go below zero.
-    BelowZero = "below_zero", 409, "Available would go below zero";
-    /// The row has changed.
-    VersionConflict = "version_conflict", 409, "The row has changed since";
-    /// The transfer id was used for something else.
-    TransferExists = "transfer_exists", 409, "The transfer id was used for something else";
-    /// More than is under way.
-    OverReceipt = "over_receipt", 409, "Less than that is under way";
-    /// The transfer is past that.
-    TransferConflict = "transfer_conflict", 409, "The transfer's state does not allow it";
-    /// The row is not empty.
+    /// A subscription with this id was created with different parameters.
+    SubscriptionExists = "subscription_exists", 409, "The subscription id is already in use";
+    /// Another API key has the same name or secret.
+    ApiKeyExists = "api_key_exists", 409, "The API key name or secret is already in use";
+    /// The operation requires authentication to be enabled.
+    SecurityOff = "security_off", 409, "Authentication is disabled";
+    /// A dead letter with this id has a different store or body.
+    DeadLetterExists = "dead_letter_exists", 409, "The dead letter id is already in use";
+    /// The adjustment would make available stock negative.
+    BelowZero = "below_zero", 409, "Available stock would go below zero";
+    /// The row's version differs from `expectedVersion`.
+    VersionConflict = "version_conflict", 409, "The row is not at the expected version";
+    /// A transfer with this id was created with different parameters.
+    TransferExists = "transfer_exists", 409, "The transfer id is already in use";
+    /// The receipt is for more units than are still in transit.
+    OverReceipt = "over_receipt", 409, "The quantity exceeds what is in transit";
+    /// The operation is not valid in the transfer's current state.
+    TransferConflict = "transfer_conflict", 409, "The transfer's state does not allow this operation";
+    /// The row still has stock on hand, reserved or in transit.
     NotEmpty = "not_empty", 409, "The row is not empty";
-    /// The event id was used for something else.
-    EventExists = "event_exists", 409, "The event id was used for something else";
-    /// The event is too old to be told from a repeat.
-    EventTooOld = "event_too_old", 409, "The event is older than repeats are remembered";
-    /// Another change of members is under way.
-    MembershipBusy = "membership_busy", 409, "Another change of members is under way";
-    /// A cursor ahead of all that was committed.
-    CursorAhead = "cursor_ahead", 409, "The cursor is ahead of all that has happened";
-    /// A cursor of another epoch.
-    CursorOtherEpoch = "cursor_other_epoch", 409, "The cursor is of another epoch";
-    /// The ledger no longer reaches back that far.
-    CursorCompacted = "cursor_compacted", 410, "The ledger no longer reaches back that far";
-    /// The body is too large.
+    /// The store already sent an event with this id and different content.
+    EventExists = "event_exists", 409, "The event id is already in use";
+    /// The event is too old to be checked for duplicates.
+    EventTooOld = "event_too_old", 409, "The event is older than the deduplication window";
+    /// Another membership change has not finished yet.
+    MembershipBusy = "membership_busy", 409, "Another membership change is in progress";
+    /// The cursor is past the last committed record.
+    CursorAhead = "cursor_ahead", 409, "The cursor is ahead of the ledger";
+    /// The cursor comes from a different epoch of the cluster's history.
+    CursorOtherEpoch = "cursor_other_epoch", 409, "The cursor belongs to a different epoch";
+    /// The ledger no longer contains the records that the request needs.
+    CursorCompacted = "cursor_compacted", 410, "The requested records were trimmed from the ledger";
+    /// The request exceeds a size limit.
     TooLarge = "too_large", 413, "The body is too large";
-    /// The dead letter is too large.
+    /// The dead letter's body exceeds the size limit.
     DeadLetterTooLarge = "dead_letter_too_large", 413, "The dead letter is too large";
-    /// The content type is not taken.
-    UnsupportedMediaType = "unsupported_media_type", 415, "The content type is not taken";
-    /// The key came with another body before.
-    IdempotencyKeyReused = "idempotency_key_reused", 422, "The key came with another body before";
-    /// A hold without lines.
-    NoLines = "no_lines", 422, "There are no lines";
-    /// A hold with too many lines.
-    TooManyLines = "too_many_lines", 422, "There are too many lines";
-    /// A key for too many stores.
-    TooManyStores = "too_many_stores", 422, "There are too many stores";
-    /// A time to live out of range.
+    /// The route does not support the request's `Content-Type`.
+    UnsupportedMediaType = "unsupported_media_type", 415, "The content type is not supported";
+    /// The idempotency key was already used for a different request.
+    IdempotencyKeyReused = "idempotency_key_reused", 422, "The idempotency key was used for a different request";
+    /// The list of lines is empty.
+    NoLines = "no_lines", 422, "The request has no lines";
+    /// The list of lines exceeds the limit.
+    TooManyLines = "too_many_lines", 422, "The request has too many lines";
+    /// The API key's list of stores exceeds the limit.
+    TooManyStores = "too_many_stores", 422, "The API key lists too many stores";
+    /// The time to live is outside the allowed range.
     TtlOutOfRange = "ttl_out_of_range", 422, "The time to live is out of range";
-    /// A quantity or total out of range.
+    /// A quantity, or a total that it would produce, is outside the allowed range.
     QuantityOutOfRange = "quantity_out_of_range", 422, "A quantity or total is out of range";
-    /// A sequence that has not happened.
-    SeqAhead = "seq_ahead", 422, "The sequence has not happened yet";
-    /// A transfer to itself.
-    SameStore = "same_store", 422, "A transfer needs two stores";
-    /// A setting out of range.
+    /// The sequence number is past the last committed record.
+    SeqAhead = "seq_ahead", 422, "The sequence number is ahead of the ledger";
+    /// The transfer's source and destination are the same store.
+    SameStore = "same_store", 422, "A transfer needs two different stores";
+    /// A setting's value is outside the allowed range.
     SettingOutOfRange = "setting_out_of_range", 422, "A setting is out of range";
-    /// A version of the rules that is not to be had.
-    ModelVersion = "model_version", 422, "That version of the rules is not to be had";
-    /// Too many requests of one caller.
-    RateLimited = "rate_limited", 429, "The caller asks too often";
-    /// A change of members that makes no sense.
-    InvalidMembership = "invalid_membership", 422, "The change of members makes no sense";
-    /// The ledger cannot be read.
+    /// The cluster cannot switch to the requested model version.
+    ModelVersion = "model_version", 422, "The model version is not available";
+    /// The caller has exceeded its rate limit.
+    RateLimited = "rate_limited", 429, "Rate limit exceeded";
+    /// The change is not valid for the cluster's current membership.
+    InvalidMembership = "invalid_membership", 422, "The membership change is invalid";
+    /// The node's ledger is corrupt or unreadable.
     LedgerDamaged = "ledger_damaged", 500, "The ledger cannot be read";
-    /// Too much waits.
-    Overloaded = "overloaded", 503, "The node has too much to do";
-    /// A stream whose reader took nothing for too long.
-    SlowReader = "slow_reader", 503, "The reader of the stream was too slow";
-    /// Nobody leads.
+    /// The node is shedding load. Retry with backoff.
+    Overloaded = "overloaded", 503, "The node is overloaded";
+    /// The server closed a stream because the client stopped reading it for too long.
+    SlowReader = "slow_reader", 503, "The client read the stream too slowly";
+    /// The node knows of no leader that could handle the request.
     NoLeader = "no_leader", 503, "There is no leader";
-    /// Done or not: unknown.
-    OutcomeUnknown = "outcome_unknown", 503, "It is not known whether it was done";
-    /// The member has stopped.
+    /// The request may or may not have been applied. Retry with the same id or idempotency key.
+    OutcomeUnknown = "outcome_unknown", 503, "The outcome of the request is unknown";
+    /// The node has stopped and no longer takes part in the cluster.
     Stopped = "stopped", 503, "This node has stopped";
-    /// The key table is full.
+    /// The table of idempotency keys has reached its size limit.
     KeyTableFull = "key_table_full", 503, "The table of idempotency keys is full";
-    /// The event table is full.
-    EventTableFull = "event_table_full", 503, "The table of events is full";
-    /// A receiver did not take a message.
-    DeliveryFailed = "delivery_failed", 502, "The receiver did not take the message";
-    /// The sync service's view is being built.
+    /// The table that deduplicates store events has reached its size limit.
+    EventTableFull = "event_table_full", 503, "The event deduplication table is full";
+    /// The webhook receiver did not accept the message.
+    DeliveryFailed = "delivery_failed", 502, "Webhook delivery failed";
+    /// The sync service is still building its view.
     ViewRebuilding = "view_rebuilding", 503, "The view is being built";
-    /// The node was not told of a sync service.
-    NoSync = "no_sync", 404, "No sync service is known here";
-    /// The sync service does not answer.
-    SyncUnavailable = "sync_unavailable", 503, "The sync service does not answer";
-    /// There are as many subscriptions as there may be.
-    SubscriptionsFull = "subscriptions_full", 503, "There are as many subscriptions as there may be";
-    /// There are as many dead letters as there may be.
-    DeadLettersFull = "dead_letters_full", 503, "There is no room for another dead letter";
-    /// A backup that cannot be gone on from.
-    BackupBase = "backup_base", 409, "The backup cannot be gone on from";
-    /// A backup that cannot be made now.
-    BackupFailed = "backup_failed", 503, "The backup cannot be made now";
-    /// Too little room is left on a disk.
-    StorageLow = "storage_low", 503, "Too little room is left on the disk";
-    /// There are as many API keys as there may be.
-    ApiKeysFull = "api_keys_full", 503, "There are as many API keys as there may be";
-    /// The ledger is being fetched from other members.
+    /// The node was started without the address of a sync service.
+    NoSync = "no_sync", 404, "No sync service is configured";
+    /// The sync service did not respond.
+    SyncUnavailable = "sync_unavailable", 503, "The sync service is unavailable";
+    /// The cluster has reached its limit of subscriptions.
+    SubscriptionsFull = "subscriptions_full", 503, "The subscription limit has been reached";
+    /// The dead letters have reached their limit in number or total size.
+    DeadLettersFull = "dead_letters_full", 503, "The dead-letter queue is full";
+    /// An incremental backup cannot continue from the given base.
+    BackupBase = "backup_base", 409, "The base backup cannot be continued";
+    /// The node cannot produce a backup at the moment.
+    BackupFailed = "backup_failed", 503, "The backup is temporarily unavailable";
+    /// Free disk space is below the required minimum.
+    StorageLow = "storage_low", 503, "Disk space is low";
+    /// The cluster has reached its limit of API keys.
+    ApiKeysFull = "api_keys_full", 503, "The API key limit has been reached";
+    /// The node is fetching its ledger from other members.
     LedgerRebuilding = "ledger_rebuilding", 503, "The ledger is being rebuilt";
 }
 

@@ -123,7 +123,7 @@ impl PayOrder {
             (Some(units), Some(currency)) => {
                 Some(Amount::new(units, currency).map_err(|error| error.to_string())?)
             }
-            _ => return Err("amountMinor and currency go together".to_owned()),
+            _ => return Err("amountMinor and currency must be given together".to_owned()),
         };
         let (payment, reacquire) = (self.payment_id, self.reacquire);
         Ok(Command::Order { order, action: OrderAction::Pay { payment, outcome, amount, reacquire } })

@@ -9,7 +9,7 @@ use url::Url;
 
 /// Why nothing can be posted to an address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("url: nothing can be posted there: {0}")]
+#[error("url: not a valid webhook URL: {0}")]
 pub struct PostUrlError(String);
 
 /// Checks that something can be posted to an address: one of a host, and of a port that can be listened at.
@@ -19,7 +19,7 @@ pub struct PostUrlError(String);
 pub fn check_post_url(url: &WebhookUrl) -> Result<(), PostUrlError> {
     let parsed = Url::parse(url.as_str()).map_err(|error| PostUrlError(error.to_string()))?;
     if parsed.port() == Some(0) {
-        return Err(PostUrlError("nobody listens at port 0".to_owned()));
+        return Err(PostUrlError("the port must not be 0".to_owned()));
     }
     Ok(())
 }
@@ -84,7 +84,7 @@ mod tests {
         }
         for bad in BAD {
             let error = check_post_url(&bad.parse().expect("the model takes it")).expect_err(bad).to_string();
-            assert!(error.starts_with("url: nothing can be posted there: "), "{error}");
+            assert!(error.starts_with("url: not a valid webhook URL: "), "{error}");
         }
     }
 }

@@ -99,7 +99,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::ItemRetired { rows, omitted } => with_rows(Code::ItemRetired, "retired", rows, *omitted),
             Refusal::SkuExists { row: key, current_version } => {
-                with_rows(Code::SkuExists, "exists already", std::slice::from_ref(key), 0)
+                with_rows(Code::SkuExists, "already exists", std::slice::from_ref(key), 0)
                     .with("currentVersion", *current_version)
             }
             Refusal::InsufficientStock { lines, omitted } => {
@@ -107,7 +107,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::UnknownHold { hold } => Self::new(Code::UnknownHold, format!("there is no hold {hold}")),
             Refusal::HoldExists { hold, state } => {
-                Self::new(Code::HoldExists, format!("{hold} was made with other lines or terms"))
+                Self::new(Code::HoldExists, format!("{hold} already exists with different lines or parameters"))
                     .with("state", status_name(*state))
             }
             Refusal::HoldExpired { hold } => {
@@ -120,17 +120,17 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::HoldConfirmed, format!("{hold} was confirmed")).with("state", "CONFIRMED")
             }
             Refusal::ExceedsHold { hold, lines, omitted } => {
-                with_lines(Code::ExceedsHold, &format!("{hold} has less reserved"), lines, *omitted)
+                with_lines(Code::ExceedsHold, &format!("{hold} reserves less than the requested quantity"), lines, *omitted)
             }
             Refusal::HoldOfOrder { hold, order } => {
-                Self::new(Code::HoldOfOrder, format!("{hold} is of {order}"))
+                Self::new(Code::HoldOfOrder, format!("{hold} belongs to {order}; pay or cancel the order instead"))
                     .with("orderId", order.to_string())
             }
             Refusal::UnknownOrder { order } => {
                 Self::new(Code::UnknownOrder, format!("there is no order {order}"))
             }
             Refusal::OrderExists { order, state } => {
-                Self::new(Code::OrderExists, format!("{order} was placed with other lines or terms"))
+                Self::new(Code::OrderExists, format!("{order} already exists with different lines or parameters"))
                     .with("state", order_status_name(*state))
             }
             Refusal::OrderConflict { order, state } => {
@@ -142,7 +142,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::PaymentExists { payment, state } => {
                 let state = payment_state_name(*state);
-                Self::new(Code::PaymentExists, format!("{payment} is {state}, or was of another amount"))
+                Self::new(Code::PaymentExists, format!("{payment} is {state}, or was reported with a different amount"))
                     .with("state", state)
             }
             Refusal::RefundNotDue { payment, state } => {
@@ -150,7 +150,7 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::RefundNotDue, format!("{payment} is {state}")).with("state", state)
             }
             Refusal::TooManyPayments { limit } => {
-                Self::new(Code::TooManyPayments, format!("an order may keep {limit} payments"))
+                Self::new(Code::TooManyPayments, format!("an order can record at most {limit} payments"))
                     .with("limit", *limit)
             }
             Refusal::NoLines => Self::new(Code::NoLines, "at least one line is needed"),
@@ -168,7 +168,7 @@ impl From<&Refusal> for Problem {
                 key.as_ref().map_or(problem.clone(), |key| problem.with("row", row(key)))
             }
             Refusal::BelowZero { available, delta } => {
-                Self::new(Code::BelowZero, format!("{available} available, {delta} asked"))
+                Self::new(Code::BelowZero, format!("cannot adjust by {delta} with {available} available"))
                     .with("available", *available)
                     .with("delta", *delta)
             }
@@ -190,11 +190,11 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::UnknownTransfer, format!("there is no transfer {transfer}"))
             }
             Refusal::TransferExists { transfer, state } => {
-                Self::new(Code::TransferExists, format!("{transfer} was made with other terms"))
+                Self::new(Code::TransferExists, format!("{transfer} already exists with different parameters"))
                     .with("state", transfer_status_name(*state))
             }
             Refusal::OverReceipt { transfer, remaining } => {
-                Self::new(Code::OverReceipt, format!("{remaining} of {transfer} are under way"))
+                Self::new(Code::OverReceipt, format!("{transfer} has only {remaining} in transit"))
                     .with("remaining", *remaining)
             }
             Refusal::TransferConflict { transfer, state, received } => {
@@ -205,7 +205,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::SameStore => Self::new(Code::SameStore, "fromStoreId and toStoreId are the same"),
             Refusal::NotEmpty { row: key, on_hand, reserved, in_transit } => {
-                let detail = format!("{on_hand} on hand, {reserved} reserved, {in_transit} under way");
+                let detail = format!("{on_hand} on hand, {reserved} reserved, {in_transit} in transit");
                 Self::new(Code::NotEmpty, detail)
                     .with("row", row(key))
                     .with("onHand", *on_hand)
@@ -213,15 +213,15 @@ impl From<&Refusal> for Problem {
                     .with("inTransit", *in_transit)
             }
             Refusal::KeyRequired => {
-                Self::new(Code::IdempotencyKeyRequired, "repeating a part without a key would count twice")
+                Self::new(Code::IdempotencyKeyRequired, "a partial confirm, release or receipt requires an Idempotency-Key header")
             }
             Refusal::KeyReused => Self::new(
                 Code::IdempotencyKeyReused,
-                "the same Idempotency-Key came with another request before",
+                "this Idempotency-Key was already used for a different request; use a new key",
             ),
             Refusal::KeyTableFull { cap_bytes } => Self::new(
                 Code::KeyTableFull,
-                format!("{cap_bytes} bytes of keys are remembered; old ones are forgotten in time"),
+                format!("idempotency keys have reached the limit of {cap_bytes} bytes; retry after older keys expire"),
             )
             .with("capBytes", *cap_bytes),
             Refusal::EventExists => {
@@ -233,7 +233,7 @@ impl From<&Refusal> for Problem {
             )
             .with("windowMs", *window_ms),
             Refusal::EventTableFull { cap_bytes } => {
-                Self::new(Code::EventTableFull, format!("{cap_bytes} bytes of events are remembered"))
+                Self::new(Code::EventTableFull, format!("event ids have reached the limit of {cap_bytes} bytes; retry after older ones expire"))
                     .with("capBytes", *cap_bytes)
             }
             Refusal::UnknownSubscription { subscription } => {
@@ -241,25 +241,25 @@ impl From<&Refusal> for Problem {
             }
             Refusal::SubscriptionExists { subscription } => Self::new(
                 Code::SubscriptionExists,
-                format!("{subscription} was made for another store, url or description"),
+                format!("{subscription} already exists with a different store, url or description"),
             ),
             Refusal::SubscriptionsFull { limit } => {
-                Self::new(Code::SubscriptionsFull, format!("there may be {limit} subscriptions"))
+                Self::new(Code::SubscriptionsFull, format!("the limit is {limit} subscriptions; delete one first"))
                     .with("limit", *limit)
             }
             Refusal::UnknownDeadLetter { letter } => {
                 Self::new(Code::UnknownDeadLetter, format!("there is no dead letter {letter}"))
             }
             Refusal::DeadLetterExists { letter } => {
-                Self::new(Code::DeadLetterExists, format!("{letter} came with another store or body"))
+                Self::new(Code::DeadLetterExists, format!("{letter} already exists with a different store or body"))
             }
             Refusal::DeadLetterTooLarge { limit_bytes } => {
-                Self::new(Code::DeadLetterTooLarge, format!("a dead letter may have {limit_bytes} bytes"))
+                Self::new(Code::DeadLetterTooLarge, format!("a dead letter can be at most {limit_bytes} bytes"))
                     .with("limitBytes", *limit_bytes)
             }
             Refusal::DeadLettersFull { limit, cap_bytes } => Self::new(
                 Code::DeadLettersFull,
-                format!("there may be {limit} dead letters, of {cap_bytes} bytes in all"),
+                format!("the limit is {limit} dead letters and {cap_bytes} bytes in total; remove some first"),
             )
             .with("limit", *limit)
             .with("capBytes", *cap_bytes),
@@ -272,7 +272,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::ModelVersion { current, supported } => Self::new(
                 Code::ModelVersion,
-                format!("version {current} is in force, {supported} is the highest known"),
+                format!("the active model version is {current} and the highest supported is {supported}"),
             )
             .with("current", *current)
             .with("supported", *supported),
@@ -280,13 +280,13 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::UnknownApiKey, format!("there is no API key {name}"))
             }
             Refusal::ApiKeyExists { name } => {
-                Self::new(Code::ApiKeyExists, format!("{name}, or its secret, is another key's"))
+                Self::new(Code::ApiKeyExists, format!("another API key already has the name {name} or the same secret"))
             }
             Refusal::ApiKeysFull { limit } => {
-                Self::new(Code::ApiKeysFull, format!("there may be {limit} API keys")).with("limit", *limit)
+                Self::new(Code::ApiKeysFull, format!("the limit is {limit} API keys; revoke one first")).with("limit", *limit)
             }
             Refusal::TooManyStores { limit } => {
-                Self::new(Code::TooManyStores, format!("a key may name {limit} stores")).with("limit", *limit)
+                Self::new(Code::TooManyStores, format!("an API key can list at most {limit} stores")).with("limit", *limit)
             }
             Refusal::StaleLookup => {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")

@@ -154,7 +154,7 @@ impl NewDeadLetter {
             other => return Err(format!("direction must be TO_STORE or FROM_STORE, got {other:?}")),
         };
         let body = STANDARD.decode(&self.body_base64);
-        let body = LetterBody::new(body.map_err(|error| format!("bodyBase64 is no base64: {error}"))?);
+        let body = LetterBody::new(body.map_err(|error| format!("bodyBase64 is not valid base64: {error}"))?);
         let (store, reason) = (self.store_id, self.reason);
         Ok(Command::DeadLetter {
             letter: self.dead_letter_id.unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil())),
@@ -183,7 +183,7 @@ impl DeadLetter {
     /// # Errors
     /// When it is no base64, in words.
     pub fn body(&self) -> Result<Vec<u8>, String> {
-        STANDARD.decode(&self.body_base64).map_err(|error| format!("bodyBase64 is no base64: {error}"))
+        STANDARD.decode(&self.body_base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
     }
 }
 
