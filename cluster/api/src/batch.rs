@@ -152,7 +152,7 @@ impl Members<'_> {
 
     fn take_optional<T: DeserializeOwned>(&mut self, name: &'static str) -> Result<Option<T>, String> {
         let Some(value) = self.0.remove(&Name(name.into())) else { return Ok(None) };
-        serde_json::from_str(value.get()).map_err(|error| format!("{name}: {}", without_place(&error)))
+        serde_json::from_str(value.get()).map_err(|error| format!("{name}: {}", without_position(&error)))
     }
 
     /// What is left, as the body of the command's own route, which knows all its fields.
@@ -160,7 +160,7 @@ impl Members<'_> {
         let members = self.0.iter().map(|(Name(name), value)| (&**name, *value));
         T::deserialize(MapDeserializer::new(members)).map_err(|error: serde_json::Error| InvalidCommand {
             code: self.error_code::<T>(),
-            message: without_place(&error),
+            message: without_position(&error),
         })
     }
 
@@ -309,7 +309,7 @@ operations! {
 }
 
 /// What is wrong with a member. The place that the error names is one within that member, where nobody would look.
-fn without_place(error: &serde_json::Error) -> String {
+fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     match text.rsplit_once(" at line ") {
         Some((what, _)) if error.line() > 0 => what.to_owned(),

@@ -16,13 +16,13 @@ mod keys;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod order;
+mod overview;
 mod post_url;
 mod problem;
 mod record;
 mod registry;
 mod request;
 pub mod routes;
-mod seen;
 pub mod time;
 
 use std::time::Duration;
@@ -46,12 +46,12 @@ pub use hold_json::hold_json;
 pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
 pub use order::*;
+pub use overview::{HoldList, NodeState, Nodes, Refusals, RefusedCode, RefusedRow};
 pub use post_url::{PostUrlError, check_post_url, check_post_url_in, read_post_url};
 pub use problem::{PROBLEM_JSON, Problem};
 pub use record::{OrderEvent, Record, record_kind_name};
 pub use registry::*;
 pub use request::*;
-pub use seen::{HoldList, NodeState, Nodes, Refusals, RefusedCode, RefusedRow};
 
 /// Names of headers.
 pub mod header {
