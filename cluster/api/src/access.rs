@@ -7,14 +7,15 @@ use percent_encoding::percent_decode_str;
 pub use crate::routes::{Access, NODE, Need, SYNC, Scope};
 use crate::{ErrorCode, Problem};
 
-/// What a route that is in no table needs: it was forgotten, and is closed until somebody decides.
+/// The rule for a route that is missing from the table. It fails closed by requiring the admin role and access to all stores.
 pub const UNLISTED: Access =
     Access { method: "", path: "", need: Need::Role(Role::Admin), scope: Scope::AllStores };
 
-/// What a request needs, and the store in its path as it is written there; [`UNLISTED`] when the table has no such route.
+/// Finds the access rule for a request, and the store id in its path (still percent-encoded). Returns [`UNLISTED`] if the table
+/// has no such route.
 #[must_use]
 pub fn find<'a>(table: &[Access], method: &str, path: &'a str) -> (Access, Option<&'a str>) {
-    // Whoever may look may ask whether there is something to look at.
+    // HEAD needs the same permission as GET.
     let method = if method == "HEAD" { "GET" } else { method };
     let found = table.iter().filter(|access| access.method == method).find_map(|access| {
         let store = matches(access.path, path)?;
@@ -23,7 +24,7 @@ pub fn find<'a>(table: &[Access], method: &str, path: &'a str) -> (Access, Optio
     found.unwrap_or((UNLISTED, None))
 }
 
-/// Whether a path is one of a pattern, and the store that it names.
+/// Matches a path against a route pattern. The outer `Option` is the match, and the inner one is the `{storeId}` segment.
 fn matches<'a>(pattern: &str, path: &'a str) -> Option<Option<&'a str>> {
     let (mut wanted, mut given, mut store) = (pattern.split('/'), path.split('/'), None);
     loop {
@@ -40,22 +41,22 @@ fn matches<'a>(pattern: &str, path: &'a str) -> Option<Option<&'a str>> {
     }
 }
 
-/// Who asks, and what it may do.
+/// An authenticated principal and its permissions.
 #[derive(Debug, Clone, Copy)]
 pub struct Judged<'a> {
-    /// Its name.
+    /// The principal's name.
     pub name: &'a Actor,
-    /// What it may do.
+    /// The principal's roles.
     pub roles: Roles,
-    /// The stores that it may do it in; all when absent.
+    /// The stores that the principal is restricted to, or `None` for all stores.
     pub stores: Option<&'a [StoreId]>,
 }
 
 impl Judged<'_> {
-    /// Whether it may ask for a route with this store in its path and these parameters.
+    /// Authorizes a request, given its route's rule, the store in its path and its query parameters.
     ///
     /// # Errors
-    /// When it lacks the role, or may not act in a store that is named, or names none where it must.
+    /// Fails if the principal lacks the role, has no access to a store that the request names, or must name a store and does not.
     pub fn may(
         self,
         access: Access,
@@ -88,7 +89,7 @@ impl Judged<'_> {
     }
 
     /// # Errors
-    /// When it lacks the role.
+    /// Fails if the principal lacks the role.
     pub fn needs_role(self, role: Role) -> Result<(), Problem> {
         if self.roles.allow(role) {
             return Ok(());
@@ -98,7 +99,7 @@ impl Judged<'_> {
     }
 
     /// # Errors
-    /// When the store is not in its scope.
+    /// Fails if the principal has no access to the store.
     pub fn needs_store(self, store: &StoreId) -> Result<(), Problem> {
         if self.stores.is_none_or(|stores| stores.contains(store)) {
             return Ok(());
@@ -107,7 +108,7 @@ impl Judged<'_> {
         Err(Problem::new(ErrorCode::Forbidden, detail).with("storeId", store.as_str()))
     }
 
-    /// A text that is no store is none of the caller's.
+    /// Checks access to a store id from the request. An invalid id is treated as outside the principal's scope.
     fn needs_named(self, text: &str) -> Result<(), Problem> {
         match StoreId::new(text) {
             Ok(store) => self.needs_store(&store),
@@ -115,7 +116,7 @@ impl Judged<'_> {
         }
     }
 
-    /// Why it may not do what is about all stores.
+    /// The error for a store-restricted principal that requests an operation on all stores.
     #[must_use]
     pub fn in_some_stores(self) -> Problem {
         Problem::new(ErrorCode::Forbidden, format!("{} is restricted to specific stores", self.name))

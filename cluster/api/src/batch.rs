@@ -1,7 +1,7 @@
-//! Many commands in one request and one log entry, each decided by itself.
+//! Batches: many commands in one request and one log entry. Each command succeeds or fails independently.
 //!
-//! In JSON a command is an object with its name as `op`, the row, hold, transfer or order that it is about, and the members of
-//! the body of its own route: `{"op": "adjust", "storeId": "S1", "itemId": "A", "delta": -1, "reason": "broken"}`.
+//! In JSON, a command is an object with its name in `op`, the ids of the row, hold, transfer or order that it targets, and the
+//! body members of its own route: `{"op": "adjust", "storeId": "S1", "itemId": "A", "delta": -1, "reason": "broken"}`.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -26,18 +26,18 @@ use crate::{
     RefundOrder, ReleaseHold, ReplaceOrderLines, Retire, Sale, json_error_code,
 };
 
-/// The most commands in a batch.
+/// The maximum number of commands in a batch.
 pub const MAX_BATCH_COMMANDS: usize = 10_000;
 
-/// The longest command of a batch as JSON, in bytes: the longest hold and the longest dead letter are shorter. Of the latter
-/// the body becomes a tree, which can take a hundred times as much memory.
+/// The maximum JSON size of one command in a batch, in bytes. The largest valid hold and dead letter both fit. The limit bounds
+/// memory use: a dead letter's body is parsed into a tree, which can be a hundred times the size of its text.
 pub const MAX_COMMAND_BYTES: usize = 2 << 20;
 
-/// A batch as JSON.
+/// The JSON body of a batch request.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BatchBody {
-    /// The commands, in the order in which they are decided; a batch is not a transaction.
+    /// The commands, which are applied in order. A batch is not a transaction.
     #[serde(deserialize_with = "codec::at_most::<MAX_BATCH_COMMANDS, _, _>")]
     pub commands: Vec<BatchCommand>,
 }
@@ -96,9 +96,9 @@ impl<'de> DeserializeSeed<'de> for FirstError<'_> {
 #[derive(Debug, Clone, PartialEq, Eq, codec::Encode, codec::BorrowDecode)]
 #[bincode(crate = "codec::bincode")]
 pub struct BatchCommand {
-    /// The command; nil ids stand for ones that are still to be made.
+    /// The command. Nil ids are replaced with generated ones later.
     pub command: Command,
-    /// A key of its own for this command.
+    /// The idempotency key of this command.
     pub idempotency_key: Option<String>,
 }
 
@@ -135,12 +135,13 @@ impl From<String> for InvalidCommand {
     }
 }
 
-/// The members of a command that were not read yet, as they are written: no tree is made of what has a type.
+/// The members of a command that have not been consumed yet. They stay raw JSON, so that typed fields are decoded without
+/// building a tree.
 #[derive(Deserialize)]
 #[serde(transparent)]
 struct Members<'a>(#[serde(borrow)] BTreeMap<Name<'a>, &'a RawValue>);
 
-/// The name of a member: a part of the text, unless that has escapes.
+/// A member's name, borrowed from the input unless it contains escapes.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
@@ -155,7 +156,7 @@ impl Members<'_> {
         serde_json::from_str(value.get()).map_err(|error| format!("{name}: {}", without_position(&error)))
     }
 
-    /// What is left, as the body of the command's own route, which knows all its fields.
+    /// Decodes the remaining members as the body of the command's own route, which rejects unknown fields.
     fn rest<T: DeserializeOwned>(&self) -> Result<T, InvalidCommand> {
         let members = self.0.iter().map(|(Name(name), value)| (&**name, *value));
         T::deserialize(MapDeserializer::new(members)).map_err(|error: serde_json::Error| InvalidCommand {
@@ -308,7 +309,7 @@ operations! {
         Command::DeadLetter { letter, action: LetterAction::Remove };
 }
 
-/// What is wrong with a member. The place that the error names is one within that member, where nobody would look.
+/// The error message without its line and column. They are relative to one member's value and would mislead the client.
 fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     match text.rsplit_once(" at line ") {
@@ -318,7 +319,7 @@ fn without_position(error: &serde_json::Error) -> String {
 }
 
 impl Adjust {
-    /// The command for a row.
+    /// Builds the command for the given row.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { delta, reason, reference, expected_version } = self;
@@ -327,7 +328,7 @@ impl Adjust {
 }
 
 impl Policy {
-    /// The command for a row.
+    /// Builds the command for the given row.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { safety_stock, backorder_limit, expected_version } = self;
@@ -336,20 +337,20 @@ impl Policy {
 }
 
 impl NewSku {
-    /// The command.
+    /// Builds the command.
     #[must_use]
     pub fn into_command(self) -> Command {
         Command::CreateSku { store: self.store_id, item: self.item_id, opening: self.available }
     }
 }
 
-/// A batch in the compact encoding, as it is read: what is written is a list in the model's codec.
+/// Decodes a batch in the compact encoding, enforcing the size limit. Senders encode a plain list with the model's codec.
 pub type WireBatch = codec::AtMost<MAX_BATCH_COMMANDS, BatchCommand>;
 
-/// The replies to it in the same encoding.
+/// The replies to a batch in the compact encoding.
 pub type WireReplies = codec::AtMost<MAX_BATCH_COMMANDS, Reply>;
 
-/// What came of a batch. It is read with any JSON as bodies, and written with an [`AnswerBody`] for each.
+/// The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema), schemars(rename = "BatchResult"))]
 #[serde(rename_all = "camelCase")]
@@ -358,23 +359,23 @@ pub struct BatchResult<B = Value> {
     pub outcomes: Vec<BatchOutcome<B>>,
 }
 
-/// What came of one command of a batch.
+/// The outcome of one command in a batch.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema), schemars(rename = "BatchOutcome"))]
 #[serde(rename_all = "camelCase")]
 pub struct BatchOutcome<B = Value> {
-    /// The status that the command would have had alone.
+    /// The HTTP status that the command would have returned on its own.
     pub status: u16,
-    /// The command was a repeat.
+    /// Whether the command was a retry whose earlier outcome was replayed.
     pub replayed: bool,
-    /// The last movement that the command made, 0 when it made none.
+    /// The sequence number of the command's last movement, or 0 if it caused none.
     pub seq: u64,
     /// The row, hold, transfer, order or problem.
     pub body: B,
 }
 
 impl BatchOutcome<AnswerBody> {
-    /// The outcome of a reply; `created` is the status of success for commands that make something.
+    /// Converts a reply. If `created` is set, a success that is not a replay has status 201 instead of 200.
     #[must_use]
     pub fn of(reply: &Reply, created: bool) -> Self {
         let ok = if created && !reply.replayed { 201 } else { 200 };
@@ -389,21 +390,21 @@ impl BatchOutcome<AnswerBody> {
     }
 }
 
-/// The body of the answer to a command.
+/// The response body of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum AnswerBody {
-    /// The row after it.
+    /// The row after the command.
     Row(Row),
-    /// The hold after it.
+    /// The hold after the command.
     Hold(Hold),
-    /// The transfer after it.
+    /// The transfer after the command.
     Transfer(Transfer),
-    /// The order after it.
+    /// The order after the command.
     Order(Order),
-    /// Why it was refused.
+    /// Why the command was refused.
     Problem(Problem),
-    /// What is told of anything else.
+    /// The result of any other command.
     Other(Value),
 }
 

@@ -1,4 +1,4 @@
-//! Bodies of answers.
+//! Response bodies for stock, holds, transfers, the ledger and cluster status, and their conversion from the model's views.
 
 use holdfast_model::{
     self as model, Cause, Config, HoldStatus, HoldView, MovementKind, ReceiptKind, RowView, Setting,
@@ -27,293 +27,294 @@ macro_rules! bodies {
 bodies! {
     /// A stock row.
     Row {
-        /// The store.
+        /// The store id.
         store_id: String,
-        /// The item.
+        /// The item id.
         item_id: String,
-        /// On hand − reserved.
+        /// On hand minus reserved.
         available: i64,
-        /// Held for somebody.
+        /// The units reserved by open holds.
         reserved: u64,
-        /// Physically present, as far as is known; negative when goods are owed.
+        /// The units physically present according to the records. Negative when goods are owed.
         on_hand: i64,
-        /// What a hold could claim now; 0 for a retired row.
+        /// The units that a new hold could reserve now. It is 0 for a retired row.
         sellable: i64,
-        /// The row's change counter.
+        /// The row's version, which increases with every change.
         version: u64,
-        /// The row's last movement.
+        /// The sequence number of the row's last movement.
         last_seq: u64,
-        /// Units that are never sold to holds.
+        /// The units that holds can never reserve.
         safety_stock: u64,
-        /// Units that may be sold before they are there.
+        /// The units that may be sold beyond the stock on hand.
         backorder_limit: u64,
-        /// More is promised or gone than stock and backorder limit bear.
+        /// Whether more is reserved or sold than the stock and the backorder limit cover.
         oversold: bool,
-        /// The row takes no new holds.
+        /// Whether the row is retired. A retired row accepts no new holds.
         retired: bool,
-        /// On hand at the start.
+        /// The quantity on hand when the row was created.
         opening: u64,
-        /// Arrived from outside since.
+        /// The total received from deliveries and returns.
         received: u64,
-        /// Sum of all corrections.
+        /// The sum of all adjustments.
         adjusted: i64,
-        /// Sum of what stocktakes corrected.
+        /// The sum of all corrections made by stock counts.
         counted: i64,
-        /// Arrived from other stores.
+        /// The total received from other stores.
         transferred_in: u64,
-        /// Left for other stores.
+        /// The total shipped to other stores.
         transferred_out: u64,
-        /// Sold.
+        /// The total sold.
         sold: u64,
     }
-    /// Some rows.
+    /// A page of stock rows.
     RowPage {
-        /// The rows, in the order in which they came to be.
+        /// The rows, in creation order.
         rows: Vec<Row>,
-        /// Give this as `after` for the next page; null when this was the last.
+        /// The `after` value for the next page, or null on the last page.
         next: Option<u64>,
     }
     /// A line of a hold. reserved + confirmed + released + expired = granted.
     HoldLine {
-        /// The store.
+        /// The store id.
         store_id: String,
-        /// The item.
+        /// The item id.
         item_id: String,
-        /// What was asked for.
+        /// The quantity requested.
         requested: u64,
-        /// What was given.
+        /// The quantity granted.
         granted: u64,
-        /// Still held.
+        /// The quantity still reserved.
         reserved: u64,
-        /// Sold.
+        /// The quantity confirmed as sold.
         confirmed: u64,
-        /// Given back.
+        /// The quantity released.
         released: u64,
-        /// Given back by the deadline.
+        /// The quantity freed when the hold expired.
         expired: u64,
     }
     /// A hold.
     Hold {
-        /// The hold.
+        /// The hold id.
         hold_id: String,
         /// `HELD`, `CONFIRMED`, `RELEASED` or `EXPIRED`.
         status: String,
-        /// When it ends, RFC 3339; null when it does not by itself.
+        /// The deadline in RFC 3339, or null if the hold never expires.
         expires_at: Option<String>,
-        /// Milliseconds that are left; exact, which `expiresAt` is not.
+        /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
         expires_in_ms: Option<u64>,
-        /// Whom it is for.
+        /// The owner that the stock is reserved for.
         owner: Option<String>,
-        /// The order whose goods it has: it ends with that alone.
+        /// The order that the hold belongs to. Such a hold can only be ended through its order.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<String>,
-        /// Its lines.
+        /// The hold's lines.
         lines: Vec<HoldLine>,
     }
     /// A transfer. received + shortfall + returned + inTransit = qty.
     Transfer {
-        /// The transfer.
+        /// The transfer id.
         transfer_id: String,
         /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
         status: String,
-        /// The item.
+        /// The item id.
         item_id: String,
-        /// The store that gave.
+        /// The source store.
         from_store_id: String,
-        /// The store that gets.
+        /// The destination store.
         to_store_id: String,
-        /// What was sent.
+        /// The quantity shipped.
         qty: u64,
-        /// What has arrived.
+        /// The quantity received so far.
         received: u64,
-        /// What is under way.
+        /// The quantity still in transit.
         in_transit: u64,
-        /// What will never arrive.
+        /// The quantity written off because it will never arrive.
         shortfall: u64,
-        /// What went back.
+        /// The quantity returned to the source store.
         returned: u64,
     }
-    /// One change of one row.
+    /// A ledger record of one change to one stock row.
     Movement {
-        /// Its number.
+        /// The record's sequence number in the ledger.
         seq: u64,
         /// When it was committed, in RFC 3339. `seq` gives the order.
         at: String,
         /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
         /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED` or `REACTIVATED`.
         kind: String,
-        /// The store.
+        /// The store id.
         store_id: String,
-        /// The item.
+        /// The item id.
         item_id: String,
-        /// How many.
+        /// The quantity.
         qty: i64,
-        /// Available after it.
+        /// The row's available quantity after the movement.
         available: i64,
-        /// Reserved after it.
+        /// The row's reserved quantity after the movement.
         reserved: u64,
-        /// On hand after it.
+        /// The row's quantity on hand after the movement.
         on_hand: i64,
-        /// The row's change counter after it.
+        /// The row's version after the movement.
         version: u64,
-        /// The row's movement before it, 0 when it is the first.
+        /// The sequence number of the row's previous movement, or 0 if this is the first.
         prev_seq: u64,
-        /// The hold that made it.
+        /// The hold that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<String>,
-        /// The order whose goods that hold has.
+        /// The order that the hold belongs to.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<String>,
-        /// The transfer that made it.
+        /// The transfer that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transfer_id: Option<String>,
-        /// The store's event that made it.
+        /// The store event that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<String>,
-        /// The safety stock that it set.
+        /// The safety stock that a policy change set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         safety_stock: Option<u64>,
-        /// The backorder limit that it set.
+        /// The backorder limit that a policy change set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         backorder_limit: Option<u64>,
-        /// Who asked.
+        /// The actor that sent the command.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         actor: Option<String>,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<String>,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
-        /// When the sale, receipt or count happened, in UTC. Absent if no time was stated, or one in the future: then it is `at`.
+        /// When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
+        /// `at` applies.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<String>,
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         receipt_kind: Option<String>,
     }
-    /// Some records of the ledger.
+    /// A page of ledger records.
     MovementPage {
-        /// The records: movements, and order events where neither a store nor an item was asked for. All of them oldest
-        /// first, an item's history newest first.
+        /// The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
+        /// and an item's history newest first.
         movements: Vec<Record>,
-        /// Where the next page starts: `after`, or `before` for a history; null when there is nothing more now.
+        /// The `after` value for the next page (`before` for an item's history), or null if there are no more records yet.
         next: Option<u64>,
     }
-    /// The digest of a state; equal on members at the same index.
+    /// A digest of the replicated state. Members at the same applied index have equal digests.
     Digest {
-        /// Of all parts.
+        /// The digest of all parts together.
         total: String,
-        /// Of the rows.
+        /// The digest of the stock rows.
         stock: String,
-        /// Of the holds.
+        /// The digest of the holds.
         holds: String,
-        /// Of the transfers.
+        /// The digest of the transfers.
         transfers: String,
-        /// Of the orders.
+        /// The digest of the orders.
         orders: String,
-        /// Of the subscriptions and dead letters.
+        /// The digest of the subscriptions and dead letters.
         registry: String,
-        /// Of keys and events.
+        /// The digest of the keys and events.
         keys: String,
-        /// Of clock and settings.
+        /// The digest of the clock and the settings.
         config: String,
     }
-    /// A member as another sees it.
+    /// A cluster member, as seen by the responding node.
     MemberState {
-        /// Its number.
+        /// The member's id.
         id: u64,
-        /// `host:port` that peers speak to.
+        /// The `host:port` for Raft traffic from peers.
         peer: String,
-        /// `host:port` that clients speak to.
+        /// The `host:port` for HTTP requests from clients.
         http: String,
-        /// Counts towards a majority.
+        /// Whether the member counts towards the quorum.
         #[serde(default)]
         voter: bool,
-        /// The last log index that is durable there, as the leader knows; null elsewhere.
+        /// The last log index known to be durable on the member. Only the leader reports it.
         #[serde(default)]
         matched_index: Option<u64>,
     }
-    /// How a node and its cluster stand.
+    /// The status of a node and its cluster.
     Status {
-        /// The cluster; null while there is none.
+        /// The cluster id, or null if the node is not part of a cluster yet.
         cluster_id: Option<String>,
-        /// What stands before a sequence in a feed's cursor.
+        /// The current epoch, which precedes the sequence number in a feed cursor.
         epoch: String,
-        /// This node's number.
+        /// This node's id.
         node_id: u64,
         /// `LEADER`, `FOLLOWER`, `LEARNER`, `CANDIDATE`, `WAITING` or `STOPPED`.
         role: String,
-        /// Raft term.
+        /// The current Raft term.
         term: u64,
-        /// Who leads; null when nobody is known to.
+        /// The leader, or null if none is known.
         leader: Option<MemberState>,
-        /// Everyone in the cluster.
+        /// All members of the cluster.
         members: Vec<MemberState>,
-        /// Up to this index the log was cut: a member that is further behind is sent a snapshot.
+        /// The index up to which the log has been compacted. A member that is further behind is sent a snapshot.
         #[serde(default)]
         purged_index: u64,
         /// Last index in the log.
         last_log_index: u64,
         /// Last index applied.
         applied_index: u64,
-        /// Last movement applied.
+        /// The sequence number of the last movement applied.
         applied_seq: u64,
         /// Index of the newest snapshot.
         snapshot_index: u64,
-        /// Bytes of the log.
+        /// The size of the Raft log in bytes.
         log_size_bytes: u64,
-        /// Bytes of the newest snapshot.
+        /// The size of the newest snapshot in bytes.
         snapshot_size_bytes: u64,
-        /// Bytes of the ledger.
+        /// The size of the ledger in bytes.
         ledger_size_bytes: u64,
         /// The state's digest at `appliedIndex`.
         digest: Digest,
-        /// Version of the rules in force.
+        /// The active model version.
         model_version: u32,
-        /// Stock rows.
+        /// The number of stock rows.
         rows: u64,
-        /// Holds that reserve something.
+        /// The number of holds that still reserve stock.
         holds_open: u64,
-        /// Open holds whose deadline has passed and which are not swept yet.
+        /// The number of open holds that are past their deadline but have not been expired yet.
         holds_due: u64,
-        /// Orders that may be paid.
+        /// The number of orders awaiting payment.
         orders_placed: u64,
-        /// Orders for which money is owed to the buyer.
+        /// The number of orders with a refund due.
         refunds_due: u64,
-        /// Webhook subscriptions.
+        /// The number of webhook subscriptions.
         subscriptions: u64,
-        /// Dead letters.
+        /// The number of dead letters.
         dead_letters: u64,
-        /// Idempotency keys that are remembered.
+        /// The number of stored idempotency keys.
         keys: u64,
-        /// Commands that wait to be proposed.
+        /// The number of commands waiting to be proposed.
         queued: u64,
-        /// Why the node has stopped; null while it takes part.
+        /// Why the node has stopped, or null while it is running.
         stopped: Option<String>,
     }
-    /// One invariant that does not hold somewhere.
+    /// A violation of an invariant, found by an audit.
     Violation {
-        /// 1 a row's sums, 2 what is reserved, 3 a hold's ends, 4 the ledger, 5 keys, 6 orders; 0 the digest.
+        /// The invariant: 1 row totals, 2 reserved quantities, 3 how holds end, 4 the ledger, 5 keys, 6 orders, 0 the digest.
         invariant: u8,
-        /// Where and how.
+        /// Where and how the invariant is violated.
         detail: String,
     }
-    /// What an audit found.
+    /// The result of an audit.
     Audit {
-        /// The movement at which the state was looked at.
+        /// The sequence number at which the state was audited.
         seq: u64,
-        /// Rows that were checked.
+        /// The number of rows checked.
         rows: u64,
-        /// Holds that were checked.
+        /// The number of holds checked.
         holds: u64,
-        /// Orders that were checked.
+        /// The number of orders checked.
         orders: u64,
-        /// Records that were replayed: all that the ledger keeps.
+        /// The number of records replayed, which is all that the ledger retains.
         movements: u64,
         /// The state's digest.
         digest: Digest,
-        /// What does not hold; empty when all is well.
+        /// The violations found. Empty if the audit passed.
         violations: Vec<Violation>,
     }
 }
@@ -452,13 +453,13 @@ impl From<&model::Digest> for Digest {
     }
 }
 
-/// The settings as they are written.
+/// Converts the model's configuration into settings keyed by their API names.
 #[must_use]
 pub fn settings(config: &Config) -> Settings {
     Setting::ALL.iter().map(|&setting| (setting.name().to_owned(), config.get(setting))).collect()
 }
 
-/// The name of a hold's status.
+/// The API name of a hold's status.
 #[must_use]
 pub const fn status_name(status: HoldStatus) -> &'static str {
     match status {
@@ -469,7 +470,7 @@ pub const fn status_name(status: HoldStatus) -> &'static str {
     }
 }
 
-/// The name of a transfer's status.
+/// The API name of a transfer's status.
 #[must_use]
 pub const fn transfer_status_name(status: TransferStatus) -> &'static str {
     match status {
@@ -486,7 +487,7 @@ const fn receipt_kind_name(kind: ReceiptKind) -> &'static str {
     }
 }
 
-/// The name of a movement's kind.
+/// The API name of a movement's kind.
 #[must_use]
 pub const fn kind_name(kind: MovementKind) -> &'static str {
     match kind {

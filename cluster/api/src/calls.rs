@@ -1,47 +1,48 @@
-//! Many requests in one, for services that pass on what many callers ask: each is answered as if it had come by itself.
+//! The wire format of `POST /calls`, which carries many HTTP requests in one. Services that proxy requests for many clients use
+//! it. Each request gets the response it would have got on its own.
 
 use holdfast_model::codec;
 use serde::{Deserialize, Serialize};
 
 use crate::routes::BatchRoute;
 
-/// Where they are sent to.
+/// The path of the route that accepts `WireCalls`.
 pub const CALLS_PATH: &str = BatchRoute::Calls.access().path;
 
-/// The most requests in one.
+/// The maximum number of calls in one request.
 pub const MAX_CALLS: usize = 1000;
 
-/// The most headers that one of them may have.
+/// The maximum number of headers in one call.
 const MAX_HEADERS: usize = 16;
 
-/// Names and values of headers.
+/// Header name and value pairs.
 pub type Headers = Vec<(String, String)>;
 
-/// What is sent: requests that are carried out at the same time, in the model's codec.
+/// The request body, in the model's codec: calls that are executed concurrently.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WireCalls(#[serde(deserialize_with = "codec::at_most::<MAX_CALLS, _, _>")] pub Vec<WireCall>);
 
-/// A change with a JSON body. Who asks for it is whoever asks for all of them.
+/// One write request with a JSON body. It uses the credentials of the enclosing request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WireCall {
     /// The HTTP method.
     pub method: String,
     /// The path.
     pub path: String,
-    /// Headers that it has beside the credentials and the content type.
+    /// The request headers, other than the credentials and the content type.
     #[serde(deserialize_with = "codec::at_most::<MAX_HEADERS, _, _>")]
     pub headers: Headers,
-    /// JSON.
+    /// The JSON body.
     pub body: String,
 }
 
-/// What one of them is answered with; they come in the order of the requests.
+/// The response to one call. Responses are in the same order as the calls.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WireAnswer {
     /// The HTTP status.
     pub status: u16,
-    /// Headers of the answer.
+    /// The response headers.
     pub headers: Headers,
-    /// JSON.
+    /// The JSON body.
     pub body: String,
 }

@@ -1,11 +1,12 @@
-//! Every error that the contract knows.
+//! The API's error codes, each with its HTTP status and title. Servers build problem responses from them and clients branch on
+//! them.
 
 use serde::{Deserialize, Serialize};
 
 macro_rules! codes {
     ($($(#[$doc:meta])* $name:ident = $text:literal, $status:literal, $title:literal;)*) => {
-        /// A stable name of what went wrong. It knows its own status, whether a repeat may succeed, and whether the
-        /// request may have had an effect.
+        /// A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
+        /// request may have taken effect.
         #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         pub enum ErrorCode {
@@ -13,22 +14,22 @@ macro_rules! codes {
         }
 
         impl ErrorCode {
-            /// Every code.
+            /// All error codes.
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
-            /// The code as it is written.
+            /// The code as it appears in JSON.
             #[must_use]
             pub const fn as_str(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
 
-            /// The HTTP status that it comes with.
+            /// The HTTP status of a response with this code.
             #[must_use]
             pub const fn status(self) -> u16 {
                 match self { $(Self::$name => $status,)* }
             }
 
-            /// What it means, in a few words.
+            /// A short human-readable summary, used as the problem's `title`.
             #[must_use]
             pub const fn title(self) -> &'static str {
                 match self { $(Self::$name => $title,)* }
@@ -291,14 +292,14 @@ impl ErrorCode {
         }
     }
 
-    /// Whether the request may have been carried out all the same. A repeat then needs the same id or key.
+    /// Whether the request may have been applied despite the error. A retry must then use the same id or idempotency key.
     #[must_use]
     pub fn may_have_effect(self) -> bool {
         self == Self::OutcomeUnknown
     }
 
-    /// Whether it speaks of who asks, or how often, and not of what is asked: it says nothing of an earlier attempt at the
-    /// same request.
+    /// Whether the error comes from authentication, authorization or rate limiting. Such an error says nothing about the outcome
+    /// of an earlier attempt at the same request.
     #[must_use]
     pub const fn is_about_caller(self) -> bool {
         matches!(self, Self::Unauthenticated | Self::Forbidden | Self::RateLimited)

@@ -1,4 +1,4 @@
-//! A place in the feed.
+//! Cursors, which clients use to resume the change feed, and the epochs that they belong to.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-/// The longest name of an epoch, in bytes.
+/// The maximum length of an epoch, in bytes.
 const MAX_EPOCH_BYTES: usize = 64;
 
-/// The name of a cluster's history: sequences of one epoch mean nothing in another.
+/// Identifies one history of a cluster. Sequence numbers from different epochs are not comparable.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(
     feature = "openapi",
@@ -20,7 +20,7 @@ const MAX_EPOCH_BYTES: usize = 64;
 pub struct Epoch(Arc<str>);
 
 impl Epoch {
-    /// The name.
+    /// The epoch as a string.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -51,8 +51,8 @@ impl TryFrom<String> for Epoch {
     }
 }
 
-/// A place in the feed: right after the record with a sequence, 0 for before the first. Written as `epoch.seq`, or as the
-/// sequence alone where the reader does not care which history it is of.
+/// A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is
+/// written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(
     feature = "openapi",
@@ -61,25 +61,25 @@ impl TryFrom<String> for Epoch {
 )]
 #[serde(try_from = "String", into = "String")]
 pub struct Cursor {
-    /// The history that it is of, when it says so.
+    /// The epoch, if the cursor specifies one.
     pub epoch: Option<Epoch>,
-    /// The last record before it.
+    /// The sequence number of the last record before this position.
     pub seq: u64,
 }
 
-/// A text that is no cursor.
+/// The error returned when a string is not a valid cursor or epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("a cursor must be a sequence, or an epoch, a dot and a sequence, such as 42 or 0197f1d2.42")]
 pub struct CursorError;
 
 impl Cursor {
-    /// Right after `seq` in `epoch`.
+    /// Creates a cursor directly after `seq` in `epoch`.
     #[must_use]
     pub const fn new(epoch: Epoch, seq: u64) -> Self {
         Self { epoch: Some(epoch), seq }
     }
 
-    /// Right after `seq`, of whichever history.
+    /// Creates a cursor directly after `seq` that is valid in any epoch.
     #[must_use]
     pub const fn bare(seq: u64) -> Self {
         Self { epoch: None, seq }
@@ -103,7 +103,7 @@ impl FromStr for Cursor {
             Some((epoch, seq)) => (Some(epoch.parse()?), seq),
             None => (None, text),
         };
-        // The number's own parser would take a sign.
+        // `u64::from_str` would accept a leading plus sign.
         if seq.is_empty() || !seq.bytes().all(|byte| byte.is_ascii_digit()) {
             return Err(CursorError);
         }

@@ -1,68 +1,68 @@
-//! The lines of the streams: the feed, and a snapshot of the stock.
+//! The NDJSON lines of the two streaming responses: the change feed and the stock snapshot.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Cursor, Epoch, Hold, Problem, Record, Row};
 
-/// One line of a feed as NDJSON: a record with its cursor, a bookmark, which is a cursor alone, or the problem that ends
-/// the stream.
+/// One NDJSON line of the change feed: a record with its cursor, a bookmark (a cursor alone), or the error that ends the stream.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 pub struct FeedLine {
-    /// Where the stream is after this line; none with a problem.
+    /// The cursor to resume from after this line. Absent on an error line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cursor: Option<Cursor>,
-    /// What happened; none in a bookmark.
+    /// The ledger record. Absent on a bookmark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<Record>,
-    /// Why the stream ends.
+    /// The error that ends the stream.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<Problem>,
 }
 
-/// One line of a snapshot: first the head, then the rows or holds, last the end, without which it was cut off.
+/// One line of a snapshot. The header comes first, then the rows or holds, then the end marker. A snapshot without the end marker
+/// is truncated.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub enum SnapshotLine {
-    /// The first.
+    /// The header, which is the first line.
     Snapshot(SnapshotHead),
-    /// A stock row as it was.
+    /// A stock row at the time of the snapshot.
     Row(Box<Row>),
-    /// An open hold as it was, with the lines that still reserved something.
+    /// An open hold at the time of the snapshot, with the lines that still reserved stock.
     Hold(Box<Hold>),
-    /// The last.
+    /// The end marker, which is the last line of a complete snapshot.
     End(SnapshotEnd),
-    /// The last of a snapshot that was broken off.
+    /// The error that aborted the snapshot. No line follows it.
     Error(Box<Problem>),
 }
 
-/// What a snapshot says of itself.
+/// The header of a snapshot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SnapshotHead {
-    /// The feed goes on from here.
+    /// The cursor from which to follow the feed after this snapshot.
     pub cursor: Cursor,
-    /// The history that it is of.
+    /// The epoch that the snapshot belongs to.
     pub epoch: Epoch,
-    /// The last record in it.
+    /// The sequence number of the last record that the snapshot reflects.
     pub seq: u64,
-    /// When, RFC 3339.
+    /// The time of the snapshot in RFC 3339.
     pub at: String,
-    /// The store of which rows or holds follow; none for all.
+    /// The store that the snapshot is limited to. Absent if it covers all stores.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub store_id: Option<String>,
 }
 
-/// What comes last in a whole snapshot.
+/// The end marker of a complete snapshot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SnapshotEnd {
-    /// How many rows there were.
+    /// The number of rows sent.
     pub rows: u64,
-    /// How many holds there were.
+    /// The number of holds sent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holds: Option<u64>,
 }

@@ -1,4 +1,4 @@
-//! Bodies, cursors and batches that are not what they should be: refused, at a known cost.
+//! Fuzz tests: malformed bodies, cursors and batches must be rejected without a panic and within a memory bound.
 
 use holdfast_fuzz::{anything, cases, damaged, edits, within};
 use holdfast_model::{Command, EventId, HoldId, ItemId, Line, OrderId, Quantity, StoreId, codec};
@@ -14,13 +14,13 @@ use crate::{
     TransferLeadership, WireAnswer, WireBatch, WireCall, WireCalls,
 };
 
-/// Memory for each byte of a body whose fields have types.
+/// The memory allowed per input byte for a body with typed fields.
 const TYPED: u64 = 16;
 
-/// Memory for each byte of a body that is taken apart as a tree first.
+/// The memory allowed per input byte for a body that is parsed into a JSON tree first.
 const TREE: u64 = 128;
 
-/// Bodies of every kind of request.
+/// Sample bodies for every kind of request.
 const BODIES: &[&str] = &[
     r#"{"qty":3,"ttlSeconds":60,"holdId":"H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5","owner":"cart 7","allowPartial":true}"#,
     r#"{"lines":[{"storeId":"S1","itemId":"A","qty":1},{"storeId":"S2","itemId":"B","qty":9007199254740991}]}"#,
@@ -39,7 +39,7 @@ const BODIES: &[&str] = &[
         {"op":"reserve","lines":[{"storeId":"S1","itemId":"A","qty":1}]},{"op":"placeOrder","lines":[]}]}"#,
 ];
 
-/// What a body may be taken for. None of it panics, or takes more memory than it may.
+/// Decodes the input as every body type. No decoder may panic or exceed its memory bound.
 fn read_as_all(bytes: &[u8]) {
     fn read<T: DeserializeOwned>(factor: u64, bytes: &[u8]) {
         drop(within(factor, bytes, serde_json::from_slice::<T>));
@@ -94,7 +94,7 @@ fn batch() -> Vec<u8> {
     codec::encode_fast(&wire(vec![create, reserve(3), Command::Tick]))
 }
 
-/// JSON of any form, with the words of the contract now and then.
+/// Arbitrary JSON that sometimes uses the API's own field names and values.
 fn json() -> impl Strategy<Value = String> {
     let words =
         select(&["op", "lines", "storeId", "qty", "commands", "idempotencyKey", "holdId", "x", ""][..]);

@@ -1,24 +1,24 @@
-//! Bodies about API keys, and about who asks.
+//! Request and response bodies for API keys and the caller's identity.
 
 use holdfast_model::{Actor, ApiKeyAction, ApiKeyView, Command, Role, Roles, SecretHash, StoreId};
 use serde::{Deserialize, Serialize};
 
 use crate::time::rfc3339;
 
-/// A new API key.
+/// Creates an API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewApiKey {
-    /// Its name, which is the actor of what is done with it.
+    /// The key's name, which is recorded as the actor of every command sent with it.
     pub name: Actor,
-    /// What it may do: `read`, `sell`, `stock`, `admin`, at least one. Each includes to look.
+    /// At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access.
     pub roles: Vec<Role>,
-    /// The stores that it may do it in; all when absent.
+    /// The stores that the key is restricted to. If absent, it has access to all stores.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stores: Option<Vec<StoreId>>,
-    /// The SHA-256 of its secret as hexadecimal digits, where the caller has made the secret, which nobody else knows then;
-    /// without it the node makes one, and tells it once.
+    /// The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
+    /// the node generates a secret and returns it once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "openapi", schemars(extend("pattern" = "^[0-9a-fA-F]{64}$")))]
     pub secret_hash: Option<String>,
@@ -29,24 +29,24 @@ pub struct NewApiKey {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ApiKey {
-    /// Its name.
+    /// The key's name.
     pub name: Actor,
-    /// What it may do.
+    /// The key's roles.
     pub roles: Vec<Role>,
-    /// The stores that it may do it in; null for all.
+    /// The stores that the key is restricted to, or null for all stores.
     pub stores: Option<Vec<StoreId>>,
-    /// When it was made, RFC 3339.
+    /// The creation time in RFC 3339.
     pub at: String,
 }
 
-/// An API key that was made.
+/// The response to creating an API key.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MadeApiKey {
-    /// Its name.
+    /// The key's name.
     pub name: Actor,
-    /// Its secret, where the node made it: it is not told again.
+    /// The secret, if the node generated it. It is never returned again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
 }
@@ -56,31 +56,31 @@ pub struct MadeApiKey {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ApiKeyList {
-    /// The keys, by name.
+    /// The keys, sorted by name.
     pub keys: Vec<ApiKey>,
 }
 
-/// Who asks, as the cluster knows it.
+/// The caller's authenticated identity.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct WhoAmI {
-    /// The name; null where credentials are not asked for.
+    /// The caller's name, or null if authentication is disabled.
     pub name: Option<Actor>,
-    /// What it may do.
+    /// The caller's roles.
     pub roles: Vec<Role>,
-    /// The stores that it may do it in; null for all.
+    /// The stores that the caller is restricted to, or null for all stores.
     pub stores: Option<Vec<StoreId>>,
-    /// How long the token that it shows is good, in milliseconds; absent for an API key, which has no end.
+    /// Milliseconds until the caller's token expires. Absent for an API key, which does not expire.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_in_ms: Option<u64>,
 }
 
 impl NewApiKey {
-    /// The command that makes it with this secret.
+    /// Builds the command that creates the key with this secret hash.
     ///
     /// # Errors
-    /// When it has no role, or stores that are none; in words.
+    /// Returns a message if `roles` or `stores` is an empty list.
     pub fn into_command(self, secret: SecretHash) -> Result<Command, String> {
         let roles =
             Roles::of(&self.roles).ok_or("roles must name at least one of read, sell, stock, admin")?;

@@ -1,5 +1,5 @@
-//! The HTTP contract: paths, bodies, headers and error codes. Node and clients compile against it; nothing here does
-//! I/O.
+//! The HTTP contract: routes, request and response bodies, headers and error codes. The node, the services and the SDK all
+//! compile against it. This crate does no I/O.
 
 pub mod access;
 mod batch;
@@ -27,7 +27,7 @@ pub mod time;
 
 use std::time::Duration;
 
-/// The version of every program of this repository, with the commit that it was built from where that is known.
+/// The version of every Holdfast binary, followed by the commit it was built from if that is known.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERSION_SUFFIX"));
 
 pub use batch::{
@@ -53,43 +53,43 @@ pub use record::{OrderEvent, Record, record_kind_name};
 pub use registry::*;
 pub use request::*;
 
-/// Names of headers.
+/// HTTP header names.
 pub mod header {
-    /// A caller's key: repeating a request with the same key has one effect.
+    /// A key chosen by the client. Requests that are retried with the same key take effect only once.
     pub const IDEMPOTENCY_KEY: &str = "idempotency-key";
-    /// The span that a request is sent within, as W3C Trace Context has it.
+    /// The request's parent span, in W3C Trace Context format.
     pub const TRACEPARENT: &str = "traceparent";
-    /// `true` on the answer to a repeat: nothing changed now.
+    /// Set to `true` on a response that replays the outcome of an earlier request. The retry changed nothing.
     pub const IDEMPOTENCY_REPLAYED: &str = "idempotency-replayed";
-    /// The last movement that the answering member had applied.
+    /// The sequence number of the last movement that the responding member had applied.
     pub const APPLIED_SEQ: &str = "holdfast-applied-seq";
-    /// `host:port` of the leader, as far as the answering member knows.
+    /// The leader's `host:port`, as far as the responding member knows.
     pub const LEADER: &str = "holdfast-leader";
-    /// `1` asks for 307 to the leader instead of forwarding, as `0` does not.
+    /// `1` requests a 307 redirect to the leader instead of forwarding. `0` keeps forwarding.
     pub const REDIRECT: &str = "holdfast-redirect";
-    /// How long the caller waits for an answer, in milliseconds: a node does not work on a change for longer.
+    /// The client's timeout in milliseconds. A node does not work on a write for longer than this.
     pub const TIMEOUT_MS: &str = "holdfast-timeout-ms";
-    /// Set on a forwarded request: it is not forwarded again.
+    /// Marks a forwarded request, so that it is not forwarded again.
     pub const FORWARDED: &str = "holdfast-forwarded";
-    /// How often a caller may ask (draft-ietf-httpapi-ratelimit-headers).
+    /// The caller's rate limit policy (draft-ietf-httpapi-ratelimit-headers).
     pub const RATE_LIMIT_POLICY: &str = "ratelimit-policy";
-    /// What is left to it.
+    /// The caller's remaining rate limit quota.
     pub const RATE_LIMIT: &str = "ratelimit";
-    /// The cursor of the last event that a reader of a feed has seen.
+    /// The cursor of the last event that a feed client received.
     pub const LAST_EVENT_ID: &str = "last-event-id";
 
-    /// What [`TIMEOUT_MS`] says of `left`: a part of a millisecond is a whole one, since no node takes 0.
+    /// The [`TIMEOUT_MS`] value for the remaining time `left`. It is rounded up and at least 1, because nodes reject 0.
     #[must_use]
     pub fn timeout_ms(left: std::time::Duration) -> u64 {
         u64::try_from(left.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX).max(1)
     }
 }
 
-/// A service closes a connection on which nothing is asked after as long; the line and the headers of a request may take
-/// no longer either.
+/// A server closes a connection that has been idle for this long. The same timeout applies to reading the request line and
+/// headers.
 pub const IDLE_LIMIT: Duration = Duration::from_secs(20);
-/// A client gives up a connection that it does not use before the other end closes it, so that it sends no request on one
-/// that is being closed.
+/// A client drops a connection that has been idle for this long. This is shorter than the server's timeout, so that no request is
+/// sent on a connection that the server is closing.
 pub const CLIENT_IDLE_LIMIT: Duration = Duration::from_secs(10);
 
 /// The content type of batches in the compact encoding.

@@ -1,4 +1,4 @@
-//! Bodies about orders: what is asked, and what is answered.
+//! Request and response bodies for orders, used by the node, the order service and the SDK.
 
 use holdfast_model::{
     Amount, Command, Currency, HoldId, OrderAction, OrderEventKind, OrderId, OrderStatus, OrderView, Owner,
@@ -24,64 +24,64 @@ macro_rules! requests {
 }
 
 requests! {
-    /// A new order, and the hold of its goods.
+    /// Places an order and creates the hold for its goods.
     PlaceOrder {
-        /// What is ordered; lines of the same row are added up.
+        /// The lines to order. Lines for the same row are summed.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Vec<LineBody>,
-        /// How long the buyer has to pay, in seconds; no end when absent.
+        /// How long the buyer has to pay, in seconds. If absent, the order never expires.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
-        /// The order's id; made when absent.
+        /// The order id. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<OrderId>,
-        /// The id of its hold; made when absent.
+        /// The id of the order's hold. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
-        /// Whom it is for, such as a cart.
+        /// The order's owner, such as a cart.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         owner: Option<Owner>,
-        /// What it belongs to, such as a customer.
+        /// An external reference, such as a customer.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
     }
-    /// Other lines for an order.
+    /// Replaces an order's lines.
     ReplaceOrderLines {
-        /// What is ordered instead; lines of the same row are added up.
+        /// The new lines. Lines for the same row are summed.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Vec<LineBody>,
-        /// The id of its new hold; made when absent.
+        /// The id of the order's new hold. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
     }
-    /// How a payment of an order went.
+    /// Reports the outcome of a payment for an order.
     PayOrder {
-        /// The provider's id of the payment.
+        /// The payment provider's id for the payment.
         payment_id: PaymentId,
         /// `SUCCEEDED` or `FAILED`.
         #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["SUCCEEDED", "FAILED"])))]
         outcome: String,
-        /// How much it was, in the currency's minor units; goes with `currency`.
+        /// The amount in the currency's minor units. It must be given together with `currency`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         amount_minor: Option<u64>,
         /// The currency, such as `EUR` (ISO 4217).
         #[serde(default, skip_serializing_if = "Option::is_none")]
         currency: Option<Currency>,
-        /// When the order has expired, take the stock again.
+        /// If the order has expired, try to reserve its stock again.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         reacquire: bool,
     }
-    /// A payment that was given back.
+    /// Reports that a payment was refunded.
     RefundOrder {
-        /// The provider's id of the payment.
+        /// The payment provider's id for the payment.
         payment_id: PaymentId,
     }
 }
 
 impl PlaceOrder {
-    /// The command; nil ids stand for ones that are still to be made.
+    /// Builds the command. Absent ids become nil ids, which are replaced with generated ones later.
     #[must_use]
     pub fn into_command(self) -> Command {
         let nil = uuid::Uuid::nil();
@@ -99,7 +99,8 @@ impl PlaceOrder {
 }
 
 impl ReplaceOrderLines {
-    /// The command for an order; a nil id stands for one that is still to be made.
+    /// Builds the command for the given order. An absent hold id becomes the nil id, which is replaced with a generated one
+    /// later.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
         let hold = self.hold_id.unwrap_or(HoldId::from_uuid(uuid::Uuid::nil()));
@@ -108,10 +109,10 @@ impl ReplaceOrderLines {
 }
 
 impl PayOrder {
-    /// The command for an order.
+    /// Builds the command for the given order.
     ///
     /// # Errors
-    /// When the outcome or the amount is not one, in words.
+    /// Returns a message if the outcome or the amount is invalid.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
         let outcome = match self.outcome.as_str() {
             "SUCCEEDED" => PaymentOutcome::Succeeded,
@@ -131,7 +132,7 @@ impl PayOrder {
 }
 
 impl RefundOrder {
-    /// The command for an order.
+    /// Builds the command for the given order.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
         Command::Order { order, action: OrderAction::Refund { payment: self.payment_id } }
@@ -143,25 +144,25 @@ impl RefundOrder {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Order {
-    /// The order.
+    /// The order id.
     pub order_id: String,
     /// `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
     pub status: String,
-    /// The hold of its goods.
+    /// The id of the hold that reserves the order's goods.
     pub hold_id: String,
-    /// Until when it may be paid, RFC 3339; null when there is no end.
+    /// The payment deadline in RFC 3339, or null if there is none.
     pub expires_at: Option<String>,
-    /// Milliseconds that are left; exact, which `expiresAt` is not.
+    /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
     pub expires_in_ms: Option<u64>,
-    /// Whom it is for.
+    /// The owner that the stock is reserved for.
     pub owner: Option<String>,
-    /// What it belongs to.
+    /// An external reference, such as a document number.
     pub reference: Option<String>,
-    /// Money is owed to the buyer: one of the payments is `REFUND_DUE`.
+    /// Whether the buyer is owed a refund, which means that a payment is `REFUND_DUE`.
     pub refund_due: bool,
-    /// Its lines.
+    /// The order's lines.
     pub lines: Vec<HoldLine>,
-    /// Its payments, in the order in which they first came.
+    /// The order's payments, in the order in which they were first reported.
     pub payments: Vec<Payment>,
 }
 
@@ -170,11 +171,11 @@ pub struct Order {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Payment {
-    /// The provider's id of it.
+    /// The payment provider's id for the payment.
     pub payment_id: String,
     /// `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`.
     pub status: String,
-    /// How much it was, in the currency's minor units.
+    /// The amount in the currency's minor units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_minor: Option<u64>,
     /// The currency.
@@ -182,14 +183,14 @@ pub struct Payment {
     pub currency: Option<String>,
 }
 
-/// Some orders.
+/// A page of orders.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct OrderPage {
-    /// The orders, in the order in which they were made.
+    /// The orders, in creation order.
     pub orders: Vec<Order>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// The `after` value for the next page, or null on the last page.
     pub next: Option<u64>,
 }
 
@@ -222,22 +223,22 @@ impl From<&PaymentView> for Payment {
     }
 }
 
-/// Which orders a list is of.
+/// Selects which orders to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OrderFilter {
-    /// All of them.
+    /// All orders.
     All,
-    /// Those that stand there.
+    /// Orders with this status.
     Status(OrderStatus),
-    /// Those for which money is owed.
+    /// Orders with a refund due.
     RefundDue,
 }
 
 impl OrderFilter {
-    /// The filter of a name.
+    /// Parses the `status` query parameter. `None` selects all orders.
     ///
     /// # Errors
-    /// When it is not one, in words.
+    /// Returns a message if the name is neither an order status nor `REFUND_DUE`.
     pub fn of(name: Option<&str>) -> Result<Self, String> {
         let Some(name) = name else { return Ok(Self::All) };
         if name == payment_state_name(PaymentState::RefundDue) {
@@ -250,7 +251,7 @@ impl OrderFilter {
     }
 }
 
-/// The name of an order's status.
+/// The API name of an order's status.
 #[must_use]
 pub const fn order_status_name(status: OrderStatus) -> &'static str {
     match status {
@@ -261,7 +262,7 @@ pub const fn order_status_name(status: OrderStatus) -> &'static str {
     }
 }
 
-/// The name of a payment's state.
+/// The API name of a payment's state.
 #[must_use]
 pub const fn payment_state_name(state: PaymentState) -> &'static str {
     match state {
@@ -272,7 +273,7 @@ pub const fn payment_state_name(state: PaymentState) -> &'static str {
     }
 }
 
-/// The name of an order event's kind.
+/// The API name of an order event's kind.
 #[must_use]
 pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
     match kind {

@@ -1,77 +1,77 @@
-//! What is for people to look at: open holds, refusals, and how all members stand.
+//! Response bodies of the operator's overview: open holds, refusal counts and the status of every member.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{ErrorCode, Hold, Status};
 
-/// Open holds.
+/// A list of open holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct HoldList {
-    /// They, the earliest deadline first.
+    /// The holds, earliest deadline first.
     pub holds: Vec<Hold>,
-    /// How many there are, listed or not. Of a row these include holds without a deadline.
+    /// The number of open holds, including those not listed. For a single row, this includes holds without a deadline.
     pub total: u64,
 }
 
-/// What was refused.
+/// Counts of refused commands.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Refusals {
-    /// Refusals by code, most first.
+    /// Refusal counts by error code, highest first.
     pub codes: Vec<RefusedCode>,
-    /// The rows of which there was too little most often.
+    /// The rows that most often had insufficient stock.
     pub rows: Vec<RefusedRow>,
 }
 
-/// Refusals of one code.
+/// The refusal count for one error code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedCode {
-    /// The code.
+    /// The error code.
     pub code: ErrorCode,
-    /// How many there were.
+    /// The number of refusals.
     pub count: u64,
 }
 
-/// A row of which there was too little.
+/// A row that caused refusals for insufficient stock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedRow {
-    /// The store.
+    /// The store id.
     pub store_id: String,
-    /// The item.
+    /// The item id.
     pub item_id: String,
-    /// How often; never too low.
+    /// The number of refusals. It may be an overestimate, but never an underestimate.
     pub count: u64,
 }
 
-/// How all members stand, each by its own word.
+/// The status of every member, as each reports it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Nodes {
-    /// The members, in the order of their numbers.
+    /// The members, ordered by id.
     pub nodes: Vec<NodeState>,
 }
 
-/// How a member stands.
+/// The status of one member.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct NodeState {
-    /// Its number.
+    /// The member's id.
     pub id: u64,
-    /// Where clients reach it.
+    /// The member's HTTP address.
     pub http: String,
-    /// Counts towards a majority.
+    /// Whether the member counts towards the quorum.
     pub voter: bool,
-    /// What it says; null when it did not answer.
+    /// The status that the member reported, or null if it did not respond.
     pub status: Option<Status>,
-    /// Why it did not answer; null when it did.
+    /// Why the status request failed, or null if it succeeded.
     pub error: Option<String>,
 }

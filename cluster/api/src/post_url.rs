@@ -1,21 +1,21 @@
-//! Addresses that something is posted to: checked here, at the edge, by a parser of the URL standard.
+//! Validates webhook URLs at the API boundary, using a parser that follows the URL standard.
 //!
-//! The model's own check is smaller on purpose: it reads what is in the log already, and must say the same in every
-//! release, while a parser goes by tables of international names, which its releases change.
+//! The model's own check is deliberately weaker. It also runs on entries that are already in the log, so it must give the same
+//! result in every release, whereas a URL parser depends on IDNA tables that change between its versions.
 
 use holdfast_model::{Command, SubscriptionAction, WebhookUrl};
 use serde::{Deserialize, Deserializer, de};
 use url::Url;
 
-/// Why nothing can be posted to an address.
+/// Why a URL cannot be used as a webhook target.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("url: not a valid webhook URL: {0}")]
 pub struct PostUrlError(String);
 
-/// Checks that something can be posted to an address: one of a host, and of a port that can be listened at.
+/// Checks that a URL can be a webhook target: it must have a valid host and a port other than 0.
 ///
 /// # Errors
-/// When it cannot, in words.
+/// Fails if the URL does not parse or its port is 0.
 pub fn check_post_url(url: &WebhookUrl) -> Result<(), PostUrlError> {
     let parsed = Url::parse(url.as_str()).map_err(|error| PostUrlError(error.to_string()))?;
     if parsed.port() == Some(0) {
@@ -24,20 +24,20 @@ pub fn check_post_url(url: &WebhookUrl) -> Result<(), PostUrlError> {
     Ok(())
 }
 
-/// Reads an address that something can be posted to.
+/// Deserializes and validates a webhook URL.
 ///
 /// # Errors
-/// When the text is none.
+/// Fails if the value is not a valid webhook URL.
 pub fn read_post_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<WebhookUrl, D::Error> {
     let url = WebhookUrl::deserialize(deserializer)?;
     check_post_url(&url).map_err(de::Error::custom)?;
     Ok(url)
 }
 
-/// Checks the address in a command that did not come as JSON, where there is one.
+/// Validates the webhook URL in a command, if it has one. Commands that did not arrive as JSON need this check.
 ///
 /// # Errors
-/// When nothing can be posted there.
+/// Fails if the URL is not a valid webhook target.
 pub fn check_post_url_in(command: &Command) -> Result<(), PostUrlError> {
     match command {
         Command::Subscription { action: SubscriptionAction::Subscribe { url, .. }, .. } => {

@@ -1,4 +1,4 @@
-//! Errors as `application/problem+json` (RFC 9457).
+//! Error responses in `application/problem+json` format (RFC 9457), and the conversion of the model's refusals into them.
 
 use holdfast_model::{MAX_LOOKUP_MOVEMENTS, Refusal, RowKey, ShortLine};
 use serde::{Deserialize, Serialize};
@@ -8,34 +8,34 @@ use crate::ErrorCode;
 use crate::body::{status_name, transfer_status_name};
 use crate::order::{order_status_name, payment_state_name};
 
-/// The content type of errors.
+/// The content type of error responses.
 pub const PROBLEM_JSON: &str = "application/problem+json";
 
-/// What went wrong, and what is needed to act on it.
+/// An error response, with the data that a client needs to handle it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[error("{code:?}: {detail}")]
 pub struct Problem {
-    /// A name of the problem's kind: `urn:holdfast:problem:` and the code.
+    /// The problem type: `urn:holdfast:problem:` followed by the code.
     #[serde(rename = "type")]
     pub kind: String,
-    /// What the code means.
+    /// A short human-readable summary of the code.
     pub title: String,
     /// The HTTP status.
     pub status: u16,
-    /// What happened this time, for people.
+    /// A human-readable explanation of this occurrence.
     pub detail: String,
-    /// The stable name.
+    /// The stable error code. Clients should branch on this and not on the title or detail.
     pub code: ErrorCode,
     /// Whether the same request may succeed later.
     pub retryable: bool,
-    /// What is needed to act: `lines`, `state`, `currentVersion`, `leader` and so on, by code.
+    /// Extension members that depend on the code, such as `lines`, `state`, `currentVersion` and `leader`.
     #[serde(flatten)]
     pub more: Map<String, Value>,
 }
 
 impl Problem {
-    /// A problem with nothing more to tell.
+    /// Creates a problem without extension members.
     #[must_use]
     pub fn new(code: ErrorCode, detail: impl Into<String>) -> Self {
         Self {
@@ -49,7 +49,7 @@ impl Problem {
         }
     }
 
-    /// The same with one thing more.
+    /// Adds an extension member.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.more.insert(name.to_owned(), value.into());

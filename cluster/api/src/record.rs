@@ -1,4 +1,4 @@
-//! Records of the ledger as JSON.
+//! The JSON form of ledger records, as returned by the ledger routes and the change feed.
 
 use holdfast_model as model;
 use serde::{Deserialize, Serialize};
@@ -7,45 +7,45 @@ use crate::body::{Movement, kind_name};
 use crate::order::{order_event_name, order_status_name};
 use crate::time::rfc3339;
 
-/// One change of one order.
+/// A ledger record of one change to one order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct OrderEvent {
-    /// Its number.
+    /// The record's sequence number in the ledger.
     pub seq: u64,
-    /// When, RFC 3339; order is told by `seq`.
+    /// When it was committed, in RFC 3339. `seq` gives the order.
     pub at: String,
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     /// `ORDER_REFUND_DUE` or `ORDER_REFUNDED`.
     pub kind: String,
-    /// The order.
+    /// The order id.
     pub order_id: String,
-    /// Where the order stands after it: `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
+    /// The order's status after the event: `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
     pub status: String,
-    /// The hold that the order has after it.
+    /// The order's hold after the event.
     pub hold_id: String,
-    /// The payment, where one is concerned.
+    /// The payment that the event concerns, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub payment_id: Option<String>,
-    /// How much the payment was, in the currency's minor units.
+    /// The payment's amount in the currency's minor units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_minor: Option<u64>,
     /// The currency.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub currency: Option<String>,
-    /// Who asked.
+    /// The actor that sent the command.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<String>,
-    /// Why.
+    /// A free-text reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// What the order belongs to, told when it is placed.
+    /// The order's external reference. Only present when the order is placed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
 }
 
-/// One record of the ledger. Only a movement has a store and an item; only `kind` need be looked at to tell them apart.
+/// A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(untagged)]
@@ -57,7 +57,7 @@ pub enum Record {
 }
 
 impl Record {
-    /// Its number.
+    /// The record's sequence number in the ledger.
     #[must_use]
     pub const fn seq(&self) -> u64 {
         match self {
@@ -66,7 +66,7 @@ impl Record {
         }
     }
 
-    /// What it tells, such as `RESERVED` or `ORDER_PAID`.
+    /// The record's kind, such as `RESERVED` or `ORDER_PAID`.
     #[must_use]
     pub fn kind(&self) -> &str {
         match self {
@@ -75,7 +75,7 @@ impl Record {
         }
     }
 
-    /// The store whose stock it changed; none for a change of an order.
+    /// The store of a movement, or `None` for an order event.
     #[must_use]
     pub fn store_id(&self) -> Option<&str> {
         match self {
@@ -84,7 +84,7 @@ impl Record {
         }
     }
 
-    /// The item whose stock it changed; none for a change of an order.
+    /// The item of a movement, or `None` for an order event.
     #[must_use]
     pub fn item_id(&self) -> Option<&str> {
         match self {
@@ -122,7 +122,7 @@ impl From<&model::Record> for Record {
     }
 }
 
-/// The name of a record's kind.
+/// The API name of a record's kind.
 #[must_use]
 pub const fn record_kind_name(record: &model::Record) -> &'static str {
     match record {

@@ -1,4 +1,4 @@
-//! Bodies about what is kept for stores: webhook subscriptions and dead letters.
+//! Request and response bodies for the registry, which holds the stores' webhook subscriptions and dead letters.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,42 +11,42 @@ use serde::{Deserialize, Serialize};
 use crate::post_url::read_post_url;
 use crate::time::rfc3339;
 
-/// A new subscription; with the id of one that is there and all else the same, another secret for it.
+/// Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewSubscription {
-    /// The subscription's id; made when absent.
+    /// The subscription id. Generated if absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subscription_id: Option<SubscriptionId>,
     /// The store whose movements are sent.
     pub store_id: StoreId,
-    /// Where to.
+    /// The URL that webhooks are posted to.
     #[serde(deserialize_with = "read_post_url")]
     pub url: WebhookUrl,
-    /// What they are signed with: `whsec_` and the base64 of 24 to 64 bytes.
+    /// The webhook signing secret: `whsec_` followed by the base64 of 24 to 64 bytes.
     pub secret: Secret,
-    /// What it is, for people.
+    /// A human-readable description.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub description: Option<Description>,
 }
 
-/// What could not be delivered.
+/// Stores an undeliverable message as a dead letter.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct NewDeadLetter {
-    /// The letter's id; made when absent.
+    /// The dead letter id. Generated if absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dead_letter_id: Option<DeadLetterId>,
-    /// The store that it was for or came from.
+    /// The store that the message was addressed to or came from.
     pub store_id: StoreId,
     /// `TO_STORE` or `FROM_STORE`.
     #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["TO_STORE", "FROM_STORE"])))]
     pub direction: String,
-    /// Why it is dead.
+    /// Why the message could not be delivered.
     pub reason: Reason,
-    /// What it says, any bytes, as base64.
+    /// The message as base64. It may contain arbitrary bytes.
     #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::base64"))]
     pub body_base64: String,
 }
@@ -56,64 +56,64 @@ pub struct NewDeadLetter {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Subscription {
-    /// The subscription.
+    /// The subscription id.
     pub subscription_id: String,
     /// The store whose movements are sent.
     pub store_id: String,
-    /// Where to.
+    /// The URL that webhooks are posted to.
     pub url: String,
-    /// What it is, for people.
+    /// A human-readable description.
     pub description: Option<String>,
-    /// What they are signed with, the one in use first; only where it was asked for.
+    /// The signing secrets, current one first. Only present if requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secrets: Option<Vec<Secret>>,
 }
 
-/// Some subscriptions.
+/// A page of subscriptions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SubscriptionPage {
-    /// The subscriptions, in the order in which they were made.
+    /// The subscriptions, in creation order.
     pub subscriptions: Vec<Subscription>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// The `after` value for the next page, or null on the last page.
     pub next: Option<u64>,
 }
 
-/// A dead letter.
+/// A message that could not be delivered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct DeadLetter {
-    /// The letter.
+    /// The dead letter id.
     pub dead_letter_id: String,
-    /// The store that it was for or came from.
+    /// The store that the message was addressed to or came from.
     pub store_id: String,
     /// `TO_STORE` or `FROM_STORE`.
     pub direction: String,
     /// `DEAD` or `REQUEUED`.
     pub status: String,
-    /// Why it is dead, as was said last.
+    /// The most recent reason why delivery failed.
     pub reason: String,
-    /// When it first came, RFC 3339.
+    /// When the dead letter was first stored, in RFC 3339.
     pub at: String,
-    /// What it says, as base64.
+    /// The message as base64.
     pub body_base64: String,
 }
 
-/// Some dead letters.
+/// A page of dead letters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct DeadLetterPage {
-    /// The letters, in the order in which they came.
+    /// The dead letters, in creation order.
     pub dead_letters: Vec<DeadLetter>,
-    /// Give this as `after` for the next page; null when this was the last.
+    /// The `after` value for the next page, or null on the last page.
     pub next: Option<u64>,
 }
 
 impl NewSubscription {
-    /// The command; a nil id stands for one that is still to be made.
+    /// Builds the command. An absent id becomes the nil id, which is replaced with a generated one later.
     #[must_use]
     pub fn into_command(self) -> Command {
         let Self { subscription_id, store_id: store, url, secret, description } = self;
@@ -125,7 +125,7 @@ impl NewSubscription {
 }
 
 impl NewDeadLetter {
-    /// The letter of a store, with its body as base64.
+    /// Creates the request for a store's dead letter, encoding `body` as base64.
     #[must_use]
     pub fn new(
         id: Option<DeadLetterId>,
@@ -143,10 +143,10 @@ impl NewDeadLetter {
         }
     }
 
-    /// The command; a nil id stands for one that is still to be made.
+    /// Builds the command. An absent id becomes the nil id, which is replaced with a generated one later.
     ///
     /// # Errors
-    /// When the direction or the body is not one, in words.
+    /// Returns a message if the direction is unknown or the body is not valid base64.
     pub fn into_command(self) -> Result<Command, String> {
         let direction = match self.direction.as_str() {
             "TO_STORE" => Direction::ToStore,
@@ -164,7 +164,7 @@ impl NewDeadLetter {
 }
 
 impl Subscription {
-    /// A subscription, with its secrets only where they were asked for.
+    /// Converts the model's view, including the secrets only if `with_secrets` is set.
     #[must_use]
     pub fn of(view: &SubscriptionView, with_secrets: bool) -> Self {
         Self {
@@ -178,10 +178,10 @@ impl Subscription {
 }
 
 impl DeadLetter {
-    /// What it says.
+    /// Decodes the message.
     ///
     /// # Errors
-    /// When it is no base64, in words.
+    /// Returns a message if `body_base64` is not valid base64.
     pub fn body(&self) -> Result<Vec<u8>, String> {
         STANDARD.decode(&self.body_base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
     }
@@ -201,7 +201,7 @@ impl From<&DeadLetterView> for DeadLetter {
     }
 }
 
-/// The name of the way that a dead letter was going.
+/// The API name of a dead letter's direction.
 #[must_use]
 pub const fn direction_name(direction: Direction) -> &'static str {
     match direction {
@@ -210,7 +210,7 @@ pub const fn direction_name(direction: Direction) -> &'static str {
     }
 }
 
-/// The name of a dead letter's status.
+/// The API name of a dead letter's status.
 #[must_use]
 pub const fn letter_status_name(status: LetterStatus) -> &'static str {
     match status {
@@ -219,10 +219,10 @@ pub const fn letter_status_name(status: LetterStatus) -> &'static str {
     }
 }
 
-/// The status of a name.
+/// Parses a dead letter status from its API name.
 ///
 /// # Errors
-/// When it is none, in words.
+/// Returns a message if the name is unknown.
 pub fn letter_status(name: &str) -> Result<LetterStatus, String> {
     let all = [LetterStatus::Dead, LetterStatus::Requeued];
     let known = all.into_iter().find(|&status| letter_status_name(status) == name);

@@ -1,4 +1,5 @@
-//! Bodies of requests. A field that is not named here is an error: a misspelt one must not be dropped in silence.
+//! Request bodies for stock, holds, transfers and cluster administration, and their conversion into commands. Unknown fields are
+//! rejected, so that a misspelt field is never silently ignored.
 
 use holdfast_model::{
     Command, Event, EventId, Fact, FactKind, HoldId, ItemId, Line, Occurred, Owner, Quantity, Reason,
@@ -8,20 +9,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::time;
 
-/// One line: so many of an item in a store.
+/// A quantity of one item in one store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LineBody {
-    /// The store.
+    /// The store id.
     pub store_id: StoreId,
-    /// The item.
+    /// The item id.
     pub item_id: ItemId,
-    /// How many.
+    /// The quantity.
     pub qty: Quantity,
 }
 
-/// The lines as the model takes them.
+/// Converts request lines into the model's lines.
 #[must_use]
 pub fn lines_of(lines: Vec<LineBody>) -> Vec<Line> {
     lines.into_iter().map(|line| Line { store: line.store_id, item: line.item_id, qty: line.qty }).collect()
@@ -42,130 +43,131 @@ macro_rules! bodies {
 }
 
 bodies! {
-    /// A new row.
+    /// Creates a stock row.
     NewSku {
-        /// The store.
+        /// The store id.
         store_id: StoreId,
-        /// The item.
+        /// The item id.
         item_id: ItemId,
-        /// What is on hand at the start, 0 or more.
+        /// The opening quantity on hand, 0 or more.
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         available: u64,
     }
-    /// A hold of one line; store and item are in the path.
+    /// Creates a single-line hold. The store and item are in the path.
     Reserve {
-        /// How many.
+        /// The quantity.
         qty: Quantity,
-        /// How long the hold lasts, in seconds; no end when absent.
+        /// The time to live in seconds. If absent, the hold never expires.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
-        /// The hold's id; made when absent.
+        /// The hold id. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
-        /// Whom it is for.
+        /// The owner that the stock is reserved for.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         owner: Option<Owner>,
-        /// Take what there is instead of refusing.
+        /// If stock is insufficient, reserve what is available instead of refusing.
         #[serde(default)]
         allow_partial: bool,
     }
-    /// A hold of many lines.
+    /// Creates a hold with one or more lines.
     NewHold {
-        /// What to hold; lines of the same row are added up.
+        /// The lines to reserve. Lines for the same row are summed.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Vec<LineBody>,
-        /// How long the hold lasts, in seconds; no end when absent.
+        /// The time to live in seconds. If absent, the hold never expires.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
-        /// The hold's id; made when absent.
+        /// The hold id. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
-        /// Whom it is for.
+        /// The owner that the stock is reserved for.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         owner: Option<Owner>,
-        /// Take what there is of each line instead of refusing.
+        /// If stock is insufficient, reserve what is available for each line instead of refusing.
         #[serde(default)]
         allow_partial: bool,
     }
-    /// Sells a hold's line; store and item are in the path.
+    /// Confirms a hold's line as sold. The store and item are in the path.
     Confirm {
-        /// The hold.
+        /// The hold id.
         hold_id: HoldId,
-        /// How many of the line; the whole hold when absent.
+        /// The quantity to confirm. If absent, the whole hold is confirmed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty: Option<Quantity>,
-        /// When the hold has expired, take the stock again.
+        /// If the hold has expired, try to reserve its stock again.
         #[serde(default)]
         reacquire: bool,
     }
-    /// Gives back a hold's line; store and item are in the path.
+    /// Releases a hold's line. The store and item are in the path.
     Release {
-        /// The hold.
+        /// The hold id.
         hold_id: HoldId,
-        /// How many of the line; the whole hold when absent.
+        /// The quantity to release. If absent, the whole hold is released.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty: Option<Quantity>,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
     }
-    /// Sells a hold, or lines of it.
+    /// Confirms all or part of a hold as sold.
     ConfirmHold {
-        /// What to sell; everything that is reserved when absent.
+        /// The lines to confirm. If absent, everything still reserved is confirmed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Option<Vec<LineBody>>,
-        /// When the hold has expired, take the stock again.
+        /// If the hold has expired, try to reserve its stock again.
         #[serde(default)]
         reacquire: bool,
     }
-    /// Gives back a hold, or lines of it.
+    /// Releases all or part of a hold.
     ReleaseHold {
-        /// What to give back; everything that is reserved when absent.
+        /// The lines to release. If absent, everything still reserved is released.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Option<Vec<LineBody>>,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
     }
-    /// Lets a hold last longer.
+    /// Extends a hold's deadline.
     Extend {
-        /// Seconds from now; an earlier end than the present one changes nothing.
+        /// The new deadline, in seconds from now. It has no effect if the current deadline is later.
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: u64,
     }
-    /// Corrects what is available.
+    /// Adjusts a row's available stock.
     Adjust {
-        /// By how much, up or down; not 0.
+        /// The change, positive or negative. It must not be 0.
         #[cfg_attr(feature = "openapi", schemars(range(min = -crate::openapi::MAX_DELTA, max = crate::openapi::MAX_DELTA), extend("not" = {"const": 0})))]
         delta: i64,
-        /// Why.
+        /// A free-text reason.
         reason: Reason,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
         /// Refuse unless the row is at this version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
     }
-    /// A stocktake.
+    /// Records a physical stock count.
     Count {
-        /// What was physically there.
+        /// The quantity that was counted.
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         counted: u64,
-        /// The last movement booked at the centre that the count had seen. Later ones without their own `occurredAt` are after it.
+        /// The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
+        /// treated as happening after the count.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         as_of_seq: Option<u64>,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's own id of this event; needs `occurredAt`.
+        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
         /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
@@ -173,17 +175,17 @@ bodies! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
     }
-    /// A sale that has happened.
+    /// Records a sale that has already happened.
     Sale {
-        /// How many were sold.
+        /// The quantity sold.
         qty: Quantity,
-        /// Why, or where.
+        /// A free-text note, such as why or where the sale happened.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's own id of this event; needs `occurredAt`.
+        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
         /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
@@ -191,21 +193,21 @@ bodies! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
     }
-    /// Goods that have arrived.
+    /// Records a receipt of goods.
     Receive {
-        /// How many arrived.
+        /// The quantity received.
         qty: Quantity,
-        /// `DELIVERY` or `RETURN`; a delivery when absent.
+        /// `DELIVERY` (the default) or `RETURN`.
         #[serde(default = "delivery")]
         #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["DELIVERY", "RETURN"])))]
         kind: String,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's own id of this event; needs `occurredAt`.
+        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
         /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
@@ -213,13 +215,13 @@ bodies! {
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
     }
-    /// What may be sold of a row.
+    /// Sets a row's safety stock and backorder limit.
     Policy {
-        /// Units that are never sold to holds; unchanged when absent.
+        /// The units that holds can never reserve. Unchanged if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         safety_stock: Option<u64>,
-        /// Units that may be sold before they are there; unchanged when absent.
+        /// The units that may be sold beyond the stock on hand. Unchanged if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         backorder_limit: Option<u64>,
@@ -227,75 +229,75 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
     }
-    /// Retires a row; nothing to say.
+    /// The empty body of a request without parameters, such as retiring a row.
     Retire {
     }
-    /// Goods from one store to another.
+    /// Creates a transfer of goods between two stores.
     NewTransfer {
-        /// The item.
+        /// The item id.
         item_id: ItemId,
-        /// The store that gives.
+        /// The source store.
         from_store_id: StoreId,
-        /// The store that gets.
+        /// The destination store.
         to_store_id: StoreId,
-        /// How many.
+        /// The quantity.
         qty: Quantity,
-        /// Book the arrival in the same step.
+        /// Also record the receipt at the destination, in the same command.
         #[serde(default)]
         at_once: bool,
-        /// The transfer's id; made when absent.
+        /// The transfer id. Generated if absent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transfer_id: Option<TransferId>,
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
-        /// What it belongs to.
+        /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
     }
-    /// Books an arrival.
+    /// Records the receipt of a transfer at its destination.
     ReceiveTransfer {
-        /// How many arrived; all that is under way when absent.
+        /// The quantity received. Defaults to everything still in transit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         qty: Option<Quantity>,
     }
-    /// Ends a transfer whose rest will not arrive.
+    /// Closes a transfer whose remaining units will not arrive.
     Close {
-        /// Why it fell short.
+        /// The reason for the shortfall.
         reason: Reason,
     }
-    /// Takes a transfer back.
+    /// Cancels a transfer.
     Cancel {
-        /// Why.
+        /// A free-text reason.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
     }
-    /// Drops the beginning of the ledger.
+    /// Deletes the oldest records of the ledger.
     TrimLedger {
-        /// The oldest sequence to keep.
+        /// The oldest sequence number to keep.
         before: u64,
     }
-    /// A member to be admitted.
+    /// Adds a member to the cluster.
     AddMember {
-        /// Its number, never used before.
+        /// The member's id, which must never have been used before.
         id: u64,
-        /// `host:port` that peers speak to.
+        /// The `host:port` for Raft traffic from peers.
         peer: String,
-        /// `host:port` that clients speak to.
+        /// The `host:port` for HTTP requests from clients.
         http: String,
-        /// Make it a voter once it has caught up.
+        /// Promote the member to voter once it has caught up.
         #[serde(default = "yes")]
         voter: bool,
     }
-    /// Who is to lead.
+    /// Transfers leadership to another member.
     TransferLeadership {
-        /// The member; the most up-to-date voter when absent.
+        /// The new leader's id. Defaults to the most up-to-date voter.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<u64>,
     }
-    /// Which rules the cluster is to follow from now on.
+    /// Raises the cluster's model version, which selects the rules that the state machine applies.
     RaiseModelVersion {
-        /// Their version; the highest that the leader knows when absent.
+        /// The new version. Defaults to the highest that the leader supports.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<u32>,
     }
@@ -309,10 +311,10 @@ const fn yes() -> bool {
     true
 }
 
-/// The event that a body names by an id and a time.
+/// Builds an event from a body's `eventId` and `occurredAt`, or returns `None` if both are absent.
 ///
 /// # Errors
-/// When only one of the two is given, or the time is not RFC 3339.
+/// Fails if only one of the two is given, or if the time is not RFC 3339.
 pub fn event(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Option<Event>, String> {
     match (id, occurred_at) {
         (None, None) => Ok(None),
@@ -341,14 +343,14 @@ fn fact_command(mut fact: Fact, reason: Option<Reason>, reference: Option<Refere
     fact.into_command()
 }
 
-/// Milliseconds of a time to live in seconds; one that is too large stays too large.
+/// Converts a time to live from seconds to milliseconds. It saturates, so that an overflowing value is still out of range.
 #[must_use]
 pub fn ttl_ms(seconds: Option<u64>) -> Option<u64> {
     seconds.map(|seconds| seconds.saturating_mul(1000))
 }
 
 impl NewHold {
-    /// The command; a nil id stands for one that is still to be made.
+    /// Builds the command. An absent id becomes the nil id, which is replaced with a generated one later.
     #[must_use]
     pub fn into_command(self) -> Command {
         Command::Reserve {
@@ -362,7 +364,7 @@ impl NewHold {
 }
 
 impl Reserve {
-    /// The command for a row; a nil id stands for one that is still to be made.
+    /// Builds the command for the given row. An absent id becomes the nil id, which is replaced with a generated one later.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { qty, ttl_seconds, hold_id, owner, allow_partial } = self;
@@ -372,7 +374,7 @@ impl Reserve {
 }
 
 impl ConfirmHold {
-    /// The command for a hold.
+    /// Builds the command for the given hold.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
         Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
@@ -380,7 +382,7 @@ impl ConfirmHold {
 }
 
 impl ReleaseHold {
-    /// The command for a hold.
+    /// Builds the command for the given hold.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
         Command::Release { hold, lines: self.lines.map(lines_of), reason: self.reason }
@@ -388,7 +390,7 @@ impl ReleaseHold {
 }
 
 impl Extend {
-    /// The command for a hold.
+    /// Builds the command for the given hold.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
         Command::Extend { hold, ttl_ms: ttl_ms(Some(self.ttl_seconds)).unwrap_or_default() }
@@ -396,10 +398,10 @@ impl Extend {
 }
 
 impl Sale {
-    /// The command for a row.
+    /// Builds the command for the given row.
     ///
     /// # Errors
-    /// When `occurredAt` is not RFC 3339, or `eventId` is given without it.
+    /// Fails if `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         Ok(fact_command(
@@ -411,10 +413,10 @@ impl Sale {
 }
 
 impl Receive {
-    /// The command for a row.
+    /// Builds the command for the given row.
     ///
     /// # Errors
-    /// When the kind is unknown, `occurredAt` is not RFC 3339, or `eventId` is given without it.
+    /// Fails if the kind is unknown, `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let kind = match self.kind.as_str() {
             "DELIVERY" => ReceiptKind::Delivery,
@@ -428,10 +430,10 @@ impl Receive {
 }
 
 impl Count {
-    /// The command for a row. The leader adds the ledger look-up that a late count needs.
+    /// Builds the command for the given row. The leader adds the ledger look-up that a late count needs.
     ///
     /// # Errors
-    /// When `occurredAt` is not RFC 3339, or `eventId` is given without it.
+    /// Fails if `occurredAt` is not RFC 3339, or `eventId` is given without it.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
         let occurred = occurred(self.event_id, self.occurred_at.as_deref())?;
         let kind = FactKind::Count { counted: self.counted, as_of_seq: self.as_of_seq.map(Seq) };
@@ -440,7 +442,7 @@ impl Count {
 }
 
 impl NewTransfer {
-    /// The command; a nil id stands for one that is still to be made.
+    /// Builds the command. An absent id becomes the nil id, which is replaced with a generated one later.
     #[must_use]
     pub fn into_command(self) -> Command {
         Command::Transfer {

@@ -6,42 +6,42 @@
 
 use holdfast_model::Role;
 
-/// What a caller must have to be let in.
+/// The authentication or role that a route requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Need {
-    /// Nothing: whoever reaches the process may know this.
+    /// The route is public.
     Nothing,
-    /// To be known, with any role.
+    /// The caller must be authenticated, with any role.
     AnyRole,
-    /// This role.
+    /// The caller must have this role.
     Role(Role),
 }
 
-/// Where the store of a request is named, for callers that may act in some stores alone.
+/// How a route is authorized for a caller that is restricted to specific stores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
-    /// In the path, or in the commands that the request is made of.
+    /// The stores are named in the path or in the request's commands.
     Named,
-    /// In the parameter `storeId`, which such a caller must give.
+    /// The store is in the `storeId` query parameter, which a restricted caller must pass.
     Parameter,
-    /// What is asked for is looked up first, and is only shown with all its stores in the scope.
+    /// The resource is looked up first, and returned only if the caller has access to all of its stores.
     LookedUp,
-    /// It is about no store: such a caller may do it all the same.
+    /// The route concerns no store, so a restricted caller may use it.
     NoStore,
-    /// It is about all stores: such a caller may not.
+    /// The route concerns all stores, so a restricted caller may not use it.
     AllStores,
 }
 
-/// A route, and what it needs.
+/// A route and its access rule.
 #[derive(Debug, Clone, Copy)]
 pub struct Access {
-    /// The method.
+    /// The HTTP method.
     pub method: &'static str,
-    /// The path, as the router has it.
+    /// The path pattern, in the router's syntax.
     pub path: &'static str,
-    /// What a caller must have.
+    /// The authentication or role that the route requires.
     pub need: Need,
-    /// Where the store is named.
+    /// How store restrictions apply to the route.
     pub scope: Scope,
 }
 

@@ -1,11 +1,11 @@
-//! UTC as text: RFC 3339 with milliseconds.
+//! Formats and parses the RFC 3339 timestamps of request and response bodies, with millisecond precision.
 
 use chrono::{DateTime, Datelike, NaiveDateTime};
 use holdfast_model::UtcMillis;
 
 const MS_PER_DAY: i64 = 86_400_000;
 
-/// The text of a moment, such as `2026-11-24T13:05:00.250Z`. Years beyond four digits are written in full.
+/// Formats a time in UTC, such as `2026-11-24T13:05:00.250Z`. Years with more than four digits are written in full.
 #[must_use]
 pub fn rfc3339(at: UtcMillis) -> String {
     let (days, in_day) = (at.0.div_euclid(MS_PER_DAY), at.0.rem_euclid(MS_PER_DAY));
@@ -15,7 +15,7 @@ pub fn rfc3339(at: UtcMillis) -> String {
     if !(0..=9999).contains(&year) {
         return format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{milli:03}Z");
     }
-    // Every answer has one or more of these, and the formatter takes longer than all else here.
+    // Timestamps are on the hot path of responses, and `format!` costs more than the rest of this function.
     let mut text = *b"0000-00-00T00:00:00.000Z";
     let ends = [(4, year), (7, month), (10, day), (13, hour), (16, minute), (19, second), (23, milli)];
     for (mut place, mut number) in ends {
