@@ -106,10 +106,11 @@ impl From<&Refusal> for Problem {
                 with_lines(Code::InsufficientStock, "short of", lines, *omitted)
             }
             Refusal::UnknownHold { hold } => Self::new(Code::UnknownHold, format!("there is no hold {hold}")),
-            Refusal::HoldExists { hold, state } => {
-                Self::new(Code::HoldExists, format!("{hold} already exists with different lines or parameters"))
-                    .with("state", status_name(*state))
-            }
+            Refusal::HoldExists { hold, state } => Self::new(
+                Code::HoldExists,
+                format!("{hold} already exists with different lines or parameters"),
+            )
+            .with("state", status_name(*state)),
             Refusal::HoldExpired { hold } => {
                 Self::new(Code::HoldExpired, format!("{hold} has expired")).with("state", "EXPIRED")
             }
@@ -119,20 +120,25 @@ impl From<&Refusal> for Problem {
             Refusal::HoldConfirmed { hold } => {
                 Self::new(Code::HoldConfirmed, format!("{hold} was confirmed")).with("state", "CONFIRMED")
             }
-            Refusal::ExceedsHold { hold, lines, omitted } => {
-                with_lines(Code::ExceedsHold, &format!("{hold} reserves less than the requested quantity"), lines, *omitted)
-            }
-            Refusal::HoldOfOrder { hold, order } => {
-                Self::new(Code::HoldOfOrder, format!("{hold} belongs to {order}; pay or cancel the order instead"))
-                    .with("orderId", order.to_string())
-            }
+            Refusal::ExceedsHold { hold, lines, omitted } => with_lines(
+                Code::ExceedsHold,
+                &format!("{hold} reserves less than the requested quantity"),
+                lines,
+                *omitted,
+            ),
+            Refusal::HoldOfOrder { hold, order } => Self::new(
+                Code::HoldOfOrder,
+                format!("{hold} belongs to {order}; pay or cancel the order instead"),
+            )
+            .with("orderId", order.to_string()),
             Refusal::UnknownOrder { order } => {
                 Self::new(Code::UnknownOrder, format!("there is no order {order}"))
             }
-            Refusal::OrderExists { order, state } => {
-                Self::new(Code::OrderExists, format!("{order} already exists with different lines or parameters"))
-                    .with("state", order_status_name(*state))
-            }
+            Refusal::OrderExists { order, state } => Self::new(
+                Code::OrderExists,
+                format!("{order} already exists with different lines or parameters"),
+            )
+            .with("state", order_status_name(*state)),
             Refusal::OrderConflict { order, state } => {
                 let state = order_status_name(*state);
                 Self::new(Code::OrderConflict, format!("{order} is {state}")).with("state", state)
@@ -142,8 +148,11 @@ impl From<&Refusal> for Problem {
             }
             Refusal::PaymentExists { payment, state } => {
                 let state = payment_state_name(*state);
-                Self::new(Code::PaymentExists, format!("{payment} is {state}, or was reported with a different amount"))
-                    .with("state", state)
+                Self::new(
+                    Code::PaymentExists,
+                    format!("{payment} is {state}, or was reported with a different amount"),
+                )
+                .with("state", state)
             }
             Refusal::RefundNotDue { payment, state } => {
                 let state = payment_state_name(*state);
@@ -189,10 +198,11 @@ impl From<&Refusal> for Problem {
             Refusal::UnknownTransfer { transfer } => {
                 Self::new(Code::UnknownTransfer, format!("there is no transfer {transfer}"))
             }
-            Refusal::TransferExists { transfer, state } => {
-                Self::new(Code::TransferExists, format!("{transfer} already exists with different parameters"))
-                    .with("state", transfer_status_name(*state))
-            }
+            Refusal::TransferExists { transfer, state } => Self::new(
+                Code::TransferExists,
+                format!("{transfer} already exists with different parameters"),
+            )
+            .with("state", transfer_status_name(*state)),
             Refusal::OverReceipt { transfer, remaining } => {
                 Self::new(Code::OverReceipt, format!("{transfer} has only {remaining} in transit"))
                     .with("remaining", *remaining)
@@ -212,16 +222,17 @@ impl From<&Refusal> for Problem {
                     .with("reserved", *reserved)
                     .with("inTransit", *in_transit)
             }
-            Refusal::KeyRequired => {
-                Self::new(Code::IdempotencyKeyRequired, "a partial confirm, release or receipt requires an Idempotency-Key header")
-            }
+            Refusal::KeyRequired => Self::new(
+                Code::IdempotencyKeyRequired,
+                "a partial confirm, release or receipt requires an Idempotency-Key header",
+            ),
             Refusal::KeyReused => Self::new(
                 Code::IdempotencyKeyReused,
                 "this Idempotency-Key was already used for a different request; use a new key",
             ),
             Refusal::KeyTableFull { cap_bytes } => Self::new(
                 Code::KeyTableFull,
-                format!("idempotency keys have reached the limit of {cap_bytes} bytes; retry after older keys expire"),
+                format!("the limit is {cap_bytes} bytes of keys; retry after older keys expire"),
             )
             .with("capBytes", *cap_bytes),
             Refusal::EventExists => {
@@ -232,10 +243,11 @@ impl From<&Refusal> for Problem {
                 format!("events are told apart for {} days", window_ms / 86_400_000),
             )
             .with("windowMs", *window_ms),
-            Refusal::EventTableFull { cap_bytes } => {
-                Self::new(Code::EventTableFull, format!("event ids have reached the limit of {cap_bytes} bytes; retry after older ones expire"))
-                    .with("capBytes", *cap_bytes)
-            }
+            Refusal::EventTableFull { cap_bytes } => Self::new(
+                Code::EventTableFull,
+                format!("the limit is {cap_bytes} bytes of events; retry after older events expire"),
+            )
+            .with("capBytes", *cap_bytes),
             Refusal::UnknownSubscription { subscription } => {
                 Self::new(Code::UnknownSubscription, format!("there is no subscription {subscription}"))
             }
@@ -243,23 +255,26 @@ impl From<&Refusal> for Problem {
                 Code::SubscriptionExists,
                 format!("{subscription} already exists with a different store, url or description"),
             ),
-            Refusal::SubscriptionsFull { limit } => {
-                Self::new(Code::SubscriptionsFull, format!("the limit is {limit} subscriptions; delete one first"))
-                    .with("limit", *limit)
-            }
+            Refusal::SubscriptionsFull { limit } => Self::new(
+                Code::SubscriptionsFull,
+                format!("the limit is {limit} subscriptions; delete one first"),
+            )
+            .with("limit", *limit),
             Refusal::UnknownDeadLetter { letter } => {
                 Self::new(Code::UnknownDeadLetter, format!("there is no dead letter {letter}"))
             }
-            Refusal::DeadLetterExists { letter } => {
-                Self::new(Code::DeadLetterExists, format!("{letter} already exists with a different store or body"))
-            }
-            Refusal::DeadLetterTooLarge { limit_bytes } => {
-                Self::new(Code::DeadLetterTooLarge, format!("a dead letter can be at most {limit_bytes} bytes"))
-                    .with("limitBytes", *limit_bytes)
-            }
+            Refusal::DeadLetterExists { letter } => Self::new(
+                Code::DeadLetterExists,
+                format!("{letter} already exists with a different store or body"),
+            ),
+            Refusal::DeadLetterTooLarge { limit_bytes } => Self::new(
+                Code::DeadLetterTooLarge,
+                format!("a dead letter can be at most {limit_bytes} bytes"),
+            )
+            .with("limitBytes", *limit_bytes),
             Refusal::DeadLettersFull { limit, cap_bytes } => Self::new(
                 Code::DeadLettersFull,
-                format!("the limit is {limit} dead letters and {cap_bytes} bytes in total; remove some first"),
+                format!("the limit is {limit} dead letters and {cap_bytes} bytes in total; remove some"),
             )
             .with("limit", *limit)
             .with("capBytes", *cap_bytes),
@@ -279,14 +294,17 @@ impl From<&Refusal> for Problem {
             Refusal::UnknownApiKey { name } => {
                 Self::new(Code::UnknownApiKey, format!("there is no API key {name}"))
             }
-            Refusal::ApiKeyExists { name } => {
-                Self::new(Code::ApiKeyExists, format!("another API key already has the name {name} or the same secret"))
-            }
+            Refusal::ApiKeyExists { name } => Self::new(
+                Code::ApiKeyExists,
+                format!("another API key already has the name {name} or the same secret"),
+            ),
             Refusal::ApiKeysFull { limit } => {
-                Self::new(Code::ApiKeysFull, format!("the limit is {limit} API keys; revoke one first")).with("limit", *limit)
+                Self::new(Code::ApiKeysFull, format!("the limit is {limit} API keys; revoke one first"))
+                    .with("limit", *limit)
             }
             Refusal::TooManyStores { limit } => {
-                Self::new(Code::TooManyStores, format!("an API key can list at most {limit} stores")).with("limit", *limit)
+                Self::new(Code::TooManyStores, format!("an API key can list at most {limit} stores"))
+                    .with("limit", *limit)
             }
             Refusal::StaleLookup => {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
