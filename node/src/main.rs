@@ -26,7 +26,7 @@ fn main() -> ExitCode {
                 eprintln!("{}", recover.explanation());
                 return ExitCode::from(EXIT_CANNOT_START);
             }
-            match holdfast_replica::recover_alone(&recover.dir, &member) {
+            match holdfast_replica::force_new_cluster(&recover.dir, &member) {
                 Ok(done) => {
                     println!("{done}");
                     ExitCode::SUCCESS

@@ -38,7 +38,7 @@ pub async fn run(config: Config) -> Outcome {
         Err(error) => return Outcome::CannotStart(format!("jwks_file: {error}")),
     };
     if let Some(tokens) = auth.tokens() {
-        tokio::spawn(tokens.clone().keep_fresh());
+        tokio::spawn(tokens.clone().watch_for_changes());
     }
     let (tls, peer_tls) = match certificates(&config) {
         Ok(opened) => opened,
@@ -134,7 +134,7 @@ fn certificates(config: &Config) -> Result<(Option<Tls>, Option<Tls>), String> {
     let open = |name: &str, dir: &Option<PathBuf>, purpose| {
         let Some(dir) = dir else { return Ok(None) };
         let tls = Tls::open(dir, purpose).map_err(|error| format!("{name}: {error}"))?;
-        tokio::spawn(tls.clone().keep_fresh());
+        tokio::spawn(tls.clone().watch_for_changes());
         Ok::<_, String>(Some(tls))
     };
     Ok((open("tls", &config.tls, Use::Clients)?, open("peer_tls", &config.peer_tls, Use::Peers)?))

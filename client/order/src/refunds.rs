@@ -16,7 +16,7 @@ use futures_util::{FutureExt, future};
 use holdfast_api::{Order, Payment, RefundOrder, header, payment_state_name};
 use holdfast_sdk::model::{OrderId, PaymentId, PaymentState};
 use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -67,7 +67,7 @@ impl Refunds {
         failing_count: Arc<AtomicU64>,
     ) -> Result<Self, String> {
         let trusted =
-            trusting_strangers(settings.ca.as_deref()).map_err(|error| format!("refund_ca: {error}"))?;
+            external_client_config(settings.ca.as_deref()).map_err(|error| format!("refund_ca: {error}"))?;
         let http = reqwest::Client::builder()
             .use_preconfigured_tls(trusted)
             .redirect(reqwest::redirect::Policy::none())

@@ -159,7 +159,7 @@ pub async fn require_access(
         Err(refused) => problem(&refused),
     };
     if let Some(left) = left {
-        left.tell(&mut response);
+        left.add_headers(&mut response);
     }
     response
 }

@@ -11,6 +11,6 @@ use holdfast_tls::{Tls, Use};
 pub fn certificates(dir: Option<&Path>) -> Result<Option<Tls>, String> {
     let Some(dir) = dir else { return Ok(None) };
     let tls = Tls::open(dir, Use::Clients).map_err(|error| format!("tls: {error}"))?;
-    tokio::spawn(tls.clone().keep_fresh());
+    tokio::spawn(tls.clone().watch_for_changes());
     Ok(Some(tls))
 }

@@ -19,7 +19,7 @@ use crate::progress::Progress;
 use crate::push::{Delivered, Sender};
 use crate::registry::Registry;
 use crate::routes;
-use crate::sinks::Standing;
+use crate::sinks::SinkStatus;
 use crate::view::{Generation, ViewError, Views};
 use crate::wakers::Wakers;
 
@@ -52,7 +52,7 @@ pub struct Shared {
     /// The counters exported as metrics.
     pub counters: Arc<Counters>,
     /// The status of each broker sink.
-    pub sinks: Vec<Arc<Standing>>,
+    pub sinks: Vec<Arc<SinkStatus>>,
     /// Limits the number of open feed streams.
     pub streams: Arc<Semaphore>,
     /// The memory budget for request bodies.

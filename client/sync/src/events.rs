@@ -174,7 +174,7 @@ pub async fn apply_again(
 ///
 /// # Errors
 /// Fails if the cluster cannot store the letter now.
-pub async fn bury_whole(
+pub async fn dead_letter_body(
     app: &App,
     store: &StoreId,
     body: Vec<u8>,

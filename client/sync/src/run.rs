@@ -19,7 +19,7 @@ use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
 use crate::requeued;
-use crate::sinks::{self, Standing};
+use crate::sinks::{self, SinkStatus};
 use crate::view::Views;
 use crate::wakers::Wakers;
 
@@ -127,7 +127,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         sender: Sender::new(&config.webhooks)?,
         tracer: Tracer::start(config.otlp_endpoint.as_deref(), "holdfast-sync", config.http.to_string())?,
         counters: Arc::default(),
-        sinks: config.sinks.iter().map(|to| Arc::new(Standing::new(to))).collect(),
+        sinks: config.sinks.iter().map(|to| Arc::new(SinkStatus::new(to))).collect(),
         streams: Arc::new(Semaphore::new(config.max_streams)),
         bodies: MemoryBudget::new(BODIES_BYTES),
         stop,

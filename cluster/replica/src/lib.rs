@@ -22,7 +22,7 @@ pub mod workbench;
 
 pub use host::tcp::AddressOverrides;
 pub use host::{Host, Moment, ProductionHost, Random, wall_clock};
-pub use open::recover_alone;
+pub use open::force_new_cluster;
 pub use replica::Replica;
 pub use start::Parts;
 pub use storage::applied_state::ApplyObserver;

@@ -12,7 +12,7 @@ use crate::replica::Replica;
 use crate::start::Parts;
 use crate::storage::LEDGER_DIR;
 use crate::storage::identity::DirLock;
-use crate::storage::ledger::SledPlace;
+use crate::storage::ledger::SledLocation;
 use crate::storage::log::Limits;
 use crate::types::{Member, Options, StartError};
 
@@ -35,7 +35,7 @@ impl Replica<ProductionHost> {
             .map_err(|error| StartError(format!("cannot listen for peers on {}: {error}", options.listen)))?;
         let parts = Parts {
             disk: FileDisk::open(&options.dir).map_err(|error| StartError(error.to_string()))?,
-            ledger: Arc::new(SledPlace::new(&options.dir.join(LEDGER_DIR))),
+            ledger: Arc::new(SledLocation::new(&options.dir.join(LEDGER_DIR))),
             log_limits: Limits::default(),
             snapshot_part_bytes: SNAPSHOT_PART_BYTES,
             network: TcpNetwork::new(address_overrides, tls.clone()),
@@ -48,7 +48,7 @@ impl Replica<ProductionHost> {
         tokio::spawn(async move {
             let answer = move |message| {
                 let service = service.clone();
-                async move { service.answer_peer(message).await }
+                async move { service.handle_peer_message(message).await }
             };
             tcp::serve(listener, tls, answer, async move { drop(stop.stopped().await) }).await;
             drop(lock);
@@ -69,7 +69,7 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
 ///
 /// # Errors
 /// Fails if the directory is in use or does not belong to this member.
-pub fn recover_alone(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
+pub fn force_new_cluster(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
     let _lock = lock_dir(dir)?;
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
     crate::membership::force_new_cluster::force_single_member::<ProductionHost>(

@@ -24,7 +24,7 @@ use crate::replica::Replica;
 use crate::storage::Files;
 use crate::storage::applied_state::{ApplyObserver, At, State};
 use crate::storage::identity::Identity;
-use crate::storage::ledger::{Ledger, Place};
+use crate::storage::ledger::{Ledger, StoreLocation};
 use crate::storage::log::{Limits, Log};
 use crate::storage::snapshot::Snapshots;
 use crate::transport::follower_acks::FollowerAcks;
@@ -37,7 +37,7 @@ pub struct Parts<H: Host> {
     /// The data directory.
     pub disk: H::Disk,
     /// The location of the ledger's database.
-    pub ledger: Arc<dyn Place>,
+    pub ledger: Arc<dyn StoreLocation>,
     /// Size limits of the Raft log.
     pub log_limits: Limits,
     /// The size of the snapshot part that one peer message carries.
@@ -54,7 +54,7 @@ pub struct Parts<H: Host> {
 
 impl<H: Host> Replica<H> {
     /// Recovers from the files in `parts` and starts Raft. The caller must pass incoming peer requests to
-    /// [`Replica::answer_peer`].
+    /// [`Replica::handle_peer_message`].
     ///
     /// # Errors
     /// Fails if the files cannot be recovered or the timing options are invalid. The message says what to do.
@@ -142,7 +142,7 @@ impl<H: Host> Replica<H> {
     }
 
     /// Handles one encoded peer request and returns the encoded response.
-    pub async fn answer_peer(&self, message: bytes::Bytes) -> bytes::Bytes {
+    pub async fn handle_peer_message(&self, message: bytes::Bytes) -> bytes::Bytes {
         self.0.service.clone().answer(message).await
     }
 
@@ -186,7 +186,7 @@ struct Recovered<H: Host> {
 /// Loads the newest intact snapshot, then opens the log and the ledger.
 fn recover<H: Host>(
     disk: &H::Disk,
-    ledger: &dyn Place,
+    ledger: &dyn StoreLocation,
     limits: Limits,
     observer: Option<Arc<dyn ApplyObserver>>,
 ) -> Result<Recovered<H>, StartError> {

@@ -6,6 +6,8 @@
 //! clients.
 //!
 //! The crate does not know the routes that it serves. The server's bounds are all defined in `limits`.
+//!
+//! It does not use io_uring: container runtimes block that by default, so it would need a second socket implementation.
 
 mod arrival;
 pub mod body;
@@ -30,7 +32,8 @@ pub use arrival::Delayed;
 pub use descriptors::{RESERVED_DESCRIPTORS, connections_within_reach};
 pub use fallback::{as_problem, with_fallbacks, with_problems};
 pub use limits::{
-    ANSWERS_BYTES, BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, STALL_TIMEOUT,
+    BODIES_BYTES, DEFAULT_CONNECTIONS, Limits, MAX_CONNECTIONS, MAX_HEAD_BYTES, RESPONSES_BYTES,
+    STALL_TIMEOUT,
 };
 pub use listener::{listen, serve};
 pub use memory_budget::{BodyError, MemoryBudget, MemoryPermit};

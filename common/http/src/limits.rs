@@ -28,7 +28,7 @@ pub const BODIES_BYTES: usize = 256 << 20;
 
 /// The memory budget, in bytes, for responses above 16 KiB that are being sent. It fits a few dozen of the largest pages, whose
 /// clients may be slow.
-pub const ANSWERS_BYTES: usize = 128 << 20;
+pub const RESPONSES_BYTES: usize = 128 << 20;
 
 /// Responses up to this size, in bytes, are exempt from the budget. A connection has at most one, and it fits in the buffers that
 /// the connection has anyway.

@@ -18,7 +18,7 @@ use tower::{Service, ServiceExt};
 
 use crate::arrival::{CloseAware, PauseDetector};
 use crate::connection::serve_connection;
-use crate::limits::{ACCEPT_RETRY_DELAY, ANSWERS_BYTES, LISTEN_BACKLOG, Limits};
+use crate::limits::{ACCEPT_RETRY_DELAY, LISTEN_BACKLOG, Limits, RESPONSES_BYTES};
 use crate::load_shedder::LoadShedder;
 use crate::memory_budget::MemoryBudget;
 use crate::response_budget::charge_response;
@@ -53,7 +53,7 @@ pub async fn serve<S>(
 ) where
     S: Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + 'static,
 {
-    let answers = MemoryBudget::new(ANSWERS_BYTES);
+    let answers = MemoryBudget::new(RESPONSES_BYTES);
     let slots = Arc::new(Semaphore::new(limits.connections));
     let mut load_shedder = LoadShedder::new(limits.connections);
     let (stop_all, stops) = watch::channel(false);

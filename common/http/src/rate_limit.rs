@@ -113,7 +113,7 @@ impl RateLimitStatus {
     }
 
     /// Adds the rate limit headers (draft-ietf-httpapi-ratelimit-headers) to a response.
-    pub fn tell(self, response: &mut Response) {
+    pub fn add_headers(self, response: &mut Response) {
         let headers = response.headers_mut();
         let policy = HeaderValue::try_from(format!("\"caller\";q={};w=1", self.per_second));
         let left = HeaderValue::try_from(format!("\"caller\";r={};t=1", self.left));

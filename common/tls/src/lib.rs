@@ -11,8 +11,8 @@ mod trust;
 
 pub use error::TlsError;
 pub use files::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
-pub use reload::keep_fresh;
+pub use reload::watch_for_changes;
 pub use rustls::ClientConfig;
 pub use tls::{Tls, Use};
 pub use tokio_rustls::{TlsStream, client, server};
-pub use trust::{Trust, trusting_strangers};
+pub use trust::{Trust, external_client_config};

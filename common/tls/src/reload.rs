@@ -14,7 +14,7 @@ pub(crate) const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 ///
 /// `reload` must return whether the files changed, and must keep the old contents in use if it fails. `what` and `path` identify
 /// the files in log messages.
-pub async fn keep_fresh<E: Display>(what: &str, path: &Path, reload: impl Fn() -> Result<bool, E>) {
+pub async fn watch_for_changes<E: Display>(what: &str, path: &Path, reload: impl Fn() -> Result<bool, E>) {
     let mut hangup = signal(SignalKind::hangup()).ok();
     let mut told = String::new();
     loop {

@@ -15,7 +15,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use crate::TlsError;
 use crate::files::Files;
-use crate::reload::keep_fresh;
+use crate::reload::watch_for_changes;
 
 /// The kind of connection that a set of certificates secures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -98,9 +98,9 @@ impl Tls {
     }
 
     /// Reloads the files whenever they change, and immediately on SIGHUP. Never returns. Open connections are not affected.
-    pub async fn keep_fresh(self) {
+    pub async fn watch_for_changes(self) {
         let dir = self.0.current.read().files.dir().to_owned();
-        keep_fresh("certificates", &dir, || self.reload()).await;
+        watch_for_changes("certificates", &dir, || self.reload()).await;
     }
 }
 

@@ -74,7 +74,7 @@ impl Trust {
 ///
 /// # Errors
 /// Fails if the file cannot be read or contains no valid CA certificate.
-pub fn trusting_strangers(path: Option<&Path>) -> Result<ClientConfig, TlsError> {
+pub fn external_client_config(path: Option<&Path>) -> Result<ClientConfig, TlsError> {
     if let Some(path) = path {
         return trusting(roots(&read(path)?, path)?, path);
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 use http::{Request, Response};
 use opentelemetry::KeyValue;
 use opentelemetry_http::{HttpClient, HttpError};
@@ -37,7 +37,7 @@ pub enum Item {
 
 /// Builds an OTLP/HTTP exporter for the collector at `endpoint`.
 pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Result<SpanExporter, String> {
-    let trusted = trusting_strangers(None).map_err(|error| error.to_string())?;
+    let trusted = external_client_config(None).map_err(|error| error.to_string())?;
     let client =
         reqwest::Client::builder().use_preconfigured_tls(trusted).no_proxy().timeout(TIMEOUT).build();
     let exporter = SpanExporter::builder()

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{Actor, Role, Roles, StoreId};
-use holdfast_tls::keep_fresh;
+use holdfast_tls::watch_for_changes;
 use jsonwebtoken::crypto::{CryptoProvider, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{Error, ErrorKind};
 use jsonwebtoken::jwk::{AlgorithmParameters, EllipticCurve, Jwk, JwkSet, KeyAlgorithm, PublicKeyUse};
@@ -103,8 +103,8 @@ impl Tokens {
     }
 
     /// Reloads the keys whenever the file changes. Never returns.
-    pub async fn keep_fresh(self) {
-        keep_fresh("keys", &self.0.settings.keys, || self.reload()).await;
+    pub async fn watch_for_changes(self) {
+        watch_for_changes("keys", &self.0.settings.keys, || self.reload()).await;
     }
 
     /// Reloads the keys. Returns whether the file has changed.

@@ -146,7 +146,7 @@ impl Auth {
     /// so that this node does not forward an unlimited number of them.
     pub fn add_rate_limit_headers(&self, counted: &RateLimitCharge, response: &mut Response) {
         if !response.headers().contains_key(header::RATE_LIMIT) {
-            counted.left.tell(response);
+            counted.left.add_headers(response);
         } else if response.status() != StatusCode::TOO_MANY_REQUESTS
             && let Some(rate_limiter) = &self.rate_limiter
         {

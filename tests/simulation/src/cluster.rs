@@ -20,7 +20,7 @@ use parking_lot::Mutex;
 use crate::coverage::Fault;
 use crate::disk::{Ills, Machine, SimDisk};
 use crate::host::SimHost;
-use crate::ledger::{LedgerDisk, LedgerPlace};
+use crate::ledger::{LedgerDisk, LedgerLocation};
 use crate::log_file::{LOG, LogOnDisk};
 use crate::memory_disk::Crash;
 use crate::network::{Net, SimNetwork};
@@ -249,7 +249,7 @@ impl Cluster {
         let world = self.0.world.clone();
         Parts {
             disk: SimDisk::new(slot.machine.clone(), process.clone(), world.clone()),
-            ledger: Arc::new(LedgerPlace {
+            ledger: Arc::new(LedgerLocation {
                 disk: slot.ledger.clone(),
                 process: process.clone(),
                 world: world.clone(),

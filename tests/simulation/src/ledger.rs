@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::Seq;
-use holdfast_replica::storage::ledger::{Blocks, Place, Store};
+use holdfast_replica::storage::ledger::{Blocks, Store, StoreLocation};
 use parking_lot::Mutex;
 
 use crate::coverage::Fault;
@@ -189,7 +189,7 @@ impl Inner {
 }
 
 /// The database as one process finds it.
-pub struct LedgerPlace {
+pub struct LedgerLocation {
     /// The machine's.
     pub disk: LedgerDisk,
     /// Who opens it.
@@ -198,7 +198,7 @@ pub struct LedgerPlace {
     pub world: World,
 }
 
-impl Place for LedgerPlace {
+impl StoreLocation for LedgerLocation {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
         if self.disk.0.lock().is_broken {
             return Err(io::Error::new(io::ErrorKind::InvalidData, "a checksum is wrong"));

@@ -209,7 +209,7 @@ impl Net {
         let net = self.clone();
         let process = door.process.clone();
         let task = async move {
-            let answer = door.replica.answer_peer(request.clone()).await;
+            let answer = door.replica.handle_peer_message(request.clone()).await;
             net.note(from, door.id, &request, &answer);
             // Who asked may have gone.
             let _ = sender.send(answer);

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use holdfast_api::header;
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
 
 use super::message::Message;
@@ -35,7 +35,8 @@ impl Sender {
     /// # Errors
     /// Fails if the CA file cannot be used or the HTTP client cannot be created.
     pub fn new(Webhooks { timeout, ca, .. }: &Webhooks) -> Result<Self, String> {
-        let trusted = trusting_strangers(ca.as_deref()).map_err(|error| format!("webhook_ca: {error}"))?;
+        let trusted =
+            external_client_config(ca.as_deref()).map_err(|error| format!("webhook_ca: {error}"))?;
         reqwest::Client::builder()
             .use_preconfigured_tls(trusted)
             // Redirects are not followed, because the signed message was meant for the subscribed URL. A receiver that moves must

@@ -39,7 +39,7 @@ async fn take(State(app): State<App>, Path(store): Path<String>, request: Reques
             return Err(Problem::new(ErrorCode::TooLarge, detail).into());
         }
         Err(Unreadable::NotEvents(reason)) => {
-            let letter = events::bury_whole(&app, &store, body.to_vec(), &reason).await?;
+            let letter = events::dead_letter_body(&app, &store, body.to_vec(), &reason).await?;
             return Err(malformed(reason).with("deadLetterId", letter.to_string()).into());
         }
     };

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures_util::future::try_join_all;
 use holdfast_api::Cursor;
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 use rskafka::BackoffConfig;
 use rskafka::chrono::{DateTime, Utc};
 use rskafka::client::partition::{Compression, OffsetAt, PartitionClient, UnknownTopicHandling};
@@ -81,7 +81,7 @@ async fn connect(to: &Target) -> Result<Client, String> {
         builder = builder.sasl_config(SaslConfig::Plain(Credentials { username, password }));
     }
     if to.is_secure {
-        let trusted = trusting_strangers(to.ca.as_deref()).map_err(|error| error.to_string())?;
+        let trusted = external_client_config(to.ca.as_deref()).map_err(|error| error.to_string())?;
         builder = builder.tls_config(Arc::new(trusted));
     }
     builder.build().await.map_err(|error| root_cause(&error))

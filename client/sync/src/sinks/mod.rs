@@ -76,7 +76,7 @@ impl Message {
 
 /// A sink's progress and counters, shared with the metrics route.
 #[derive(Debug)]
-pub struct Standing {
+pub struct SinkStatus {
     /// The sink's URL, without credentials.
     pub name: String,
     /// The last sequence number that the broker is known to have.
@@ -87,7 +87,7 @@ pub struct Standing {
     pub failures: AtomicU64,
 }
 
-impl Standing {
+impl SinkStatus {
     /// Creates the status of a sink that has not connected yet.
     pub fn new(to: &Target) -> Self {
         let (seq, records, failures) = Default::default();
@@ -106,7 +106,7 @@ impl Standing {
 }
 
 /// Publishes the feed to one sink forever, reconnecting after failures.
-pub async fn run(client: Client, to: Target, standing: Arc<Standing>) -> Infallible {
+pub async fn run(client: Client, to: Target, standing: Arc<SinkStatus>) -> Infallible {
     match to.broker {
         Broker::Nats => feed::<Nats>(&client, &to, &standing).await,
         Broker::RabbitMq => feed::<RabbitMq>(&client, &to, &standing).await,
@@ -114,7 +114,7 @@ pub async fn run(client: Client, to: Target, standing: Arc<Standing>) -> Infalli
     }
 }
 
-async fn feed<S: Sink>(client: &Client, to: &Target, standing: &Standing) -> Infallible {
+async fn feed<S: Sink>(client: &Client, to: &Target, standing: &SinkStatus) -> Infallible {
     let mut wait = FIRST_BACKOFF;
     loop {
         let before = standing.records.load(Ordering::Relaxed);
@@ -133,7 +133,7 @@ async fn feed<S: Sink>(client: &Client, to: &Target, standing: &Standing) -> Inf
 async fn feed_until_it_fails<S: Sink>(
     client: &Client,
     to: &Target,
-    standing: &Standing,
+    standing: &SinkStatus,
 ) -> Result<Infallible, String> {
     let opened = timeout(BROKER_TIMEOUT, S::open(to)).await;
     let (mut sink, last) = opened.map_err(|_| "connecting to the broker timed out".to_owned())??;

@@ -8,7 +8,7 @@ use async_nats::jetstream::stream::{Config, LastRawMessageErrorKind};
 use async_nats::jetstream::{self, Context};
 use async_nats::{ConnectOptions, ServerAddr, header};
 use holdfast_api::Cursor;
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 
 use super::{Message, Sink, Target, root_cause};
 
@@ -27,7 +27,7 @@ impl Sink for Nats {
             options = options.user_and_password(user.clone(), password.clone());
         }
         if to.is_secure {
-            let trusted = trusting_strangers(to.ca.as_deref()).map_err(|error| error.to_string())?;
+            let trusted = external_client_config(to.ca.as_deref()).map_err(|error| error.to_string())?;
             options = options.require_tls(true).tls_client_config(trusted);
         }
         let servers = to.servers.iter().map(|server| server.parse::<ServerAddr>());

@@ -17,7 +17,7 @@ use amqprs::tls::TlsAdaptor;
 use amqprs::{Ack, BasicProperties, Cancel, CloseChannel, FieldTable, FieldValue, Nack, Return};
 use async_trait::async_trait;
 use holdfast_api::Cursor;
-use holdfast_tls::trusting_strangers;
+use holdfast_tls::external_client_config;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -136,7 +136,7 @@ async fn connect(to: &Target) -> Result<Connection, String> {
             options.virtual_host(virtual_host);
         }
         if to.is_secure {
-            let trusted = trusting_strangers(to.ca.as_deref()).map_err(|error| error.to_string())?;
+            let trusted = external_client_config(to.ca.as_deref()).map_err(|error| error.to_string())?;
             let name = host.trim_start_matches('[').trim_end_matches(']').to_owned();
             options.tls_adaptor(TlsAdaptor::new(TlsConnector::from(Arc::new(trusted)), name));
         }

@@ -68,7 +68,7 @@ pub trait Disk: Clone + Send + Sync + 'static {
     ) -> impl Future<Output = T> + Send;
 
     /// Like `run`, but at idle priority where the platform allows it. Use it only for long work that holds no lock.
-    fn run_aside<T: Send + 'static>(
+    fn run_in_background<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> impl Future<Output = T> + Send {

@@ -127,7 +127,7 @@ impl Disk for FileDisk {
     }
 
     /// Uses a new thread, because an unprivileged process cannot raise a thread's priority again after lowering it.
-    async fn run_aside<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
+    async fn run_in_background<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         let (jobs, handed) = channel::<Job>();
         let aside = move || {
             let Ok(job) = handed.recv() else { return };

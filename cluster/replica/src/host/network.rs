@@ -20,7 +20,7 @@ pub enum Channel {
 }
 
 /// The most requests in flight to one peer on [`Channel::Entries`].
-pub const ENTRIES_AT_ONCE: u32 = 16;
+pub const MAX_INFLIGHT_APPENDS: u32 = 16;
 
 /// Sends RPCs to peers.
 pub trait Network: Clone + Send + Sync + 'static {

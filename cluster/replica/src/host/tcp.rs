@@ -25,7 +25,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::unconstrained;
 use tokio::time::{Instant, timeout};
 
-use crate::host::network::{Channel, ENTRIES_AT_ONCE, Network};
+use crate::host::network::{Channel, MAX_INFLIGHT_APPENDS, Network};
 
 /// The first bytes of a connection: the protocol's name and version. The channel number follows.
 const PREAMBLE: &[u8; 9] = b"HOLDFAST\x01";
@@ -282,7 +282,8 @@ where
     if !matches!(greeted, Ok(Ok(_))) || !preamble.starts_with(PREAMBLE) {
         return;
     }
-    let at_once = if preamble.ends_with(&[Channel::Entries as u8]) { ENTRIES_AT_ONCE as usize } else { 1 };
+    let at_once =
+        if preamble.ends_with(&[Channel::Entries as u8]) { MAX_INFLIGHT_APPENDS as usize } else { 1 };
     let (reader, mut writer) = tokio::io::split(stream);
     let mut reader = buffered(reader);
     let Ok(first) = timeout(PREAMBLE_TIMEOUT, read_prefix(&mut reader)).await else { return };

@@ -14,7 +14,7 @@ use crate::host::disk::Disk as _;
 use crate::host::{Host, Random};
 use crate::raft::RaftNode;
 use crate::raft::state_machine::Machine;
-use crate::transport::message::{PeerResponse, ProbeAnswer};
+use crate::transport::message::{PeerResponse, ProbeResponse};
 use crate::transport::peer_client::{CallError, Peers};
 use crate::types::{ClusterId, Member, NodeId, Options, Peer, Types};
 
@@ -92,7 +92,7 @@ fn check_peer_is_empty(
     incarnation: u128,
     expected: &Member,
     founders: &[Member],
-    answer: &ProbeAnswer,
+    answer: &ProbeResponse,
 ) -> Result<bool, String> {
     let found = answer.me.member.id;
     if found != expected.id {

@@ -1,5 +1,5 @@
 //! Disaster recovery after permanent quorum loss: turns one survivor into a single-member cluster. An operator invokes it through
-//! `recover_alone`.
+//! `force_new_cluster`.
 //!
 //! Every entry in the survivor's log is treated as committed, since no other member is left to contradict it. The new cluster
 //! gets a new id, so the feed gets a new epoch and members of the old cluster are rejected.

@@ -35,7 +35,7 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
         while let Some((after, upto)) = node.state.ledger.gap() {
             let why = match fetch_from_peers(&node, after, upto).await {
                 FetchOutcome::Filled => None,
-                FetchOutcome::NoPeerHasIt(next) => give_up(&node, next).await,
+                FetchOutcome::NoPeerHasIt(next) => abandon_gap(&node, next).await,
                 FetchOutcome::RetryLater(why) => Some(why),
             };
             if let Some(why) = why {
@@ -81,9 +81,9 @@ async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) ->
 }
 
 /// Declares the movements before `next` lost, or the whole gap if `next` is `None`. Returns the error message on failure.
-async fn give_up<H: Host>(node: &RaftNode<H>, next: Option<Seq>) -> Option<String> {
+async fn abandon_gap<H: Host>(node: &RaftNode<H>, next: Option<Seq>) -> Option<String> {
     let ledger = node.state.ledger.clone();
-    match node.files.disk.run(move || ledger.give_up(next)).await {
+    match node.files.disk.run(move || ledger.abandon_gap(next)).await {
         Ok(Some((first, last))) => {
             let start = last.next();
             tracing::error!(

@@ -1,4 +1,4 @@
-//! The server side of peer RPCs, behind `Replica::answer_peer`. It validates the sender's identity, then passes the request to
+//! The server side of peer RPCs, behind `Replica::handle_peer_message`. It validates the sender's identity, then passes the request to
 //! openraft or serves it from local state.
 
 use std::collections::BTreeSet;
@@ -24,7 +24,8 @@ use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
 use crate::storage::snapshot::{Incoming, Snapshots};
 use crate::transport::message::{
-    Append, AppendAnswer, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk,
+    Append, AppendResponse, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+    VoteRequestRecord,
 };
 use crate::types::{
     Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
@@ -129,9 +130,9 @@ impl<H: Host> Service<H> {
         Ok(PeerResponse::LedgerBlocks(blocks.into_iter().map(|(seq, bytes)| (seq, Blob(bytes))).collect()))
     }
 
-    fn probe_response(&self) -> ProbeAnswer {
+    fn probe_response(&self) -> ProbeResponse {
         let membership = self.0.state.look(|at| at.membership.clone());
-        ProbeAnswer {
+        ProbeResponse {
             me: self.0.me.clone(),
             cluster: self.0.identity.cluster(),
             membership: (!membership.peers.is_empty()).then_some(membership),
@@ -180,16 +181,16 @@ impl<H: Host> Service<H> {
         };
         let response = self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)?;
         Ok(PeerResponse::Append(match response {
-            AppendEntriesResponse::Success => AppendAnswer::Success,
+            AppendEntriesResponse::Success => AppendResponse::Success,
             AppendEntriesResponse::PartialSuccess(upto) => {
-                AppendAnswer::Partial(upto.as_ref().map(LogIdRecord::of::<H>))
+                AppendResponse::Partial(upto.as_ref().map(LogIdRecord::of::<H>))
             }
-            AppendEntriesResponse::Conflict => AppendAnswer::Conflict,
-            AppendEntriesResponse::HigherVote(vote) => AppendAnswer::HigherVote(VoteRecord::of::<H>(&vote)),
+            AppendEntriesResponse::Conflict => AppendResponse::Conflict,
+            AppendEntriesResponse::HigherVote(vote) => AppendResponse::HigherVote(VoteRecord::of::<H>(&vote)),
         }))
     }
 
-    async fn vote(&self, ask: VoteAsk, is_real: bool) -> Result<PeerResponse, Refused> {
+    async fn vote(&self, ask: VoteRequestRecord, is_real: bool) -> Result<PeerResponse, Refused> {
         if self.0.suspect.load(Ordering::Acquire) {
             return Err(Refused::CatchingUp);
         }

@@ -164,7 +164,7 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
         let old = self.state.replace(At::new(inventory, head.last, head.membership));
         // Freeing a large state is slow, so do it in the background.
         let disk = self.disk.clone();
-        detach::<H>(async move { disk.run_aside(move || drop(old)).await });
+        detach::<H>(async move { disk.run_in_background(move || drop(old)).await });
         Ok(())
     }
 
@@ -196,7 +196,7 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
         // snapshot, so there would be no fallback.
         self.disk.run(move || ledger.flush()).await.map_err(io::Error::other)?;
         self.log.flush().await?;
-        let file = self.disk.run_aside(move || snapshots.write(head, &frozen)).await?;
+        let file = self.disk.run_in_background(move || snapshots.write(head, &frozen)).await?;
         snapshot_of::<H>(file)
     }
 }

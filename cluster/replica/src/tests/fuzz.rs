@@ -18,7 +18,8 @@ use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 use crate::storage::identity::Identity;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::transport::message::{
-    Append, AppendAnswer, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk,
+    Append, AppendResponse, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+    VoteRequestRecord,
 };
 use crate::types::{Blob, ClusterId, LogIdRecord, Member, MembershipRecord, PayloadRecord, Peer, VoteRecord};
 
@@ -50,7 +51,7 @@ fn asks() -> Vec<Vec<u8>> {
         entry(PayloadRecord::Normal),
         entry(PayloadRecord::Membership(membership())),
     ];
-    let vote = || VoteAsk { vote: VOTE, last: ID, leadership_transfer: true };
+    let vote = || VoteRequestRecord { vote: VOTE, last: ID, leadership_transfer: true };
     let asks = [
         PeerRequest::Probe { founders: vec![peer().member; 3] },
         PeerRequest::Join,
@@ -77,7 +78,7 @@ fn asks() -> Vec<Vec<u8>> {
 }
 
 fn answers() -> Vec<Vec<u8>> {
-    let probe = ProbeAnswer {
+    let probe = ProbeResponse {
         me: peer(),
         cluster: Some(ClusterId(5)),
         membership: Some(membership()),
@@ -86,8 +87,8 @@ fn answers() -> Vec<Vec<u8>> {
     let answers = [
         PeerResponse::Probe(probe),
         PeerResponse::NotLeader(Some(peer().member)),
-        PeerResponse::Append(AppendAnswer::Partial(ID)),
-        PeerResponse::Append(AppendAnswer::HigherVote(VOTE)),
+        PeerResponse::Append(AppendResponse::Partial(ID)),
+        PeerResponse::Append(AppendResponse::HigherVote(VOTE)),
         PeerResponse::Vote { vote: VOTE, granted: true, last: ID },
         PeerResponse::TransferRefused("no".to_owned()),
         PeerResponse::ReadIndex(9),

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use super::{entry, inventory};
 use crate::storage::applied_state::{At, State};
-use crate::storage::ledger::{Blocks, Ledger, Place, SledPlace, Store};
+use crate::storage::ledger::{Blocks, Ledger, SledLocation, Store, StoreLocation};
 use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
 
 fn filled(dir: &TempDir, count: u64) -> Ledger {
@@ -70,7 +70,7 @@ proptest! {
     #[test]
     fn blocks_are_found_one_by_one_however_they_are_grouped(steps in steps()) {
         let dir = TempDir::new().unwrap();
-        let open = || SledPlace::new(&dir.path().join("ledger")).open().unwrap();
+        let open = || SledLocation::new(&dir.path().join("ledger")).open().unwrap();
         let (mut store, mut blocks) = (open(), BTreeMap::new());
         for step in steps {
             match step {
@@ -276,9 +276,9 @@ fn a_snapshot_of_what_came_after_a_gap_does_not_widen_it() {
 fn what_no_member_has_is_given_up_and_the_ledger_starts_after_it() {
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
-    assert_eq!(ledger.give_up(None).unwrap(), Some((Seq(11), Seq(30))));
+    assert_eq!(ledger.abandon_gap(None).unwrap(), Some((Seq(11), Seq(30))));
     assert_eq!((ledger.gap(), ledger.start()), (None, Seq(31)));
-    assert_eq!(ledger.give_up(None).unwrap(), None);
+    assert_eq!(ledger.abandon_gap(None).unwrap(), None);
     drop(ledger);
     let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
     ledger.note_snapshot(Seq(40), Seq(1)).unwrap();
@@ -295,7 +295,7 @@ fn only_what_no_member_has_is_given_up() {
     let (dir, other) = (TempDir::new().unwrap(), TempDir::new().unwrap());
     let whole = filled(&other, 40);
     let ledger = with_a_gap(&dir);
-    assert_eq!(ledger.give_up(Some(Seq(21))).unwrap(), Some((Seq(11), Seq(20))));
+    assert_eq!(ledger.abandon_gap(Some(Seq(21))).unwrap(), Some((Seq(11), Seq(20))));
     assert_eq!((ledger.gap(), ledger.start()), (Some((Seq(20), Seq(30))), Seq(21)));
     ledger.fill(&whole.blocks(Seq(20), Seq(30), 1 << 20).unwrap()).unwrap();
     assert_eq!(ledger.movements(Seq(20), 100).unwrap(), whole.movements(Seq(20), 100).unwrap());
@@ -304,9 +304,9 @@ fn only_what_no_member_has_is_given_up() {
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     ledger.note_snapshot(Seq(45), Seq(1)).unwrap();
-    assert_eq!(ledger.give_up(None).unwrap(), Some((Seq(11), Seq(30))));
+    assert_eq!(ledger.abandon_gap(None).unwrap(), Some((Seq(11), Seq(30))));
     assert_eq!((ledger.gap(), ledger.start()), (Some((Seq(40), Seq(45))), Seq(31)));
-    assert_eq!(ledger.give_up(None).unwrap(), Some((Seq(41), Seq(45))));
+    assert_eq!(ledger.abandon_gap(None).unwrap(), Some((Seq(41), Seq(45))));
     assert_eq!((ledger.gap(), ledger.start(), ledger.last_seq().unwrap()), (None, Seq(46), Seq(0)));
 }
 
@@ -323,7 +323,7 @@ fn a_member_that_lacks_what_it_is_asked_for_says_what_it_has_after_it() {
     assert_eq!(firsts(15, 32), [31, 32]);
     assert_eq!(firsts(15, 30), [0; 0]);
     assert_eq!(firsts(40, 50), [0; 0]);
-    ledger.give_up(None).unwrap();
+    ledger.abandon_gap(None).unwrap();
     assert_eq!(firsts(0, 32), [31, 32]);
 }
 
@@ -434,7 +434,7 @@ fn full<T>() -> io::Result<T> {
     Err(io::ErrorKind::StorageFull.into())
 }
 
-impl Place for Full {
+impl StoreLocation for Full {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
         Ok(Arc::new(Self))
     }

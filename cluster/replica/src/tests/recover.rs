@@ -9,9 +9,9 @@ use openraft::type_config::TypeConfigExt;
 use tempfile::TempDir;
 
 use super::{entry, inventory};
+use crate::force_new_cluster;
 use crate::host::ProductionHost;
 use crate::host::file_disk::FileDisk;
-use crate::recover_alone;
 use crate::storage::LEDGER_DIR;
 use crate::storage::identity::Identity;
 use crate::storage::ledger::Ledger;
@@ -46,7 +46,7 @@ async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
 
 fn recover(dir: &TempDir) -> Result<String, StartError> {
     let (peer, http) = ("127.0.0.1:1".to_owned(), "127.0.0.1:2".to_owned());
-    recover_alone(dir.path(), &Member { id: 1, peer, http })
+    force_new_cluster(dir.path(), &Member { id: 1, peer, http })
 }
 
 #[tokio::test]

@@ -16,9 +16,9 @@ use openraft::{EntryPayload, Instant as _};
 use tokio::task::unconstrained;
 
 use crate::host::Host;
-use crate::host::network::{Channel, ENTRIES_AT_ONCE};
+use crate::host::network::{Channel, MAX_INFLIGHT_APPENDS};
 use crate::transport::inflight_limiter::InflightLimiter;
-use crate::transport::message::{Append, AppendAnswer, EntryRecord, PeerRequest, PeerResponse};
+use crate::transport::message::{Append, AppendResponse, EntryRecord, PeerRequest, PeerResponse};
 use crate::transport::peer_client::{CallError, Peers, unreachable};
 use crate::types::{Blob, LogIdRecord, MembershipRecord, PayloadRecord, Peer, Types, VoteRecord};
 
@@ -60,14 +60,14 @@ impl<H: Host> AppendPipeline<H> {
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static,
     {
-        let (pipeline, limiter) = (Arc::new(self), InflightLimiter::new(ENTRIES_AT_ONCE, APPEND_BYTES));
+        let (pipeline, limiter) = (Arc::new(self), InflightLimiter::new(MAX_INFLIGHT_APPENDS, APPEND_BYTES));
         let calls =
             take_through(requests.map(Request::<H>::new), |request| request.is_cut).map(move |request| {
                 let (pipeline, limiter) = (pipeline.clone(), limiter.clone());
                 // Requests must start in order. Tokio's cooperative budget could suspend one and let the next overtake it.
                 unconstrained(async move { pipeline.call(request, &limiter).await })
             });
-        let answers = take_through(calls.buffered(ENTRIES_AT_ONCE as usize), |(_, is_last)| *is_last);
+        let answers = take_through(calls.buffered(MAX_INFLIGHT_APPENDS as usize), |(_, is_last)| *is_last);
         Box::pin(answers.map(|(outcome, _)| outcome))
     }
 
@@ -83,7 +83,7 @@ impl<H: Host> AppendPipeline<H> {
         let sent = InstantOf::<Types<H>>::now();
         let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
-            let follows = !matches!(answer, AppendAnswer::HigherVote(_));
+            let follows = !matches!(answer, AppendResponse::HigherVote(_));
             self.peers.followers().note(self.to.member.id, sent, follows);
         }
         match &answer {
@@ -95,14 +95,14 @@ impl<H: Host> AppendPipeline<H> {
             Err(_) => {}
         }
         let outcome = match (answer, prev) {
-            (Ok(PeerResponse::Append(AppendAnswer::Success)), _) => Ok(Ok(last)),
-            (Ok(PeerResponse::Append(AppendAnswer::Partial(upto))), _) => {
+            (Ok(PeerResponse::Append(AppendResponse::Success)), _) => Ok(Ok(last)),
+            (Ok(PeerResponse::Append(AppendResponse::Partial(upto))), _) => {
                 Ok(Ok(upto.map(LogIdRecord::log_id::<H>)))
             }
-            (Ok(PeerResponse::Append(AppendAnswer::Conflict)), Some(prev)) => {
+            (Ok(PeerResponse::Append(AppendResponse::Conflict)), Some(prev)) => {
                 Ok(Err(StreamAppendError::Conflict(prev)))
             }
-            (Ok(PeerResponse::Append(AppendAnswer::HigherVote(vote))), _) => {
+            (Ok(PeerResponse::Append(AppendResponse::HigherVote(vote))), _) => {
                 Ok(Err(StreamAppendError::HigherVote(vote.vote::<H>())))
             }
             (Ok(_), _) => Err(unreachable(&CallError::InvalidResponse).into()),

@@ -48,9 +48,9 @@ pub enum PeerRequest {
     /// Raft's `AppendEntries`. Without entries it is a heartbeat.
     Append(Append),
     /// Raft's pre-vote: asks whether the peer would grant its vote. The peer persists nothing.
-    PreVote(VoteAsk),
+    PreVote(VoteRequestRecord),
     /// Raft's `RequestVote`.
-    Vote(VoteAsk),
+    Vote(VoteRequestRecord),
     /// Asks the peer to start an election at once, in order to take over leadership.
     TransferLeader {
         /// The outgoing leader's vote.
@@ -128,7 +128,7 @@ pub struct EntryRecord {
 
 /// The body of a vote or pre-vote request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
-pub struct VoteAsk {
+pub struct VoteRequestRecord {
     /// The candidate's vote for itself.
     pub vote: VoteRecord,
     /// The candidate's last log entry.
@@ -141,13 +141,13 @@ pub struct VoteAsk {
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub enum PeerResponse {
     /// The response to [`PeerRequest::Probe`].
-    Probe(ProbeAnswer),
+    Probe(ProbeResponse),
     /// The response to [`PeerRequest::Join`]: the sender is a member, though perhaps only a learner so far.
     Admitted,
     /// The response to [`PeerRequest::Join`] or [`PeerRequest::ReadIndex`] from a non-leader. Holds the leader, if known.
     NotLeader(Option<Member>),
     /// The response to [`PeerRequest::Append`].
-    Append(AppendAnswer),
+    Append(AppendResponse),
     /// The response to [`PeerRequest::PreVote`] or [`PeerRequest::Vote`].
     Vote {
         /// The peer's current vote.
@@ -184,7 +184,7 @@ pub enum PeerResponse {
 
 /// A peer's identity and cluster, in response to a probe.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
-pub struct ProbeAnswer {
+pub struct ProbeResponse {
     /// The peer itself.
     pub me: Peer,
     /// The peer's cluster, or `None` if it has none yet.
@@ -198,7 +198,7 @@ pub struct ProbeAnswer {
 
 /// The result of an `AppendEntries` request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
-pub enum AppendAnswer {
+pub enum AppendResponse {
     /// All entries are durable on the peer.
     Success,
     /// The entries up to this log id are durable on the peer.

@@ -32,7 +32,9 @@ use crate::storage::snapshot::{SnapshotFile, Snapshots};
 use crate::transport::append_pipeline::{AppendOutcome, AppendPipeline};
 use crate::transport::commit_notice;
 use crate::transport::follower_acks::FollowerAcks;
-use crate::transport::message::{Envelope, PeerRequest, PeerResponse, ProbeAnswer, Refused, VoteAsk};
+use crate::transport::message::{
+    Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused, VoteRequestRecord,
+};
 use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
 /// The timeout for the last part of a snapshot, which includes the time for the peer to load and install the whole file.
@@ -104,7 +106,7 @@ impl<H: Host> Peers<H> {
         address: &str,
         founders: Vec<Member>,
         timeout: Duration,
-    ) -> Result<ProbeAnswer, CallError> {
+    ) -> Result<ProbeResponse, CallError> {
         match self.call(address, 0, 0, Channel::Control, PeerRequest::Probe { founders }, timeout).await? {
             PeerResponse::Probe(answer) => Ok(answer),
             _ => Err(CallError::InvalidResponse),
@@ -387,7 +389,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
                             (self.peers.0.snapshots.clone(), snapshot.snapshot.name.clone());
                         // The peer found the snapshot corrupt, so verify the local file. An I/O error can be ignored here,
                         // because it recurs at the next attempt to send the file.
-                        let _ = self.peers.0.disk.run(move || snapshots.look_again(&name)).await;
+                        let _ = self.peers.0.disk.run(move || snapshots.reverify(&name)).await;
                     }
                     Err(unreachable(&error).into())
                 }
@@ -453,8 +455,8 @@ async fn send_snapshot<H: Host>(
     }
 }
 
-fn vote_ask<H: Host>(request: &VoteRequest<Types<H>>) -> VoteAsk {
-    VoteAsk {
+fn vote_ask<H: Host>(request: &VoteRequest<Types<H>>) -> VoteRequestRecord {
+    VoteRequestRecord {
         vote: VoteRecord::of::<H>(&request.vote),
         last: request.last_log_id.as_ref().map(LogIdRecord::of::<H>),
         leadership_transfer: request.leadership_transfer,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_replica::NodeId;
-use holdfast_replica::transport::message::{AppendAnswer, Envelope, PeerRequest, PeerResponse};
+use holdfast_replica::transport::message::{AppendResponse, Envelope, PeerRequest, PeerResponse};
 
 /// What members have promised.
 #[derive(Default)]
@@ -53,7 +53,7 @@ impl Votes {
             }
             (
                 PeerRequest::Append(append),
-                PeerResponse::Append(AppendAnswer::Success | AppendAnswer::Partial(_)),
+                PeerResponse::Append(AppendResponse::Success | AppendResponse::Partial(_)),
             ) => {
                 let leader = *self.leaders.entry(append.vote.term).or_insert(append.vote.node);
                 if leader != append.vote.node {

@@ -53,7 +53,7 @@ proptest! {
             let _ = (ledger.at(Seq(20), seq), ledger.blocks(Seq(seq.0 - 1), Seq(20), 1 << 20));
         }
         let _ = ledger.trim(Seq(place));
-        let _ = ledger.give_up(None);
+        let _ = ledger.abandon_gap(None);
     }
 
     #[test]

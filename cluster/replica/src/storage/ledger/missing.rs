@@ -128,7 +128,7 @@ impl Ledger {
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.
-    pub fn give_up(&self, next: Option<Seq>) -> Result<Option<(Seq, Seq)>, LedgerError> {
+    pub fn abandon_gap(&self, next: Option<Seq>) -> Result<Option<(Seq, Seq)>, LedgerError> {
         let _turn = self.changing.lock();
         let was = *self.missing.lock();
         let Some((after, upto)) = was.gap else { return Ok(None) };

@@ -22,9 +22,9 @@ use holdfast_model::{Actor, Movement, OrderEvent, PaymentId, Reason, Record, Ref
 use parking_lot::Mutex;
 
 use self::missing::MissingRanges;
-pub use self::sled_store::SledPlace;
+pub use self::sled_store::SledLocation;
 use self::store::is_corrupt;
-pub use self::store::{Blocks, Place, Store};
+pub use self::store::{Blocks, Store, StoreLocation};
 use crate::types::LedgerError;
 
 /// The approximate size limit of a block, in bytes. sled stores pages above 128 KiB in separate files that it never fsyncs, so
@@ -61,7 +61,7 @@ impl Ledger {
     /// # Errors
     /// See [`Self::open_at`].
     pub fn open(dir: &Path) -> Result<(Self, Option<String>), LedgerError> {
-        Self::open_at(&SledPlace::new(dir))
+        Self::open_at(&SledLocation::new(dir))
     }
 
     /// Opens a database. A corrupt one is quarantined and replaced by an empty one, and the returned string then says where it
@@ -70,7 +70,7 @@ impl Ledger {
     /// # Errors
     /// Fails if the database does not open for another reason, such as a full disk or a lock held by another process, or if its
     /// replacement cannot be created.
-    pub fn open_at(place: &dyn Place) -> Result<(Self, Option<String>), LedgerError> {
+    pub fn open_at(place: &dyn StoreLocation) -> Result<(Self, Option<String>), LedgerError> {
         match place.open().and_then(Self::on) {
             Ok(ledger) => Ok((ledger, None)),
             Err(error) if !is_corrupt(&error) => Err(failed(error)),

@@ -13,7 +13,7 @@ use holdfast_model::Seq;
 use parking_lot::Mutex;
 
 use super::packed::{Group, pack, unpack};
-use super::store::{Blocks, Place, Store, is_corrupt};
+use super::store::{Blocks, Store, StoreLocation, is_corrupt};
 use crate::types::Blob;
 
 /// The size of sled's page cache, in bytes.
@@ -41,9 +41,9 @@ const TREES: Trees = ["packed-blocks", "packed-notes"];
 const LEGACY_TREES: Trees = ["blocks", "notes"];
 
 /// The directory of a sled ledger database.
-pub struct SledPlace(PathBuf);
+pub struct SledLocation(PathBuf);
 
-impl SledPlace {
+impl SledLocation {
     /// Refers to the database in `dir` without opening it.
     #[must_use]
     pub fn new(dir: &Path) -> Self {
@@ -95,7 +95,7 @@ fn key(seq: Seq) -> [u8; 8] {
     seq.0.to_be_bytes()
 }
 
-impl Place for SledPlace {
+impl StoreLocation for SledLocation {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
         if self.0.join(CORRUPTION_MARKER).exists() {
             return Err(io::Error::new(

@@ -64,7 +64,7 @@ pub trait Store: Send + Sync {
 }
 
 /// The location of a member's ledger database.
-pub trait Place: Send + Sync {
+pub trait StoreLocation: Send + Sync {
     /// Opens the database, creating it if it does not exist.
     ///
     /// # Errors

@@ -1,5 +1,6 @@
 //! The log's group commit loop: take everything that is queued, write it, fsync once, notify the waiters, and repeat. `Log`
-//! schedules it, and it runs only on the log's disk lane.
+//! schedules it, and it runs only on the log's disk lane. Writing on the Raft thread is slightly faster on tmpfs, but a slow disk
+//! would then stall everything.
 
 use std::io;
 use std::sync::Arc;

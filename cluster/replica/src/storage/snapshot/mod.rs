@@ -136,7 +136,7 @@ impl<D: Disk> Snapshots<D> {
     ///
     /// # Errors
     /// Returns any I/O error.
-    pub fn look_again(&self, name: &str) -> io::Result<()> {
+    pub fn reverify(&self, name: &str) -> io::Result<()> {
         let Err(error) = self.check(name) else { return Ok(()) };
         if error.kind() != io::ErrorKind::InvalidData {
             return Err(error);

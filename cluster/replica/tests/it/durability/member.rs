@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use holdfast_model::{Replay, Seq, UtcMillis};
 use holdfast_replica::host::disk::Disk;
-use holdfast_replica::storage::ledger::SledPlace;
+use holdfast_replica::storage::ledger::SledLocation;
 use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{LedgerError, Member, Options, Parts, Replica, StartError, Timing};
 use tempfile::TempDir;
@@ -50,7 +50,7 @@ async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>
     let last = AtomicU64::new(0);
     let parts = Parts {
         disk: disk.clone(),
-        ledger: Arc::new(SledPlace::new(ledger_dir)),
+        ledger: Arc::new(SledLocation::new(ledger_dir)),
         log_limits: Limits::default(),
         snapshot_part_bytes: 1 << 20,
         network: NoNetwork,

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis};
-use holdfast_replica::storage::ledger::SledPlace;
+use holdfast_replica::storage::ledger::SledLocation;
 use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{Member, Options, Parts, Replica, Timing};
 use tempfile::TempDir;
@@ -138,7 +138,7 @@ impl Network for Wires {
             Some(Cut::Request | Cut::Sender) => return Err(gone()),
             Some(Cut::Silence) => sleep(patience).await,
             None | Some(Cut::Answer) => {
-                if let Ok(answer) = timeout(patience, peer.answer_peer(request)).await {
+                if let Ok(answer) = timeout(patience, peer.handle_peer_message(request)).await {
                     sleep(way_back).await;
                     if let Some(thaw) = thaws(&self.me) {
                         sleep_until(thaw + Duration::from_millis(peer.me().id)).await;
@@ -171,7 +171,7 @@ async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exch
     let last = AtomicU64::new(0);
     let parts = Parts {
         disk: disk.clone(),
-        ledger: Arc::new(SledPlace::new(&dir.join(id.to_string()))),
+        ledger: Arc::new(SledLocation::new(&dir.join(id.to_string()))),
         log_limits: Limits::default(),
         snapshot_part_bytes: 1 << 20,
         network: Wires { me: me.peer.clone(), exchange: exchange.clone() },
