@@ -140,7 +140,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "Node n1 does not answer."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastNoLeader
     interval: 1m
     input_series:
@@ -156,7 +156,7 @@ tests:
               severity: page
             exp_annotations:
               summary: "No node leads: nothing can be changed, and up-to-date reads fail."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRestarted
     interval: 1m
     input_series:
@@ -172,7 +172,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "Node n1 ended and was started again."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastStorageLow
     interval: 1m
     input_series:
@@ -188,7 +188,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "Node n1 has too little room: while it leads, nothing new is sold."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOutcomeUnknown
     interval: 1m
     input_series:
@@ -202,7 +202,7 @@ tests:
               severity: ticket
             exp_annotations:
               summary: "The fate of some commands was not known: their callers repeat them."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastLeaderChanges
     interval: 1m
     input_series:
@@ -216,7 +216,7 @@ tests:
               severity: ticket
             exp_annotations:
               summary: "Leadership moves again and again."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastMemberBehind
     interval: 1m
     input_series:
@@ -233,7 +233,7 @@ tests:
               peer: "2"
             exp_annotations:
               summary: "Member 2 is 20000 entries behind: one failure more may cost the majority."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastFsyncSlow
     interval: 1m
     input_series:
@@ -252,7 +252,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "The disk of n1 takes long to make the log durable."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastPeerSlow
     interval: 1m
     input_series:
@@ -272,7 +272,7 @@ tests:
               peer: "2"
             exp_annotations:
               summary: "Heartbeats from n1 to member 2 take long: leadership may move."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastQueueLong
     interval: 1m
     input_series:
@@ -288,7 +288,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "9000 commands wait on n1: soon new ones are refused."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOverloaded
     interval: 1m
     input_series:
@@ -303,7 +303,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "n1 turns requests away."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastTableFull
     interval: 1m
     input_series:
@@ -318,7 +318,7 @@ tests:
               code: key_table_full
             exp_annotations:
               summary: "A replicated table is full: key_table_full."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastExpiryBacklog
     interval: 1m
     input_series:
@@ -332,7 +332,7 @@ tests:
               severity: ticket
             exp_annotations:
               summary: "5000 holds are over and have not been ended yet."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastLogNotCut
     interval: 1m
     input_series:
@@ -350,7 +350,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "The log of n1 has outgrown its snapshots and is not cut."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDescriptorsShort
     interval: 1m
     input_series:
@@ -368,7 +368,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "n1 has nearly as many files and connections open as it may."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastFeedBehind
     interval: 1m
     input_series:
@@ -384,7 +384,7 @@ tests:
               instance: n1
             exp_annotations:
               summary: "A subscriber of n1 is 300000 records behind."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSyncBehind
     interval: 1m
     input_series:
@@ -400,7 +400,7 @@ tests:
               instance: s1
             exp_annotations:
               summary: "The view of s1 is 30 s behind the cluster."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastServiceNotReady
     interval: 1m
     input_series:
@@ -416,7 +416,7 @@ tests:
               instance: s1
             exp_annotations:
               summary: "s1 is not ready."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastServiceDown
     interval: 1m
     input_series:
@@ -432,7 +432,7 @@ tests:
               instance: s1
             exp_annotations:
               summary: "s1 does not answer."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastWebhooksFailing
     interval: 1m
     input_series:
@@ -448,7 +448,7 @@ tests:
               instance: s1
             exp_annotations:
               summary: "2 receivers of webhooks do not take messages."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDeliveryBehind
     interval: 1m
     input_series:
@@ -464,7 +464,7 @@ tests:
               instance: s1
             exp_annotations:
               summary: "A receiver of webhooks is 200000 records behind."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSinkFailing
     interval: 1m
     input_series:
@@ -481,7 +481,7 @@ tests:
               sink: nats://n1:4222/holdfast
             exp_annotations:
               summary: "nats://n1:4222/holdfast does not take the feed."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSinkBehind
     interval: 1m
     input_series:
@@ -498,7 +498,7 @@ tests:
               sink: nats://n1:4222/holdfast
             exp_annotations:
               summary: "nats://n1:4222/holdfast lacks 200000 records."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDeadLetters
     interval: 1m
     input_series:
@@ -512,7 +512,7 @@ tests:
               severity: ticket
             exp_annotations:
               summary: "3 dead letters wait for a person."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOrdersFailing
     interval: 1m
     input_series:
@@ -528,7 +528,7 @@ tests:
               severity: page
             exp_annotations:
               summary: "More than one order request in twenty fails."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRefundsFailing
     interval: 1m
     input_series:
@@ -544,7 +544,7 @@ tests:
               instance: o1
             exp_annotations:
               summary: "1 refunds are not taken by their receiver."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRefundsDue
     interval: 1m
     input_series:
@@ -558,4 +558,4 @@ tests:
               severity: ticket
             exp_annotations:
               summary: "Money is owed for 4 orders."
-              runbook: docs/OPERATIONS.md#alerts
+              runbook: docs/operating/monitoring.md#alerts

@@ -1,4 +1,4 @@
-//! A disk that does not answer for a while: what docs/OPERATIONS.md says of a slow one.
+//! A disk that does not answer for a while: what docs/operating/recovery.md says of a slow one.
 
 use holdfast_chaos::disk::{LossyDisk, Syncs};
 use holdfast_e2e::{Cluster, eventually};

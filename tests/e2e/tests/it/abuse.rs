@@ -1,5 +1,5 @@
 //! Those who hold on to connections, send without end, never read or speak another protocol: nodes and services stay up, go
-//! on to serve others, and take no more memory than docs/OPERATIONS.md says.
+//! on to serve others, and take no more memory than docs/operating/deploy.md says.
 
 use holdfast_e2e::{Caller, Cluster, Http, OrderService, PATIENCE, Sync, eventually};
 use holdfast_http::connections_within_reach;
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// What clients can make a process take beside its state, in bytes: see docs/OPERATIONS.md. The states here are small.
+/// What clients can make a process take beside its state, in bytes: see docs/operating/deploy.md. The states here are small.
 const MEMORY_BOUND_BYTES: u64 = 1536 << 20;
 
 const GIB: usize = 1 << 30;

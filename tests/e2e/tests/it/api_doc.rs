@@ -1,4 +1,4 @@
-//! Every request that docs/API.md shows is sent, in order, to the process that it is for, and answered as shown there; so
+//! Every request that docs/reference/http-api.md shows is sent, in order, to the process that it is for, and answered as shown there; so
 //! is what the services send by themselves.
 //!
 //! `HOLDFAST_REWRITE_DOCS=1` writes the real answers into the page instead of comparing them. Of a stream as many lines are
@@ -124,12 +124,12 @@ async fn the_page_shows_real_answers() {
     if std::env::var_os("HOLDFAST_REWRITE_DOCS").is_some() {
         std::fs::write(page_path(), rewritten + rest).expect("the page can be written");
     } else {
-        assert!(wrong.is_empty(), "docs/API.md shows other answers:\n{}", wrong.join("\n"));
+        assert!(wrong.is_empty(), "docs/reference/http-api.md shows other answers:\n{}", wrong.join("\n"));
     }
 }
 
 fn page_path() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/API.md")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/http-api.md")
 }
 
 impl Stage {

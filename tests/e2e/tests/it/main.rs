@@ -23,6 +23,7 @@ mod order_service;
 mod order_survives;
 mod orders;
 mod quota;
+mod reference;
 mod registry;
 mod runbook;
 mod security;

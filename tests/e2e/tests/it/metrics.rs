@@ -123,8 +123,7 @@ async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
 /// Every number that a rule or a panel asks for is told by some process.
 fn watched(node: &str, order: &str, sync: &str) {
     for file in ["alerts.yml", "grafana.json"] {
-        let page =
-            std::fs::read_to_string(root().join("docs/operations").join(file)).expect("it can be read");
+        let page = std::fs::read_to_string(root().join("docs/operating").join(file)).expect("it can be read");
         let names = page.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let names = names.filter(|name| name.starts_with("holdfast_") || name.starts_with("process_"));
         for name in names {
@@ -137,7 +136,7 @@ fn watched(node: &str, order: &str, sync: &str) {
 #[test]
 fn the_rules_are_right_and_fire_when_they_should() {
     let Some(tool) = promtool() else { return };
-    let operations = root().join("docs/operations");
+    let operations = root().join("docs/operating");
     let run = |args: &[&str]| {
         Command::new(&tool).args(args).current_dir(&operations).output().expect("the tool runs")
     };
@@ -148,11 +147,14 @@ fn the_rules_are_right_and_fire_when_they_should() {
 #[test]
 fn every_alert_is_explained_to_whoever_it_wakes() {
     let read = |path: &str| std::fs::read_to_string(root().join(path)).expect("it can be read");
-    let (rules, runbook) = (read("docs/operations/alerts.yml"), read("docs/OPERATIONS.md"));
+    let (rules, runbook) = (read("docs/operating/alerts.yml"), read("docs/operating/monitoring.md"));
     let alerts: Vec<&str> =
         rules.lines().filter_map(|line| line.trim_start().strip_prefix("- alert: ")).collect();
     assert!(alerts.len() > 20);
     for alert in alerts {
-        assert!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in docs/OPERATIONS.md");
+        assert!(
+            runbook.contains(&format!("| `{alert}` |")),
+            "{alert} is not in docs/operating/monitoring.md"
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Whoever is woken by a message finds it in docs/OPERATIONS.md: every text that ends a node is there, and every message that is
-//! there is one of some process.
+//! Checks the message tables of docs/operating/troubleshooting.md: they list every message that stops a node, and only messages
+//! that some process emits.
 
 use std::path::{Path, PathBuf};
 
@@ -90,7 +90,8 @@ fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
 
 #[test]
 fn every_message_that_ends_a_node_is_explained_and_no_other() {
-    let runbook = std::fs::read_to_string(root().join("docs/OPERATIONS.md")).expect("it can be read");
+    let runbook =
+        std::fs::read_to_string(root().join("docs/operating/troubleshooting.md")).expect("it can be read");
     let explained = explained(&runbook);
     let mut unexplained = Vec::new();
     for file in LAST_WORDS {
@@ -102,7 +103,7 @@ fn every_message_that_ends_a_node_is_explained_and_no_other() {
             }
         }
     }
-    assert!(unexplained.is_empty(), "docs/OPERATIONS.md does not explain {unexplained:#?}");
+    assert!(unexplained.is_empty(), "docs/operating/troubleshooting.md does not explain {unexplained:#?}");
 
     let mut files = Vec::new();
     for dir in ["cluster", "common", "node", "client"] {
@@ -117,5 +118,5 @@ fn every_message_that_ends_a_node_is_explained_and_no_other() {
     };
     let unknown: Vec<&String> =
         explained.iter().filter(is_looked_for).filter(|message| !is_said(message)).collect();
-    assert!(unknown.is_empty(), "docs/OPERATIONS.md explains what nobody says: {unknown:#?}");
+    assert!(unknown.is_empty(), "docs/operating/troubleshooting.md explains what nobody says: {unknown:#?}");
 }
