@@ -130,7 +130,7 @@ spec:
             preStop: { sleep: { seconds: 5 } }
           resources:
             requests: { cpu: "1", memory: 2Gi }
-            # Besides the state: see "What clients can cost" in docs/OPERATIONS.md.
+            # Besides the state: see "Resource limits" in docs/operating/deploy.md.
             limits: { memory: 8Gi }
           securityContext:
             allowPrivilegeEscalation: false

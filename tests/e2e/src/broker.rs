@@ -121,7 +121,8 @@ impl Broker for NatsServer {
     }
 
     async fn published(&mut self) -> Vec<Published> {
-        let trusted = holdfast_tls::trusting_strangers(Some(&self.certificates.ca())).expect("an authority");
+        let trusted =
+            holdfast_tls::external_client_config(Some(&self.certificates.ca())).expect("an authority");
         let options = async_nats::ConnectOptions::with_user_and_password(USER.into(), PASSWORD[0].into());
         let options = options.require_tls(true).tls_client_config(trusted);
         let client = options.connect(&self.address).await.expect("a connection");
