@@ -97,6 +97,9 @@ settings! {
     [value_name = "MS"] drain_timeout_ms: u64 = "HOLDFAST_DRAIN_TIMEOUT_MS";
     /// Maximum number of concurrent client connections; further ones get a 503 response and are closed [default: 8192]
     [value_name = "CONNECTIONS"] max_connections: usize = "HOLDFAST_MAX_CONNECTIONS";
+    /// Serve simple HTTP/1.1 requests through the fast path; with false, the general HTTP server handles every request, which
+    /// is slower [default: true]
+    [value_name = "BOOL"] http1_fast_path: bool = "HOLDFAST_HTTP1_FAST_PATH";
     /// Maximum number of concurrent subscribers to the change feed [default: 5000]
     [value_name = "READERS"] max_feeds: usize = "HOLDFAST_MAX_FEEDS";
     /// How long a feed subscriber may stop reading before its stream is ended, in milliseconds. Any connection whose client
@@ -136,6 +139,8 @@ pub struct Config {
     pub drain_timeout_ms: u64,
     /// The maximum number of concurrent client connections.
     pub max_connections: usize,
+    /// Whether simple requests are served by the HTTP/1 fast path instead of hyper.
+    pub http1_fast_path: bool,
     /// Disk space limits.
     pub quota: Quota,
     /// Limits of the feed.
@@ -235,6 +240,7 @@ impl Config {
                 0,
                 600_000,
             )?,
+            http1_fast_path: settings.http1_fast_path.unwrap_or(true),
             max_connections: in_range(
                 "max_connections",
                 settings.max_connections.unwrap_or(DEFAULT_CONNECTIONS),

@@ -76,6 +76,7 @@ pub async fn run(config: Config) -> Outcome {
     let limits = Limits {
         connections: connections_within_reach(config.max_connections),
         stall: config.feed.stall * CLOSE_AFTER_STALLS,
+        http1_fast_path: config.http1_fast_path,
     };
     let serving = tokio::spawn(serve(listener, tls, app(&service), limits, async {
         // The sender is dropped at the end of the process at the latest.

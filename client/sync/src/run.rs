@@ -54,6 +54,7 @@ pub async fn run(config: Config) -> Outcome {
     let limits = Limits {
         connections: connections_within_reach(config.max_connections),
         stall: config.stall * CLOSE_AFTER_STALLS,
+        ..Limits::default()
     };
     let serving = tokio::spawn(serve(listener, tls, router(&app), limits, async move {
         // An error means that the sender was dropped, which is also a reason to stop.

@@ -2,7 +2,7 @@
 //!
 //! Nearly all requests are simple and arrive in one read. They are served through `http1_fast_path`, which costs less than
 //! hyper. At the first request or response that the fast path does not support, hyper takes over for the rest of the
-//! connection. A client cannot tell which of the two responded.
+//! connection. A client cannot tell which of the two responded. With the fast path turned off, hyper serves the whole connection.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -32,13 +32,19 @@ use crate::limits::{MAX_HEAD_BYTES, PIECE_BYTES};
 pub async fn serve_connection<S, F>(
     mut stream: S,
     stop: watch::Receiver<bool>,
+    use_fast_path: bool,
     answer: impl Fn(Request) -> F + Clone + Send,
 ) where
     S: AsyncRead + AsyncWrite + Send + Unpin,
     F: Future<Output = Response> + Send,
 {
+    let handover = if use_fast_path {
+        serve_fast_path(&mut stream, &stop, answer.clone()).await
+    } else {
+        Ok(Some(Handover { came: Bytes::new(), made: None }))
+    };
     // Connection errors come from the client's side and are not logged.
-    if let Ok(Some(handover)) = serve_fast_path(&mut stream, &stop, answer.clone()).await {
+    if let Ok(Some(handover)) = handover {
         // The future is boxed because it is large and most connections never need it.
         let _ = Box::pin(serve_with_hyper(stream, stop, answer, handover)).await;
     }
@@ -185,7 +191,7 @@ mod tests {
         let (mut client, stream) = duplex(1024);
         let (_stop, stops) = watch::channel(false);
         let answer = |_| async { Response::new(Body::from("served")) };
-        let conversation = tokio::spawn(serve_connection(stream, stops, answer));
+        let conversation = tokio::spawn(serve_connection(stream, stops, true, answer));
         let started = Instant::now();
         sleep(IDLE_LIMIT / 2).await;
         client.write_all(b"GET / HTTP/1.1\r\n\r\n").await.unwrap();

@@ -73,10 +73,12 @@ pub struct Limits {
     pub connections: usize,
     /// How long a client may read nothing before its connection is closed.
     pub stall: Duration,
+    /// Whether simple requests are served by the HTTP/1 fast path. If not, hyper serves every request.
+    pub http1_fast_path: bool,
 }
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { connections: DEFAULT_CONNECTIONS, stall: STALL_TIMEOUT }
+        Self { connections: DEFAULT_CONNECTIONS, stall: STALL_TIMEOUT, http1_fast_path: true }
     }
 }

@@ -93,7 +93,7 @@ pub async fn serve<S>(
         };
         let Some(tls) = tls.clone() else {
             tokio::spawn(async move {
-                serve_connection(stream, stops, answer).await;
+                serve_connection(stream, stops, limits.http1_fast_path, answer).await;
                 drop(permit);
             });
             continue;
@@ -101,7 +101,7 @@ pub async fn serve<S>(
         tokio::spawn(async move {
             // The connection is dropped if the TLS handshake fails or times out.
             if let Ok(Ok(stream)) = timeout(IDLE_LIMIT, tls.accept(stream)).await {
-                serve_connection(stream, stops, answer).await;
+                serve_connection(stream, stops, limits.http1_fast_path, answer).await;
             }
             drop(permit);
         });

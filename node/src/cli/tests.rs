@@ -26,6 +26,16 @@ fn a_flag_stands_over_the_file_and_the_file_over_the_default() {
 }
 
 #[test]
+fn the_http1_fast_path_is_on_unless_a_flag_or_the_file_turns_it_off() {
+    assert!(parse(&["--id", "1"]).unwrap().http1_fast_path);
+    assert!(!parse(&["--id", "1", "--http1-fast-path", "false"]).unwrap().http1_fast_path);
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("node.toml");
+    std::fs::write(&file, "id = 1\nhttp1_fast_path = false\n").unwrap();
+    assert!(!parse(&["--config", file.to_str().unwrap()]).unwrap().http1_fast_path);
+}
+
+#[test]
 fn a_wrong_value_names_the_setting_and_what_was_expected() {
     for (args, parts) in [
         (&[][..], &["id is missing"][..]),

@@ -23,6 +23,19 @@ async fn row(http: &Http, store: &str, item: &str) -> Value {
 }
 
 #[tokio::test]
+async fn a_reservation_works_with_the_http1_fast_path_off() {
+    let mut cluster = Cluster::start_with(3, &["--http1-fast-path", "false"]).await;
+    let (leader, follower) = (cluster.leader_http().await, cluster.follower_http().await);
+    create(&leader, "S1", "A", 10).await;
+    for http in [&leader, &follower] {
+        let body = json!({"qty": 3, "holdId": hold_id()});
+        let hold = http.post("/inventory/S1/items/A/reserve", body).await.expect(201);
+        assert_eq!(hold.body["lines"][0]["reserved"], 3);
+    }
+    assert_eq!(row(&leader, "S1", "A").await["available"], 4);
+}
+
+#[tokio::test]
 async fn rows_are_made_corrected_counted_and_retired() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
