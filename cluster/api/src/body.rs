@@ -348,6 +348,15 @@ impl From<&RowView> for Row {
     }
 }
 
+/// Serialises a hold as the JSON of [`Hold`].
+///
+/// # Panics
+/// Never: a hold has no field that JSON cannot represent.
+#[must_use]
+pub fn hold_json(hold: &HoldView) -> Vec<u8> {
+    serde_json::to_vec(&Hold::from(hold)).expect("a hold always serialises")
+}
+
 impl From<&HoldView> for Hold {
     fn from(hold: &HoldView) -> Self {
         let lines = hold.lines.iter().map(|line| HoldLine {

@@ -10,7 +10,6 @@ mod cursor;
 mod feed;
 #[cfg(test)]
 mod fuzz;
-mod hold_json;
 mod json_error;
 mod keys;
 #[cfg(feature = "openapi")]
@@ -36,13 +35,12 @@ pub use batch::{
 };
 pub use body::{
     Audit, Digest, Hold, HoldLine, MemberState, Movement, MovementPage, Row, RowPage, Settings, Status,
-    Transfer, Violation, kind_name, settings, status_name, transfer_status_name,
+    Transfer, Violation, hold_json, kind_name, settings, status_name, transfer_status_name,
 };
 pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
 pub use code::ErrorCode;
 pub use cursor::{Cursor, CursorError, Epoch};
 pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
-pub use hold_json::hold_json;
 pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
 pub use order::*;

@@ -3,9 +3,9 @@
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, Problem, header, hold_json, status_name};
-use holdfast_http::response::{JSON, json, problem, with_body};
-use holdfast_model::{Outcome, Refusal, Reply};
+use holdfast_api::{AnswerBody, Problem, header, status_name};
+use holdfast_http::response::{json, problem};
+use holdfast_model::{Refusal, Reply};
 
 use super::App;
 
@@ -13,7 +13,6 @@ use super::App;
 pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {
-        Ok(Outcome::Hold(hold)) => with_body(status, JSON, hold_json(hold)),
         Ok(outcome) => json(status, &AnswerBody::from(outcome)),
         Err(refusal) => problem(&of_refusal(app, refusal)),
     };
