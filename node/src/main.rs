@@ -1,8 +1,6 @@
 //! The `holdfast-node` binary: runs a subcommand or a node, and turns the result into an exit code.
 
-use std::env;
-use std::os::unix::process::CommandExt;
-use std::process::{self, ExitCode};
+use std::process::ExitCode;
 
 use holdfast_node::{Command, Config, Parsed, command_line, run};
 use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, run_process};
@@ -11,10 +9,6 @@ use holdfast_replica::Member;
 /// Requests make many small allocations that one thread allocates and another frees, which mimalloc handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
-/// How long mimalloc keeps freed memory before returning it to the kernel, in milliseconds, unless the environment sets it. With
-/// mimalloc's default of 10 ms, every batch has to obtain its memory from the kernel again, which makes batches 5 % slower.
-const PURGE_DELAY: (&str, &str) = ("MIMALLOC_PURGE_DELAY", "1000");
 
 const PROGRAM: &str = "holdfast-node";
 
@@ -62,18 +56,6 @@ fn cannot_start(error: &str) -> ExitCode {
     Outcome::CannotStart(error.to_owned()).report(PROGRAM)
 }
 
-/// Re-executes the process with the purge delay in its environment, because mimalloc reads it before `main`. If that fails, the
-/// process continues with the default.
-fn set_up_allocator() {
-    let (name, value) = PURGE_DELAY;
-    if env::var_os(name).is_none()
-        && let Ok(program) = env::current_exe()
-    {
-        let _why_not = process::Command::new(program).args(env::args_os().skip(1)).env(name, value).exec();
-    }
-}
-
 fn serve(config: Config) -> ExitCode {
-    set_up_allocator();
     run_process(PROGRAM, Ok(config), |config| &config.process, run)
 }
