@@ -98,9 +98,8 @@ impl Inventory {
         self.sweep(&mut step);
         self.evict(entry.requests.len());
         for next in entry.requests.chunks(PREFETCH_REQUESTS) {
-            let hints = self.prefetch_requests(next);
-            for (request, hint) in next.iter().zip(&hints) {
-                step.hint = *hint;
+            self.prefetch_requests(next);
+            for request in next {
                 if let Some(reply) = decide(self, &mut step, request) {
                     replies.push(reply);
                 }

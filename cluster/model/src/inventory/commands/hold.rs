@@ -109,7 +109,7 @@ impl Inventory {
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
     pub(super) fn find_and_expire_hold(&mut self, step: &mut Step, id: HoldId) -> Option<u32> {
-        let ix = self.holds.find_with_hint(id, step.hint.hold)?;
+        let ix = self.holds.find(id)?;
         self.expire_if_due(step, ix);
         Some(ix)
     }

@@ -88,7 +88,7 @@ impl Inventory {
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let (content, goods) = (content_hash(ask, &merged), goods_content(ask, &merged));
-        let mut claims = self.claims(merged, None, None)?;
+        let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, false)?;
         self.make_hold(step, by, ask, (goods, self.deadline_of(ask.ttl_ms)), &claims);
         let seq = self.clock.last_seq.next();
@@ -160,7 +160,7 @@ impl Inventory {
         }
         self.check_new_hold(step, hold)?;
         self.check_hold_limits(merged.len(), None)?;
-        let mut claims = self.claims(merged, Some(old), None)?;
+        let mut claims = self.claims(merged, Some(old))?;
         self.grant(step, &mut claims, false)?;
         let reason = Reason::new(LINES_REPLACED).ok();
         let giving_back = Attribution { reason: reason.as_ref(), ..by };

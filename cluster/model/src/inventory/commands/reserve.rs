@@ -57,7 +57,7 @@ impl Inventory {
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let content = content_hash(ask, &merged);
-        let mut claims = self.claims(merged, None, step.hint.row)?;
+        let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, ask.allow_partial)?;
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1 {
@@ -95,18 +95,17 @@ impl Inventory {
     }
 
     /// Resolves lines to their rows. The refusal lists every missing row or, if none is missing, every retired one. `old` is the
-    /// hold being replaced, and `hint` is the prefetched row of a single line.
+    /// hold being replaced.
     pub(super) fn claims<'a>(
         &self,
         merged: LineVec<MergedLine<'a>>,
         old: Option<u32>,
-        hint: Option<u32>,
     ) -> Result<LineVec<Claim<'a>>, Refusal> {
         let had: Option<BTreeMap<u32, u64>> = old.map(|old| self.holds.get(old).reserved_lines().collect());
         let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
         let (one, several);
         let rows = if let [merged] = &merged[..] {
-            one = hint.filter(|&row| self.is_row_of(row, merged.line)).or_else(|| find(merged));
+            one = find(merged);
             one.as_slice()
         } else {
             several = self.find_rows(&merged).unwrap_or_default();

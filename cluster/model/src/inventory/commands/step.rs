@@ -2,7 +2,7 @@
 //!
 //! Each mutation updates the digest together with the record. [`Inventory::book`] also appends the movement to the entry's output.
 
-use crate::inventory::state::{Inventory, PrefetchHint};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
@@ -13,8 +13,6 @@ use crate::{Actor, Cause, ItemId, Movement, MovementKind, Reason, Record, Refere
 pub struct Step {
     pub records: Vec<Record>,
     pub trim_before: Option<Seq>,
-    /// The prefetch hint for the current request.
-    pub hint: PrefetchHint,
 }
 
 /// The actor, reason and reference that are recorded on a ledger record.

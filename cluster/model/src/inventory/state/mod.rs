@@ -8,7 +8,7 @@ mod prefetch;
 mod read;
 
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
-pub use prefetch::{PREFETCH_REQUESTS, PrefetchHint};
+pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
 
 use super::dedup::DedupTable;

@@ -13,19 +13,18 @@ use crate::{Command, Line, Request};
 /// The number of requests that are prefetched together.
 pub const PREFETCH_REQUESTS: usize = 16;
 
-/// The probable slots of a request's records. A hint can be wrong or stale, so its user verifies it and falls back to a look-up.
+/// The probable slots of a request's records. They can be wrong, so they are used only to load memory.
 #[derive(Clone, Copy, Default)]
-pub struct PrefetchHint {
-    pub hold: Option<u32>,
+struct Slots {
+    hold: Option<u32>,
     /// The row of a reservation that has one line.
-    pub row: Option<u32>,
+    row: Option<u32>,
 }
 
 impl Inventory {
     /// Prefetches the dedup keys, holds, item ids and rows of up to [`PREFETCH_REQUESTS`] requests on holds. A command with
     /// several lines prefetches its own rows.
-    pub(crate) fn prefetch_requests(&self, requests: &[Request]) -> [PrefetchHint; PREFETCH_REQUESTS] {
-        let mut hints = [PrefetchHint::default(); PREFETCH_REQUESTS];
+    pub(crate) fn prefetch_requests(&self, requests: &[Request]) {
         // A single request gains nothing from prefetching; it would only be looked up twice.
         let is_on_hold = |request: &&Request| {
             matches!(
@@ -34,39 +33,39 @@ impl Inventory {
             )
         };
         if requests.iter().filter(is_on_hold).count() < 2 {
-            return hints;
+            return;
         }
-        for (request, hint) in requests.iter().zip(&mut hints) {
+        let mut found = [Slots::default(); PREFETCH_REQUESTS];
+        for (request, slots) in requests.iter().zip(&mut found) {
             if let Some(key) = &request.key {
                 black_box(self.keys.glance(key.id));
             }
             match &request.command {
                 Command::Reserve { hold, lines, .. } => {
-                    hint.hold = self.holds.glance(*hold);
-                    if let ([line], None) = (&lines[..], hint.hold) {
-                        hint.row = self.glance_row(line);
+                    slots.hold = self.holds.glance(*hold);
+                    if let ([line], None) = (&lines[..], slots.hold) {
+                        slots.row = self.glance_row(line);
                     }
                 }
                 Command::Confirm { hold, .. } | Command::Release { hold, .. } => {
-                    hint.hold = self.holds.glance(*hold);
+                    slots.hold = self.holds.glance(*hold);
                 }
                 _ => {}
             }
         }
-        for hint in &hints {
-            if let Some(row) = hint.row {
+        for slots in &found {
+            if let Some(row) = slots.row {
                 // A row spans two cache lines, so read a field in each.
                 let row = self.rows.get(row);
                 black_box((row.available, row.removed));
             }
-            if let Some(hold) = hint.hold {
+            if let Some(hold) = slots.hold {
                 black_box(self.holds.get(hold).lines.iter().next());
             }
         }
-        for row in hints.iter().filter_map(|hint| hint.row) {
+        for row in found.iter().filter_map(|slots| slots.row) {
             self.prefetch_item(self.rows.get(row).item);
         }
-        hints
     }
 
     /// Prefetches rows that are about to change, and the item ids that their movements will contain.

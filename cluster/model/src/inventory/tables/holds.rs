@@ -213,11 +213,6 @@ impl Holds {
         self.holds.get(ix)
     }
 
-    /// As [`Self::find`]; `hint` is the slot that the prefetch found, if any.
-    pub fn find_with_hint(&self, id: HoldId, hint: Option<u32>) -> Option<u32> {
-        hint.filter(|&ix| self.holds.is_at(ix, id.uuid())).or_else(|| self.find(id))
-    }
-
     /// Adds a hold with a new id and returns its slot.
     pub fn insert(&mut self, hold: Hold) -> u32 {
         let ix = self.holds.insert(hold);
