@@ -57,7 +57,7 @@ mod tests {
             for template in [
                 r#"{"qty":QTY}"#,
                 r#"{"qty":QTY,"ttlSeconds":5}"#,
-                "{\r\n  \"owner\": \"\u{e9}\",\r\n  \"qty\": QTY\r\n}\r\n",
+                "{\r\n  \"owner\": \"cart\",\r\n  \"qty\": QTY\r\n}\r\n",
             ] {
                 let json = template.replace("QTY", qty);
                 assert_eq!(status::<Reserve>(&json), 422, "{json}");
@@ -76,6 +76,7 @@ mod tests {
     fn an_integer_that_overflows_its_field_is_422() {
         assert_eq!(status::<Reserve>(r#"{"qty":1,"ttlSeconds":-1}"#), 422);
         assert_eq!(status::<Adjust>(r#"{"delta":9223372036854775808,"reason":"found"}"#), 422);
+        assert_eq!(status::<Adjust>("{\"reason\":\"caf\u{e9}\",\"delta\":9223372036854775808}"), 422);
         assert_eq!(status::<RaiseModelVersion>(r#"{"to":4294967296}"#), 422);
         assert_eq!(status::<Settings>(r#"{"maxTtlMs":-1}"#), 422);
     }

@@ -194,7 +194,7 @@ async fn two_wiped_nodes_do_not_found_a_second_cluster() {
         eventually("a wiped node has heard of the other and misses the third alone", || async {
             let output = node.output();
             let waits = |line: &str| {
-                line.contains("waiting for the peers") && line.contains("member 3 does not answer")
+                line.contains("waiting for the peers") && line.contains("member 3 does not respond")
             };
             let other_answers = |line: &str| !line.contains("member 1") && !line.contains("member 2");
             output.lines().any(|line| waits(line) && other_answers(line)).then_some(())
