@@ -21,7 +21,7 @@ pub enum Payload {
     Octets(Bytes),
 }
 
-/// A request. It is identical in every attempt, because its ID or idempotency key is generated only once.
+/// A request to a node. Every retry sends it unchanged, because its ID or idempotency key is generated only once.
 #[derive(Debug)]
 pub struct Call<'a> {
     pub method: Method,

@@ -32,8 +32,8 @@ enum Idempotency {
 }
 
 impl Idempotency {
-    /// Requires a key unless an ID identifies the write. A hold's or transfer's ID identifies a write to all of it, but not a
-    /// write to a part.
+    /// Returns `Inherent` for a write to a whole hold or transfer, because its ID identifies that write. Returns `Keyed` for a
+    /// partial write, which the ID alone does not identify.
     const fn keyed_unless(is_whole: bool) -> Self {
         if is_whole { Self::Inherent } else { Self::Keyed }
     }

@@ -15,8 +15,8 @@ use crate::attempt::{RawResponse, TransportError, send};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::transport::Transport;
 
-/// A write with a larger body is sent directly. It would delay the others, and a node accepts an average of 4 KiB per embedded
-/// request, including headers.
+/// The largest body that is coalesced. A larger write is sent directly: it would delay the others, and a node accepts an average
+/// of only 4 KiB per embedded request, including headers.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
 /// Queues writes, each with its deadline, while the previous coalesced request is in flight.
@@ -72,7 +72,7 @@ impl RequestCoalescer {
     }
 }
 
-/// Deducts the time spent in the lane from a call's timeout, so that the node does not apply it after its caller has retried.
+/// Deducts the time spent queued from a call's timeout, so that the node does not apply the call after its caller has retried.
 fn with_time_left((mut call, deadline): (WireCall, Instant)) -> (WireCall, Duration) {
     let left = deadline.saturating_duration_since(Instant::now());
     for (_, value) in call.headers.iter_mut().filter(|(name, _)| name == header::TIMEOUT_MS) {

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use reqwest::header::HeaderValue;
 use tokio::sync::oneshot;
 
-/// A node's address and a credential. Items with different credentials cannot share a request.
+/// The key of one queue: a node's address and a credential. Items with different credentials cannot share a request.
 pub type Lane = (String, Option<HeaderValue>);
 
 /// Queues items of type `T` by lane. Each item receives a response of type `A`.

@@ -16,7 +16,7 @@ use crate::attempt::{Attempt, Call, Payload, attempt};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::{Client, Error};
 
-/// A hold with more lines takes the ordinary route, because it would delay the rest of the batch.
+/// The most lines that a hold on the fast path may have. A larger hold would delay the batch, so it takes the ordinary route.
 pub const MAX_LINES: usize = 100;
 
 /// Queues commands, each with its deadline, while the previous batch is in flight.

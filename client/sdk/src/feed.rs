@@ -29,7 +29,7 @@ pub enum FeedEvent {
     Record {
         /// The position right after this record.
         cursor: Cursor,
-        /// The record.
+        /// The movement or order event that the feed delivered.
         record: Box<Record>,
     },
     /// A progress marker: there are no further matching records up to its cursor.
@@ -65,11 +65,11 @@ pub enum FeedError {
         /// The ledger's last sequence number.
         last: u64,
     },
-    /// The cursor is from another epoch, that is, from another history than the cluster's. The stream ends; start again from a
-    /// snapshot.
+    /// The cursor's epoch is not the cluster's, so its sequence number refers to a different history. The stream ends; start
+    /// again from a snapshot.
     #[error("the cursor is from another epoch: the cluster's epoch is {epoch}")]
     OtherEpoch {
-        /// The cluster's epoch.
+        /// The cluster's current epoch.
         epoch: String,
     },
     /// No node has served the feed within the call timeout, or a node refused the subscription ([`Error::Refused`]). A refusal

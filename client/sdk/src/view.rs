@@ -10,13 +10,13 @@ use crate::{Client, Error};
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ViewRow {
-    /// The item ID.
+    /// The item that this row counts.
     pub item_id: String,
-    /// On hand − reserved.
+    /// The units on hand minus the units reserved.
     pub available: i64,
     /// Units reserved by holds.
     pub reserved: u64,
-    /// The row's change counter.
+    /// The row's version, which increases with every change.
     pub version: u64,
     /// The sequence number of the row's last movement.
     pub last_seq: u64,

@@ -88,6 +88,8 @@ impl Judged<'_> {
         }
     }
 
+    /// Checks that the principal has `role`.
+    ///
     /// # Errors
     /// Fails if the principal lacks the role.
     pub fn needs_role(self, role: Role) -> Result<(), Problem> {
@@ -98,6 +100,8 @@ impl Judged<'_> {
         Err(Problem::new(ErrorCode::Forbidden, detail).with("role", role.as_str()))
     }
 
+    /// Checks that the principal has access to `store`.
+    ///
     /// # Errors
     /// Fails if the principal has no access to the store.
     pub fn needs_store(self, store: &StoreId) -> Result<(), Problem> {

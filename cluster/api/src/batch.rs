@@ -96,9 +96,9 @@ impl<'de> DeserializeSeed<'de> for FirstError<'_> {
 #[derive(Debug, Clone, PartialEq, Eq, codec::Encode, codec::BorrowDecode)]
 #[bincode(crate = "codec::bincode")]
 pub struct BatchCommand {
-    /// The command. Nil ids are replaced with generated ones later.
+    /// The command to execute. Any nil id in it is replaced with a generated id before it runs.
     pub command: Command,
-    /// The idempotency key of this command.
+    /// The key that makes this command safe to retry, like the `Idempotency-Key` header of a single request.
     pub idempotency_key: Option<String>,
 }
 
@@ -319,7 +319,7 @@ fn without_position(error: &serde_json::Error) -> String {
 }
 
 impl Adjust {
-    /// Builds the command for the given row.
+    /// Builds the model command that applies this request to the row of `item` in `store`.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { delta, reason, reference, expected_version } = self;
@@ -328,7 +328,7 @@ impl Adjust {
 }
 
 impl Policy {
-    /// Builds the command for the given row.
+    /// Builds the model command that applies this request to the row of `item` in `store`.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
         let Self { safety_stock, backorder_limit, expected_version } = self;
@@ -337,7 +337,7 @@ impl Policy {
 }
 
 impl NewSku {
-    /// Builds the command.
+    /// Converts this request body into the model's command.
     #[must_use]
     pub fn into_command(self) -> Command {
         Command::CreateSku { store: self.store_id, item: self.item_id, opening: self.available }
@@ -370,7 +370,7 @@ pub struct BatchOutcome<B = Value> {
     pub replayed: bool,
     /// The sequence number of the command's last movement, or 0 if it caused none.
     pub seq: u64,
-    /// The row, hold, transfer, order or problem.
+    /// The body that the command would have returned on its own: a row, hold, transfer, order or problem.
     pub body: B,
 }
 

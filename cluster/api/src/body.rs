@@ -25,13 +25,13 @@ macro_rules! bodies {
 }
 
 bodies! {
-    /// A stock row.
+    /// The stock of one item in one store.
     Row {
-        /// The store id.
+        /// The store that keeps this stock.
         store_id: String,
-        /// The item id.
+        /// The item that this row counts.
         item_id: String,
-        /// On hand minus reserved.
+        /// The units on hand minus the units reserved.
         available: i64,
         /// The units reserved by open holds.
         reserved: u64,
@@ -63,7 +63,7 @@ bodies! {
         transferred_in: u64,
         /// The total shipped to other stores.
         transferred_out: u64,
-        /// The total sold.
+        /// The total units sold since the row was created.
         sold: u64,
     }
     /// A page of stock rows.
@@ -73,15 +73,15 @@ bodies! {
         /// The `after` value for the next page, or null on the last page.
         next: Option<u64>,
     }
-    /// A line of a hold. reserved + confirmed + released + expired = granted.
+    /// The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted.
     HoldLine {
-        /// The store id.
+        /// The store in which this line reserves stock.
         store_id: String,
-        /// The item id.
+        /// The item that this line reserves.
         item_id: String,
-        /// The quantity requested.
+        /// The quantity that the client asked to reserve.
         requested: u64,
-        /// The quantity granted.
+        /// The quantity that was actually reserved. It is less than `requested` if the hold was only partly filled.
         granted: u64,
         /// The quantity still reserved.
         reserved: u64,
@@ -92,9 +92,9 @@ bodies! {
         /// The quantity freed when the hold expired.
         expired: u64,
     }
-    /// A hold.
+    /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
     Hold {
-        /// The hold id.
+        /// The id that identifies this hold when it is confirmed, released or extended.
         hold_id: String,
         /// `HELD`, `CONFIRMED`, `RELEASED` or `EXPIRED`.
         status: String,
@@ -107,16 +107,16 @@ bodies! {
         /// The order that the hold belongs to. Such a hold can only be ended through its order.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<String>,
-        /// The hold's lines.
+        /// The hold's quantities, one line per stock row.
         lines: Vec<HoldLine>,
     }
-    /// A transfer. received + shortfall + returned + inTransit = qty.
+    /// A shipment of one item between two stores. received + shortfall + returned + inTransit = qty.
     Transfer {
-        /// The transfer id.
+        /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
         /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
         status: String,
-        /// The item id.
+        /// The item being transferred.
         item_id: String,
         /// The source store.
         from_store_id: String,
@@ -142,11 +142,11 @@ bodies! {
         /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
         /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED` or `REACTIVATED`.
         kind: String,
-        /// The store id.
+        /// The store of the row that changed.
         store_id: String,
-        /// The item id.
+        /// The item of the row that changed.
         item_id: String,
-        /// The quantity.
+        /// The number of units that the movement concerns. Its meaning depends on `kind`.
         qty: i64,
         /// The row's available quantity after the movement.
         available: i64,
@@ -167,7 +167,7 @@ bodies! {
         /// The transfer that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transfer_id: Option<String>,
-        /// The store event that caused the movement.
+        /// The id that the store assigned to the sale, receipt or count that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<String>,
         /// The safety stock that a policy change set.
@@ -215,7 +215,7 @@ bodies! {
         orders: String,
         /// The digest of the subscriptions and dead letters.
         registry: String,
-        /// The digest of the keys and events.
+        /// The digest of the idempotency keys and the deduplicated store events.
         keys: String,
         /// The digest of the clock and the settings.
         config: String,
@@ -254,13 +254,13 @@ bodies! {
         /// The index up to which the log has been compacted. A member that is further behind is sent a snapshot.
         #[serde(default)]
         purged_index: u64,
-        /// Last index in the log.
+        /// The index of the last entry in this node's Raft log.
         last_log_index: u64,
-        /// Last index applied.
+        /// The index of the last Raft log entry that this node has applied.
         applied_index: u64,
         /// The sequence number of the last movement applied.
         applied_seq: u64,
-        /// Index of the newest snapshot.
+        /// The last Raft log index that this node's newest snapshot covers.
         snapshot_index: u64,
         /// The size of the Raft log in bytes.
         log_size_bytes: u64,
@@ -270,7 +270,7 @@ bodies! {
         ledger_size_bytes: u64,
         /// The state's digest at `appliedIndex`.
         digest: Digest,
-        /// The active model version.
+        /// The cluster's active model version, which selects the rules that the state machine applies.
         model_version: u32,
         /// The number of stock rows.
         rows: u64,
@@ -295,7 +295,8 @@ bodies! {
     }
     /// A violation of an invariant, found by an audit.
     Violation {
-        /// The invariant: 1 row totals, 2 reserved quantities, 3 how holds end, 4 the ledger, 5 keys, 6 orders, 0 the digest.
+        /// The number of the violated invariant: 1 row totals, 2 reserved quantities, 3 how holds end, 4 the ledger, 5 keys,
+        /// 6 orders, 0 the digest.
         invariant: u8,
         /// Where and how the invariant is violated.
         detail: String,
@@ -310,9 +311,9 @@ bodies! {
         holds: u64,
         /// The number of orders checked.
         orders: u64,
-        /// The number of records replayed, which is all that the ledger retains.
+        /// The number of ledger records that the audit replayed. It replays every record that the ledger retains.
         movements: u64,
-        /// The state's digest.
+        /// The digest of the state that was audited.
         digest: Digest,
         /// The violations found. Empty if the audit passed.
         violations: Vec<Violation>,

@@ -18,7 +18,7 @@ const MAX_HEADERS: usize = 16;
 /// Header name and value pairs.
 pub type Headers = Vec<(String, String)>;
 
-/// The request body, in the model's codec: calls that are executed concurrently.
+/// The body of a coalesced request: independent calls that the node executes concurrently. It is encoded with the model's codec.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WireCalls(#[serde(deserialize_with = "codec::at_most::<MAX_CALLS, _, _>")] pub Vec<WireCall>);
 
@@ -27,22 +27,22 @@ pub struct WireCalls(#[serde(deserialize_with = "codec::at_most::<MAX_CALLS, _, 
 pub struct WireCall {
     /// The HTTP method.
     pub method: String,
-    /// The path.
+    /// The URL path that the call would use as a standalone request.
     pub path: String,
     /// The request headers, other than the credentials and the content type.
     #[serde(deserialize_with = "codec::at_most::<MAX_HEADERS, _, _>")]
     pub headers: Headers,
-    /// The JSON body.
+    /// The call's request body, as JSON text.
     pub body: String,
 }
 
 /// The response to one call. Responses are in the same order as the calls.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WireAnswer {
-    /// The HTTP status.
+    /// The HTTP status code that the call would have received as a standalone request.
     pub status: u16,
     /// The response headers.
     pub headers: Headers,
-    /// The JSON body.
+    /// The call's response body, as JSON text.
     pub body: String,
 }

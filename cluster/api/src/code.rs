@@ -141,9 +141,9 @@ codes! {
     UnsupportedMediaType = "unsupported_media_type", 415, "The content type is not supported";
     /// The idempotency key was already used for a different request.
     IdempotencyKeyReused = "idempotency_key_reused", 422, "The idempotency key was used for a different request";
-    /// The list of lines is empty.
+    /// The request's list of lines is empty.
     NoLines = "no_lines", 422, "The request has no lines";
-    /// The list of lines exceeds the limit.
+    /// The request has more lines than the limit allows.
     TooManyLines = "too_many_lines", 422, "The request has too many lines";
     /// The API key's list of stores exceeds the limit.
     TooManyStores = "too_many_stores", 422, "The API key lists too many stores";
@@ -191,7 +191,7 @@ codes! {
     SubscriptionsFull = "subscriptions_full", 503, "The subscription limit has been reached";
     /// The dead letters have reached their limit in number or total size.
     DeadLettersFull = "dead_letters_full", 503, "The dead-letter queue is full";
-    /// An incremental backup cannot continue from the given base.
+    /// The node cannot produce an incremental backup on top of the base backup that the request named.
     BackupBase = "backup_base", 409, "The base backup cannot be continued";
     /// The node cannot produce a backup at the moment.
     BackupFailed = "backup_failed", 503, "The backup is temporarily unavailable";

@@ -60,9 +60,9 @@ pub struct SnapshotHead {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SnapshotEnd {
-    /// The number of rows sent.
+    /// The number of stock rows that the snapshot contained, so that a client can check that it read them all.
     pub rows: u64,
-    /// The number of holds sent.
+    /// The number of holds that the snapshot contained, if it is a snapshot of open holds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holds: Option<u64>,
 }

@@ -24,14 +24,14 @@ pub struct NewApiKey {
     pub secret_hash: Option<String>,
 }
 
-/// An API key.
+/// An API key's name and permissions, without its secret.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ApiKey {
-    /// The key's name.
+    /// The key's name, which is recorded as the actor of every command sent with it.
     pub name: Actor,
-    /// The key's roles.
+    /// The roles that the key grants.
     pub roles: Vec<Role>,
     /// The stores that the key is restricted to, or null for all stores.
     pub stores: Option<Vec<StoreId>>,
@@ -44,7 +44,7 @@ pub struct ApiKey {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct MadeApiKey {
-    /// The key's name.
+    /// The name of the key that the request concerned.
     pub name: Actor,
     /// The secret, if the node generated it. It is never returned again.
     #[serde(default, skip_serializing_if = "Option::is_none")]

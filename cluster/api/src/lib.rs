@@ -63,7 +63,7 @@ pub mod header {
     pub const APPLIED_SEQ: &str = "holdfast-applied-seq";
     /// The leader's `host:port`, as far as the responding member knows.
     pub const LEADER: &str = "holdfast-leader";
-    /// `1` requests a 307 redirect to the leader instead of forwarding. `0` keeps forwarding.
+    /// Tells a follower how to handle a leader-only request: `1` for a 307 redirect to the leader, `0` to forward it.
     pub const REDIRECT: &str = "holdfast-redirect";
     /// The client's timeout in milliseconds. A node does not work on a write for longer than this.
     pub const TIMEOUT_MS: &str = "holdfast-timeout-ms";

@@ -132,19 +132,19 @@ impl PayOrder {
 }
 
 impl RefundOrder {
-    /// Builds the command for the given order.
+    /// Builds the command that records this refund on `order`.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
         Command::Order { order, action: OrderAction::Refund { payment: self.payment_id } }
     }
 }
 
-/// An order.
+/// An order as the API returns it, with its lines and payments.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Order {
-    /// The order id.
+    /// The id that identifies this order in request paths.
     pub order_id: String,
     /// `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
     pub status: String,
@@ -158,9 +158,9 @@ pub struct Order {
     pub owner: Option<String>,
     /// An external reference, such as a document number.
     pub reference: Option<String>,
-    /// Whether the buyer is owed a refund, which means that a payment is `REFUND_DUE`.
+    /// Whether the buyer is owed a refund, that is, whether any payment has the status `REFUND_DUE`.
     pub refund_due: bool,
-    /// The order's lines.
+    /// The ordered items and their quantities, one line per stock row.
     pub lines: Vec<HoldLine>,
     /// The order's payments, in the order in which they were first reported.
     pub payments: Vec<Payment>,
@@ -178,7 +178,7 @@ pub struct Payment {
     /// The amount in the currency's minor units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_minor: Option<u64>,
-    /// The currency.
+    /// The ISO 4217 code of the payment's currency, such as `EUR`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub currency: Option<String>,
 }

@@ -31,9 +31,9 @@ pub struct Refusals {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedCode {
-    /// The error code.
+    /// The error code that the commands were refused with.
     pub code: ErrorCode,
-    /// The number of refusals.
+    /// The number of commands refused with this code.
     pub count: u64,
 }
 
@@ -42,9 +42,9 @@ pub struct RefusedCode {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedRow {
-    /// The store id.
+    /// The store of the row that lacked stock.
     pub store_id: String,
-    /// The item id.
+    /// The item of the row that lacked stock.
     pub item_id: String,
     /// The number of refusals. It may be an overestimate, but never an underestimate.
     pub count: u64,

@@ -51,7 +51,7 @@ pub fn check_post_url_in(command: &Command) -> Result<(), PostUrlError> {
 mod tests {
     use super::*;
 
-    /// What the model takes, and can be posted to.
+    /// URLs that the model accepts and that are valid webhook targets.
     const GOOD: &[&str] = &[
         "http://127.0.0.1:9000/hook",
         "https://shop.example/a?b=c#d",
@@ -60,7 +60,7 @@ mod tests {
         "http://xn--mnchen-3ya.example:65535",
     ];
 
-    /// What the model takes, and cannot.
+    /// URLs that the model accepts but that are not valid webhook targets.
     const BAD: &[&str] = &[
         "http://[",
         "http://[::1",

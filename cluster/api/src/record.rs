@@ -19,11 +19,11 @@ pub struct OrderEvent {
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     /// `ORDER_REFUND_DUE` or `ORDER_REFUNDED`.
     pub kind: String,
-    /// The order id.
+    /// The order that changed.
     pub order_id: String,
     /// The order's status after the event: `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
     pub status: String,
-    /// The order's hold after the event.
+    /// The id of the order's hold after the event.
     pub hold_id: String,
     /// The payment that the event concerns, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -31,7 +31,7 @@ pub struct OrderEvent {
     /// The payment's amount in the currency's minor units.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_minor: Option<u64>,
-    /// The currency.
+    /// The ISO 4217 code of the payment's currency, such as `EUR`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub currency: Option<String>,
     /// The actor that sent the command.
@@ -40,7 +40,7 @@ pub struct OrderEvent {
     /// A free-text reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// The order's external reference. Only present when the order is placed.
+    /// The order's external reference. It is present only on `ORDER_PLACED` events.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
 }

@@ -51,12 +51,12 @@ pub struct NewDeadLetter {
     pub body_base64: String,
 }
 
-/// A subscription.
+/// A webhook subscription, which has one store's movements posted to a URL.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Subscription {
-    /// The subscription id.
+    /// The id that identifies this subscription in request paths.
     pub subscription_id: String,
     /// The store whose movements are sent.
     pub store_id: String,
@@ -64,7 +64,7 @@ pub struct Subscription {
     pub url: String,
     /// A human-readable description.
     pub description: Option<String>,
-    /// The signing secrets, current one first. Only present if requested.
+    /// The webhook signing secrets, current one first. Present only if the request asked for them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secrets: Option<Vec<Secret>>,
 }
@@ -85,7 +85,7 @@ pub struct SubscriptionPage {
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct DeadLetter {
-    /// The dead letter id.
+    /// The id that identifies this dead letter when it is read, requeued or deleted.
     pub dead_letter_id: String,
     /// The store that the message was addressed to or came from.
     pub store_id: String,

@@ -14,11 +14,11 @@ use crate::time;
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LineBody {
-    /// The store id.
+    /// The store whose stock this line refers to.
     pub store_id: StoreId,
-    /// The item id.
+    /// The item that this line refers to.
     pub item_id: ItemId,
-    /// The quantity.
+    /// The number of units of the item.
     pub qty: Quantity,
 }
 
@@ -45,9 +45,9 @@ macro_rules! bodies {
 bodies! {
     /// Creates a stock row.
     NewSku {
-        /// The store id.
+        /// The store in which to create the row.
         store_id: StoreId,
-        /// The item id.
+        /// The item that the new row counts.
         item_id: ItemId,
         /// The opening quantity on hand, 0 or more.
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
@@ -55,7 +55,7 @@ bodies! {
     }
     /// Creates a single-line hold. The store and item are in the path.
     Reserve {
-        /// The quantity.
+        /// The number of units to reserve.
         qty: Quantity,
         /// The time to live in seconds. If absent, the hold never expires.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -92,7 +92,7 @@ bodies! {
     }
     /// Confirms a hold's line as sold. The store and item are in the path.
     Confirm {
-        /// The hold id.
+        /// The hold to confirm.
         hold_id: HoldId,
         /// The quantity to confirm. If absent, the whole hold is confirmed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -103,7 +103,7 @@ bodies! {
     }
     /// Releases a hold's line. The store and item are in the path.
     Release {
-        /// The hold id.
+        /// The hold to release.
         hold_id: HoldId,
         /// The quantity to release. If absent, the whole hold is released.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -140,7 +140,7 @@ bodies! {
     }
     /// Adjusts a row's available stock.
     Adjust {
-        /// The change, positive or negative. It must not be 0.
+        /// The number of units to add, or to remove if negative. It must not be 0.
         #[cfg_attr(feature = "openapi", schemars(range(min = -crate::openapi::MAX_DELTA, max = crate::openapi::MAX_DELTA), extend("not" = {"const": 0})))]
         delta: i64,
         /// A free-text reason.
@@ -148,7 +148,7 @@ bodies! {
         /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// Refuse unless the row is at this version.
+        /// If given, the request is refused unless the row is at this version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
     }
@@ -167,10 +167,10 @@ bodies! {
         /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
+        /// The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
+        /// When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -185,10 +185,10 @@ bodies! {
         /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
+        /// The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
+        /// When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -207,10 +207,10 @@ bodies! {
         /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
-        /// The store's id for this event, used for deduplication. It requires `occurredAt`.
+        /// The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<EventId>,
-        /// When it happened, in RFC 3339 with any offset. If absent or in the future, it happens when it is committed.
+        /// When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         occurred_at: Option<String>,
@@ -225,7 +225,7 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         backorder_limit: Option<u64>,
-        /// Refuse unless the row is at this version.
+        /// If given, the request is refused unless the row is at this version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
     }
@@ -234,13 +234,13 @@ bodies! {
     }
     /// Creates a transfer of goods between two stores.
     NewTransfer {
-        /// The item id.
+        /// The item to transfer.
         item_id: ItemId,
         /// The source store.
         from_store_id: StoreId,
         /// The destination store.
         to_store_id: StoreId,
-        /// The quantity.
+        /// The number of units to ship.
         qty: Quantity,
         /// Also record the receipt at the destination, in the same command.
         #[serde(default)]
@@ -374,7 +374,7 @@ impl Reserve {
 }
 
 impl ConfirmHold {
-    /// Builds the command for the given hold.
+    /// Builds the command that confirms `hold`.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
         Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
@@ -382,7 +382,7 @@ impl ConfirmHold {
 }
 
 impl ReleaseHold {
-    /// Builds the command for the given hold.
+    /// Builds the command that releases `hold`.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {
         Command::Release { hold, lines: self.lines.map(lines_of), reason: self.reason }

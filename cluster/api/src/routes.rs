@@ -45,7 +45,7 @@ pub struct Access {
     pub scope: Scope,
 }
 
-/// A family of routes.
+/// An enum of related routes, such as all hold routes, with one variant per route.
 pub trait Route: Copy + 'static {
     /// Every route of the family. Methods of one path appear in the `Allow` header in this order.
     const ALL: &'static [Self];
@@ -61,7 +61,7 @@ pub(crate) const SELL: Need = Need::Role(Role::Sell);
 const STOCK: Need = Need::Role(Role::Stock);
 pub(crate) const ADMIN: Need = Need::Role(Role::Admin);
 
-/// Defines the enum of one family.
+/// Defines the enum of one route family and implements `Route` for it.
 macro_rules! family {
     (
         $(#[$doc:meta])*
@@ -115,7 +115,7 @@ macro_rules! route_table {
 // Columns: method, path, what the caller needs, where the store is named.
 route_table! {
     node {
-        /// Stock rows.
+        /// Routes that create, read and change stock rows.
         StockRoute {
             Get: ("GET", "/inventory/{storeId}/items/{itemId}", READ, Named),
             ListByStore: ("GET", "/inventory/{storeId}/items", READ, Named),
@@ -130,13 +130,13 @@ route_table! {
             Retire: ("POST", "/inventory/{storeId}/items/{itemId}/retire", STOCK, Named),
             Reactivate: ("POST", "/inventory/{storeId}/items/{itemId}/reactivate", STOCK, Named),
         }
-        /// Single-line holds, addressed by their row. The order service serves these too.
+        /// Routes for single-line holds, addressed by their row. The order service serves these too.
         RowHoldRoute {
             Reserve: ("POST", "/inventory/{storeId}/items/{itemId}/reserve", SELL, Named),
             Confirm: ("POST", "/inventory/{storeId}/items/{itemId}/confirm", SELL, Named),
             Release: ("POST", "/inventory/{storeId}/items/{itemId}/release", SELL, Named),
         }
-        /// Holds with any number of lines.
+        /// Routes for holds with any number of lines.
         HoldRoute {
             Create: ("POST", "/holds", SELL, Named),
             List: ("GET", "/holds", READ, AllStores),
@@ -145,7 +145,7 @@ route_table! {
             Release: ("POST", "/holds/{holdId}/release", SELL, Named),
             Extend: ("POST", "/holds/{holdId}/extend", SELL, Named),
         }
-        /// Transfers between stores.
+        /// Routes for transfers between stores.
         TransferRoute {
             Create: ("POST", "/transfers", STOCK, Named),
             Get: ("GET", "/transfers/{transferId}", READ, LookedUp),
@@ -153,7 +153,7 @@ route_table! {
             Close: ("POST", "/transfers/{transferId}/close", STOCK, Named),
             Cancel: ("POST", "/transfers/{transferId}/cancel", STOCK, Named),
         }
-        /// Orders. The order service serves these too.
+        /// Routes for orders. The order service serves these too.
         OrderRoute {
             Place: ("POST", "/orders", SELL, Named),
             List: ("GET", "/orders", READ, AllStores),
@@ -163,7 +163,7 @@ route_table! {
             Cancel: ("POST", "/orders/{orderId}/cancel", SELL, Named),
             Refund: ("POST", "/orders/{orderId}/refund", SELL, Named),
         }
-        /// Subscriptions and dead letters. Reads need the admin role too, because they can reveal webhook secrets.
+        /// Routes for subscriptions and dead letters. Reads need the admin role too, because they can reveal webhook secrets.
         RegistryRoute {
             Subscribe: ("POST", "/subscriptions", ADMIN, Named),
             ListSubscriptions: ("GET", "/subscriptions", ADMIN, Parameter),
@@ -175,28 +175,28 @@ route_table! {
             RemoveLetter: ("DELETE", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
             RequeueLetter: ("POST", "/dead-letters/{deadLetterId}/requeue", ADMIN, AllStores),
         }
-        /// Many commands or requests in one request. Each of them is authorized separately.
+        /// Routes that carry many commands or calls in one request. Each command or call is authorized separately.
         BatchRoute {
             Commands: ("POST", "/batch", ANY_ROLE, Named),
             Calls: ("POST", "/calls", ANY_ROLE, NoStore),
         }
-        /// Pages of the ledger.
+        /// Routes that read the ledger page by page.
         MovementRoute {
             List: ("GET", "/movements", READ, Parameter),
             History: ("GET", "/inventory/{storeId}/items/{itemId}/movements", READ, Named),
         }
-        /// The change feed, and a snapshot to start it from.
+        /// Routes for the change feed, and for a snapshot to start it from.
         FeedRoute {
             Stream: ("GET", "/feed", READ, Parameter),
             Snapshot: ("GET", "/snapshot", READ, Parameter),
         }
-        /// The replicated settings and the start of the ledger.
+        /// Routes for the replicated settings and for trimming the ledger.
         SettingsRoute {
             Get: ("GET", "/config", READ, NoStore),
             Configure: ("PUT", "/config", ADMIN, AllStores),
             TrimLedger: ("POST", "/ledger/trim", ADMIN, AllStores),
         }
-        /// Cluster status and administration.
+        /// Routes for cluster status and administration.
         ClusterRoute {
             Status: ("GET", "/cluster", READ, NoStore),
             AddMember: ("POST", "/cluster/members", ADMIN, AllStores),
@@ -208,13 +208,13 @@ route_table! {
             Backup: ("GET", "/cluster/backup", ADMIN, AllStores),
             Audit: ("GET", "/audit", ADMIN, AllStores),
         }
-        /// An operator's overview of the members, the refusals and the stores.
+        /// Routes that give an operator an overview of the members, the refusals and the stores.
         OverviewRoute {
             Nodes: ("GET", "/cluster/nodes", READ, NoStore),
             Refusals: ("GET", "/refusals", READ, AllStores),
             Stores: ("GET", "/stores", READ, AllStores),
         }
-        /// API keys and the caller's identity.
+        /// Routes for API keys and the caller's identity.
         KeyRoute {
             WhoAmI: ("GET", "/whoami", ANY_ROLE, NoStore),
             List: ("GET", "/keys", ADMIN, AllStores),
@@ -228,24 +228,24 @@ route_table! {
         }
     }
     sync {
-        /// Reads from the sync service's view.
+        /// Routes that read from the sync service's view of the stock.
         ViewRoute {
             Stores: ("GET", "/stores", READ, AllStores),
             Rows: ("GET", "/state/{storeId}", READ, Named),
             Row: ("GET", "/state/{storeId}/{itemId}", READ, Named),
             Feed: ("GET", "/stores/{storeId}/feed", READ, Named),
         }
-        /// A store's webhook subscriptions at the sync service.
+        /// Routes for a store's webhook subscriptions at the sync service.
         WebhookRoute {
             List: ("GET", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Subscribe: ("POST", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
         }
-        /// Events that stores report to the sync service.
+        /// Routes through which stores report events to the sync service.
         EventRoute {
             Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),
         }
-        /// The sync service's dead-letter queue.
+        /// Routes for the sync service's dead-letter queue.
         DlqRoute {
             List: ("GET", "/dlq", ADMIN, Parameter),
             Remove: ("DELETE", "/dlq/{letterId}", ADMIN, AllStores),
@@ -253,7 +253,7 @@ route_table! {
         }
     }
     both {
-        /// Probes and metrics, which every server has.
+        /// Routes for health probes and metrics, which every server has.
         HealthRoute {
             Live: ("GET", "/livez", PUBLIC, NoStore),
             Ready: ("GET", "/readyz", PUBLIC, NoStore),

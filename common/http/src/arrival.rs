@@ -25,7 +25,7 @@ use crate::limits::{PAUSE_HEARTBEAT, PAUSE_THRESHOLD};
 pub struct Delayed(Duration);
 
 impl Delayed {
-    /// The client closed the connection before the request was read, so it has certainly stopped waiting.
+    /// The delay of a request whose client closed the connection before it was read, and so has certainly stopped waiting.
     const ABANDONED: Self = Self(Duration::MAX);
 
     /// What is left of `timeout` for the request with these extensions.
@@ -68,7 +68,7 @@ impl PauseDetector {
         Self(heartbeats)
     }
 
-    /// The delay of a request that is read now from a connection whose peer has or has not closed it.
+    /// Returns how long a request that is read now may have been waiting. `peer_closed` says whether its client has disconnected.
     pub(crate) fn delay(&self, peer_closed: &AtomicBool) -> Option<Delayed> {
         if peer_closed.load(Ordering::Relaxed) {
             return Some(Delayed::ABANDONED);

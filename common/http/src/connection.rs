@@ -58,7 +58,7 @@ struct Handover {
     made: Option<Response>,
 }
 
-/// Serves requests while they and their responses are plain. Returns `None` if the connection ended without a handover.
+/// Serves requests until a request or response needs hyper. Returns `None` if the connection ended without a handover.
 async fn serve_fast_path<S, F>(
     stream: &mut S,
     stop: &watch::Receiver<bool>,

@@ -22,13 +22,13 @@ use httpdate::HttpDate;
 
 use crate::limits::SMALL_RESPONSE_BYTES;
 
-/// A request with more headers is not plain. The services and the proxies in front of them send about a dozen.
+/// The most headers that the fast path accepts in a request. The services and the proxies in front of them send about a dozen.
 const MAX_HEADERS: usize = 32;
 
 /// The buffer capacity reserved for a response's status line and headers, in bytes.
 const USUAL_HEAD_BYTES: usize = 384;
 
-/// Parses the request at the start of `came` and returns it with its length. Returns `None` if it is incomplete or not plain.
+/// Parses the request at the start of `came` and returns it with its length. Returns `None` if it is incomplete or needs hyper.
 pub fn request(came: &Bytes) -> Option<(Request, usize)> {
     let mut headers = [EMPTY_HEADER; MAX_HEADERS];
     let mut head = httparse::Request::new(&mut headers);
@@ -86,7 +86,7 @@ pub fn is_plain(answer: &Response) -> bool {
     told.is_none_or(|told| told == Some(bytes)) && has_body && !is_about_connection
 }
 
-/// Serializes a plain response. `is_last` adds `Connection: close`.
+/// Serializes a response that `is_plain` accepted. `is_last` adds `Connection: close`.
 ///
 /// # Errors
 /// If reading the body fails.

@@ -6,7 +6,8 @@ use std::time::Duration;
 /// its buffers, they use less than 400 MiB together.
 pub const DEFAULT_CONNECTIONS: usize = 8192;
 
-/// The highest configurable connection limit. Each connection takes a file descriptor, and by default no process can have more.
+/// The highest configurable connection limit. Each connection takes a file descriptor, and by default a process cannot open more
+/// descriptors than about this many.
 pub const MAX_CONNECTIONS: usize = 1_000_000;
 
 /// The listen backlog. After an election all clients connect at once, and one that overflows the backlog retries only after a
@@ -16,7 +17,7 @@ pub const LISTEN_BACKLOG: u32 = 4096;
 /// The size limit for the request line and headers, in bytes. The longest IDs, keys and cursors take 2 KiB.
 pub const MAX_HEAD_BYTES: usize = 32 << 10;
 
-/// The size of one read from a connection, in bytes. A reservation takes about 300.
+/// The size of one read from a connection, in bytes. A typical reservation request is about 300 bytes.
 pub const PIECE_BYTES: usize = 8 << 10;
 
 /// The default write timeout: a connection is closed when its client has read nothing for this long.
@@ -56,8 +57,8 @@ pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 /// The delay after a failed `accept`, which gives open connections time to end.
 pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// The most callers that the rate limiter tracks. It exceeds what a process can serve in the one second for which each must be
-/// tracked.
+/// The most callers that the rate limiter tracks. A caller must be tracked for one second, and a process cannot serve this many
+/// callers in a second.
 pub const MAX_CALLERS: usize = 100_000;
 
 /// The interval of the heartbeat that detects a pause of the process.
@@ -66,7 +67,7 @@ pub const PAUSE_HEARTBEAT: Duration = Duration::from_millis(50);
 /// A gap between heartbeats of at least this length is a pause. Shorter ones are ordinary scheduling delays under load.
 pub const PAUSE_THRESHOLD: Duration = Duration::from_millis(250);
 
-/// The configurable limits.
+/// The connection settings of an HTTP server that an operator can configure.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
     /// The maximum number of concurrent connections.

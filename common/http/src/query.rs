@@ -13,15 +13,15 @@ const MAX_PAGE: usize = 10_000;
 /// The page size when `limit` is absent.
 const DEFAULT_PAGE: usize = 100;
 
-/// The points in which the released APIs of the node and of the services parse queries differently.
+/// Query parsing options that preserve the differences between the released APIs of the node and of the services.
 #[derive(Debug, Clone, Copy)]
 pub struct QueryRules {
     /// Rejects a parameter that is given twice. Otherwise the last value wins.
     pub rejects_duplicates: bool,
     /// Parameters that every route accepts.
     pub always_known: &'static [&'static str],
-    /// Reports a `limit` that is not a number as such, and one that is out of range without quotes. Otherwise both get the same
-    /// message, which quotes the text.
+    /// Selects the error message for an invalid `limit`. If true, a non-numeric value and an out-of-range value get different
+    /// messages, and the out-of-range value is not quoted. If false, both get the same message, which quotes the value.
     pub reports_limit_as_number: bool,
 }
 

@@ -75,7 +75,7 @@ impl RateLimiter {
         RateLimitStatus { per_second: self.per_second, left: bucket.left as u32, is_over }
     }
 
-    /// Refunds a request that another process has counted.
+    /// Returns one token to the caller's bucket, for a request that another process has already counted.
     pub fn uncount(&self, caller: &str) {
         if let Some(bucket) = self.callers.lock().known.get_mut(caller) {
             bucket.left = (bucket.left + 1.0).min(f64::from(self.per_second));

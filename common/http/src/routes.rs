@@ -61,7 +61,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
         self.mounted.iter().map(|route| (route.method.to_owned(), route.path.to_owned())).collect()
     }
 
-    /// The axum router.
+    /// Returns the axum router with all mounted routes.
     pub fn into_router(self) -> Router<S> {
         self.router
     }

@@ -33,7 +33,7 @@ pub fn process(out: &mut Text) {
     }
 }
 
-/// The first number after the name of a field.
+/// Parses the first number that follows the field `name` in the text of a `/proc` file.
 fn field(text: &str, name: &str) -> Option<u64> {
     let rest = text.lines().find_map(|line| line.strip_prefix(name))?;
     rest.split_whitespace().next()?.parse().ok()

@@ -4,7 +4,7 @@ use std::fmt::{Display, Write};
 
 use crate::Histogram;
 
-/// The content type of the text format.
+/// The content type of the Prometheus text exposition format.
 pub const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// Nanoseconds per second. Durations are recorded in nanoseconds and exposed in seconds.

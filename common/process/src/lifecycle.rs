@@ -49,7 +49,7 @@ pub struct Process {
     pub worker_threads: usize,
     /// The logging configuration.
     pub log: LogOptions,
-    /// Stop when standard input closes.
+    /// Whether the process exits when its standard input closes.
     pub stop_when_stdin_closes: bool,
 }
 

@@ -8,7 +8,7 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, fmt};
 
-/// How many daily files are kept.
+/// How many daily log files are kept.
 const KEPT_DAYS: usize = 14;
 
 /// The log filter and the location of the log files.

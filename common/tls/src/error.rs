@@ -8,7 +8,7 @@ pub enum TlsError {
     /// A file cannot be read.
     #[error("cannot read {}: {error}", path.display())]
     Unreadable {
-        /// The file.
+        /// The path of the file that could not be read.
         path: PathBuf,
         /// The underlying I/O error.
         error: std::io::Error,
@@ -16,7 +16,7 @@ pub enum TlsError {
     /// A file does not contain the expected PEM item.
     #[error("{} has no {what} in PEM form", path.display())]
     Missing {
-        /// The file.
+        /// The path of the file that lacks the PEM item.
         path: PathBuf,
         /// The kind of item that was expected.
         what: &'static str,
@@ -24,9 +24,9 @@ pub enum TlsError {
     /// The certificates or the key are invalid, or do not match each other.
     #[error("the certificates in {} cannot be used: {reason}", path.display())]
     Unusable {
-        /// The directory or file.
+        /// The directory or file that contains the rejected certificates or key.
         path: PathBuf,
-        /// The reason why they were rejected.
+        /// Why the certificates or the key were rejected.
         reason: String,
     },
 }

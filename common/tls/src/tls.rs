@@ -142,9 +142,9 @@ pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(ring::default_provider())
 }
 
-/// Clients may be older software, so TLS 1.2 is allowed as well.
+/// The TLS versions for client connections. Clients may be older software, so TLS 1.2 is allowed as well.
 static CLIENT_VERSIONS: [&SupportedProtocolVersion; 2] = [&version::TLS13, &version::TLS12];
-/// Members are at most one release apart, so TLS 1.3 is enough.
+/// The TLS versions between members. They are at most one release apart, so TLS 1.3 is enough.
 static PEER_VERSIONS: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 
 pub(crate) fn versions(purpose: Use) -> &'static [&'static SupportedProtocolVersion] {

@@ -34,33 +34,33 @@ answers! {
         /// The oldest retained sequence number.
         oldest_seq: u64,
     }
-    /// A snapshot that was taken.
+    /// The response to a request that makes a node take a Raft snapshot.
     SnapshotTaken {
         /// The last log index that the snapshot covers.
         snapshot_index: u64,
     }
     /// A row as of a past sequence number.
     RowAt {
-        /// The store.
+        /// The store that the row belongs to.
         store_id: StoreId,
-        /// The item.
+        /// The item that the row counts.
         item_id: ItemId,
         /// The requested sequence number.
         at_seq: u64,
-        /// On hand − reserved.
+        /// The units on hand minus the units reserved, as of `atSeq`.
         available: i64,
         /// The quantity reserved by holds.
         reserved: u64,
         /// The quantity physically present.
         on_hand: i64,
-        /// The row's change counter.
+        /// The row's version as of `atSeq`. It increases with every change.
         version: u64,
         /// The sequence number of the row's last movement at that point.
         last_seq: u64,
     }
     /// The liveness response.
     Live {
-        /// Always true.
+        /// Always true: a process that can respond is alive.
         live: bool,
     }
 }

@@ -12,7 +12,7 @@ use crate::access::{self, Need};
 use crate::routes::Route;
 use crate::{ErrorCode, PROBLEM_JSON, Problem};
 
-/// The version of OpenAPI.
+/// The version of the OpenAPI specification that the document follows.
 const OPENAPI: &str = "3.1.1";
 /// The JSON pointer to the document's schemas.
 const SCHEMAS: &str = "/components/schemas";
@@ -33,7 +33,7 @@ pub struct Document {
 }
 
 struct Operation {
-    /// In lower case, as OpenAPI writes it.
+    /// The HTTP method, in lower case as OpenAPI writes it.
     method: String,
     path: &'static str,
     id: &'static str,

@@ -10,17 +10,17 @@ pub const MAX_DELTA: i64 = MAX_TOTAL.cast_signed();
 /// The longest hold TTL that the settings can allow, in seconds.
 pub const MAX_TTL_SECONDS: u64 = Setting::MaxTtlMs.range().1 / 1000;
 
-/// An RFC 3339 timestamp.
+/// The JSON schema of an RFC 3339 timestamp.
 pub fn utc(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"type": "string", "format": "date-time", "examples": ["2999-01-01T08:00:00Z"]})
 }
 
-/// An optional RFC 3339 timestamp.
+/// The JSON schema of an optional RFC 3339 timestamp.
 pub fn optional_utc(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"type": ["string", "null"], "format": "date-time", "examples": ["2999-01-01T08:00:00Z"]})
 }
 
-/// Any bytes as base64.
+/// The JSON schema of a base64 string that encodes arbitrary bytes.
 pub fn base64(_: &mut SchemaGenerator) -> Schema {
     json_schema!({
         "type": "string", "contentEncoding": "base64",
