@@ -121,7 +121,7 @@ settings! {
 /// The validated configuration of a node.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// The replica's options.
+    /// The options for starting this node's Raft replica: identity, membership, data directory, timing and limits.
     pub replica: Options,
     /// Addresses to dial instead of the members' advertised addresses.
     pub address_overrides: AddressOverrides,
@@ -141,15 +141,15 @@ pub struct Config {
     pub max_connections: usize,
     /// Whether simple requests are served by the HTTP/1 fast path instead of hyper.
     pub http1_fast_path: bool,
-    /// Disk space limits.
+    /// The disk space limits at which a leader starts to reject writes that create something.
     pub quota: Quota,
-    /// Limits of the feed.
+    /// The change feed's subscriber limit and slow-consumer timeout.
     pub feed: FeedOptions,
     /// The address of the sync service. Only the dashboard uses it.
     pub sync_address: Option<String>,
-    /// The URL of the OTLP trace collector.
+    /// The URL of the OTLP trace collector, or `None` to turn tracing off.
     pub otlp_endpoint: Option<String>,
-    /// Threads, logging and shutdown.
+    /// Process-level settings: worker threads, logging, and whether to shut down when standard input closes.
     pub process: Process,
 }
 

@@ -3,7 +3,7 @@
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_replica::{AdminError, LedgerError, ReadError, SubmitError};
 
-/// The problem for commands that could not be submitted or whose outcome is unknown.
+/// Builds the error response for commands that could not be submitted or whose outcome is unknown.
 pub fn of_submit_error(error: &SubmitError) -> Problem {
     match error {
         SubmitError::NotLeader { leader } => {
@@ -18,7 +18,7 @@ pub fn of_submit_error(error: &SubmitError) -> Problem {
     }
 }
 
-/// The problem for a failed linearizable read.
+/// Builds the error response for a failed linearizable read.
 pub fn of_read_error(error: &ReadError) -> Problem {
     match error {
         ReadError::NoLeader => Problem::new(ErrorCode::NoLeader, error.to_string()),
@@ -26,7 +26,7 @@ pub fn of_read_error(error: &ReadError) -> Problem {
     }
 }
 
-/// The problem for a failed ledger read.
+/// Builds the error response for a failed ledger read.
 pub fn of_ledger_error(error: &LedgerError) -> Problem {
     match error {
         LedgerError::Compacted { oldest } => {
@@ -38,7 +38,7 @@ pub fn of_ledger_error(error: &LedgerError) -> Problem {
     }
 }
 
-/// The problem for a failed administrative operation, such as a membership change.
+/// Builds the error response for a failed administrative operation, such as a membership change.
 pub fn of_admin_error(error: &AdminError) -> Problem {
     match error {
         AdminError::NotLeader { leader } => {

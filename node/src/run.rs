@@ -15,8 +15,8 @@ use crate::config::Config;
 use crate::http::App;
 use crate::http::routes::app;
 
-/// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. A subscriber that resumes
-/// reading in between still receives the error that ended its feed.
+/// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. The extra time lets a slow
+/// subscriber that resumes reading receive the error that ended its feed.
 const CLOSE_AFTER_STALLS: u32 = 3;
 
 /// How long a stopping node waits for its last output: the streams' final errors after a fatal error, or the remaining traces

@@ -12,11 +12,11 @@ use std::time::{Duration, Instant};
 
 use holdfast_replica::Replica;
 
-/// How often disk usage is measured. A node cannot write as much as the reserved space in this time.
+/// How often disk usage is measured. The interval is too short for a node to fill the reserved space between two measurements.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Hysteresis, so that the flag does not flap: it clears only when free space is 25 % above its minimum and usage is 10 % below
-/// its maximum.
+/// Hysteresis that keeps the low-space flag from flapping: the flag clears only when free space is 25 % above its minimum and
+/// usage is 10 % below its maximum.
 const CLEAR_FREE_PERCENT: u64 = 125;
 const CLEAR_USED_PERCENT: u64 = 90;
 
@@ -28,7 +28,7 @@ const TRANSFER_INTERVAL: Duration = Duration::from_secs(300);
 /// The disk space limits of a node.
 #[derive(Debug, Clone)]
 pub struct Quota {
-    /// The data directory.
+    /// The node's data directory. Free space is measured on the file system that contains it.
     pub dir: PathBuf,
     /// Bytes that must stay free in addition to the space for the next snapshot; 0 disables the check.
     pub min_free_bytes: u64,
@@ -108,7 +108,7 @@ fn measure(replica: &Replica, quota: &Quota) -> std::io::Result<DiskUsage> {
     })
 }
 
-/// The bytes written so far of snapshots in progress.
+/// The total size of the snapshot files in `dir` that are still being written, in bytes.
 fn partial_snapshot_bytes(dir: &Path) -> std::io::Result<u64> {
     let mut bytes = 0;
     for file in std::fs::read_dir(dir)? {

@@ -24,17 +24,17 @@ pub struct App(Arc<Shared>);
 
 /// The parts of the service that handlers use.
 pub struct Shared {
-    /// The settings.
+    /// The service's validated settings.
     pub config: Config,
-    /// The client for the cluster.
+    /// The SDK client through which requests are forwarded to the cluster.
     pub client: Client,
     /// Records order traces.
     pub tracer: Tracer,
-    /// The counters exported as metrics.
+    /// The request and refund counters that `/metrics` exports.
     pub counters: Arc<Counters>,
     /// The request duration histogram.
     pub times: Histogram,
-    /// Refunds whose last attempt failed.
+    /// The number of refunds whose last attempt failed. The refund task updates it.
     pub refunds_failing: Arc<AtomicU64>,
     /// Limits the number of in-flight requests.
     pub permits: Semaphore,
@@ -53,7 +53,6 @@ impl std::ops::Deref for App {
 }
 
 impl App {
-    /// Wraps the shared state in a handle.
     pub fn new(shared: Shared) -> Self {
         Self(Arc::new(shared))
     }
@@ -70,7 +69,7 @@ impl App {
     }
 }
 
-/// The service's router.
+/// Builds the service's router, with `app` as the handlers' state.
 pub fn router(app: &App) -> Router {
     with_problems(routes::router(app)).with_state(app.clone())
 }

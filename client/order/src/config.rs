@@ -96,23 +96,23 @@ settings! {
 /// The validated settings of the order service.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// The address to listen on.
+    /// The address on which the service listens for clients.
     pub http: SocketAddr,
-    /// Nodes of the cluster, `host:port`.
+    /// The HTTP addresses of the cluster's nodes, each as `host:port`.
     pub endpoints: Vec<String>,
-    /// The CA file for TLS to the cluster, if any.
+    /// The file of CA certificates used to verify the cluster's nodes, or `None` to connect without TLS.
     pub ca: Option<PathBuf>,
-    /// The API key for the service's own requests.
+    /// The API key for requests that the service makes itself. Forwarded requests carry the caller's credentials instead.
     pub api_key: Option<ApiKey>,
     /// The directory of server certificates, if TLS is on.
     pub tls: Option<PathBuf>,
-    /// The default TTL of an unpaid order.
+    /// How long an order waits for payment before it expires, if the request sets no TTL.
     pub order_ttl_seconds: u64,
-    /// The default TTL of a hold without an order.
+    /// How long a hold that belongs to no order lasts before it expires, if the request sets no TTL.
     pub hold_ttl_seconds: u64,
     /// The default policy for a payment on an expired order.
     pub late_payments: LatePayments,
-    /// How refunds are announced. With `None`, they are only listed.
+    /// Where and how due refunds are posted. With `None`, the service posts nothing, and clients must list the due refunds.
     pub refunds: Option<RefundSettings>,
     /// The maximum number of in-flight requests.
     pub max_requests: usize,
@@ -122,24 +122,24 @@ pub struct Config {
     pub request_timeout: Duration,
     /// How long shutdown waits for in-flight requests.
     pub drain_timeout: Duration,
-    /// The URL of the OTLP trace collector.
+    /// The URL of the OTLP trace collector, or `None` to turn tracing off.
     pub otlp_endpoint: Option<String>,
     /// Process-level settings, such as logging and threads.
     pub process: Process,
 }
 
-/// How refunds are announced.
+/// Settings for posting due refunds to the refund receiver, the external HTTP endpoint that returns the money.
 #[derive(Debug, Clone)]
 pub struct RefundSettings {
-    /// The URL of the refund receiver.
+    /// The URL to which each due refund is posted.
     pub url: reqwest::Url,
     /// The CA file for the receiver's certificate. Defaults to the system's trust store.
     pub ca: Option<PathBuf>,
     /// The timeout of one request to the receiver.
     pub timeout: Duration,
-    /// The backoff before the first retry.
+    /// The delay before the first retry of a failed refund. It doubles with each further failure.
     pub first_backoff: Duration,
-    /// The maximum backoff.
+    /// The upper limit on the delay between retries of a failed refund.
     pub max_backoff: Duration,
 }
 
@@ -151,7 +151,7 @@ impl Config {
     /// line that cannot be parsed.
     ///
     /// # Errors
-    /// When a setting is wrong.
+    /// If a setting is invalid.
     pub fn from_env() -> Result<Self, ConfigError> {
         Self::from_args(std::env::args_os())
     }

@@ -20,11 +20,11 @@ counters! {
 /// The gauge values at the time of a scrape.
 #[derive(Debug, Default)]
 pub struct Gauges {
-    /// Whether the service is ready.
+    /// Whether the cluster responds and shutdown has not begun.
     pub ready: bool,
     /// The number of in-flight requests.
     pub requests: u64,
-    /// Refunds whose last attempt failed.
+    /// The number of refunds whose last attempt failed.
     pub refunds_failing: u64,
 }
 

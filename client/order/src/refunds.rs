@@ -38,14 +38,14 @@ struct Due {
     payment: PaymentId,
 }
 
-/// A refund whose last attempt failed.
+/// The attempt count and next retry time of a refund whose last attempt failed.
 #[derive(Debug)]
 struct RetryState {
     attempts: u32,
     next: Instant,
 }
 
-/// Announces and settles refunds.
+/// The background task that posts due refunds to the refund receiver and then marks them as refunded in the cluster.
 pub struct Refunds {
     client: Client,
     http: reqwest::Client,

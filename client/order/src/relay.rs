@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::app::App;
 
-/// The maximum size of a request body.
+/// The maximum size of a request body, in bytes.
 const MAX_BODY_BYTES: usize = 8 << 20;
 
 /// A request whose body has been read into memory.
@@ -35,10 +35,10 @@ pub struct BufferedRequest {
 }
 
 impl BufferedRequest {
-    /// Reads a request.
+    /// Reads the body of `request` into memory.
     ///
     /// # Errors
-    /// When its body is too large, ends too early, or does not come in time.
+    /// If the body is too large, is truncated, or does not arrive within the request timeout.
     pub async fn read(app: &App, request: Request) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
         let (body, held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
@@ -48,7 +48,7 @@ impl BufferedRequest {
     /// Parses the body as JSON. An empty body is treated as `{}`.
     ///
     /// # Errors
-    /// When it is of another content type, or not what was expected.
+    /// If the content type is not JSON, or the body is not a valid `T`.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
         if self.body.is_empty() {
             return serde_json::from_slice(b"{}")
@@ -131,7 +131,7 @@ impl BufferedRequest {
 /// The span name of a request that places an order.
 const PLACED: &str = "POST /orders";
 
-/// The name of a request's span: its route.
+/// Builds a request's span name from its method and path, with the order ID replaced by a placeholder.
 fn name_of(method: &Method, path: &str, order: Option<OrderId>) -> String {
     let path = order.map_or_else(|| path.to_owned(), |order| path.replace(&order.to_string(), "{orderId}"));
     format!("{method} {path}")
@@ -150,7 +150,7 @@ fn order_of(answer: &Answer) -> Option<OrderId> {
 /// Forwards a read. The cluster validates the query string.
 ///
 /// # Errors
-/// When no node answers.
+/// If no node of the cluster responds.
 pub async fn forward_read(
     app: &App,
     headers: &HeaderMap,

@@ -28,7 +28,7 @@ const CACHE_TTL: Duration = Duration::from_secs(5);
 /// How long a cached identity stays usable while the cluster is unavailable, so that the service can still serve its own data.
 const STALE_CACHE_TTL: Duration = Duration::from_secs(300);
 
-/// The cache capacity. Callers that do not fit are authenticated by the cluster on every request.
+/// The maximum number of cached callers. Callers that do not fit are authenticated by the cluster on every request.
 const MAX_CACHED_CALLERS: usize = 20_000;
 
 /// The SHA-256 of an `Authorization` header, used as the cache key.
@@ -61,8 +61,8 @@ impl CachedCaller {
 }
 
 impl Callers {
-    /// Enforces the access rules in `table`, authenticating through `client`. Each caller may send `rate_limit` requests per
-    /// second.
+    /// Creates an authorizer that enforces the access rules in `table` and identifies callers through `client`. If `rate_limit`
+    /// is set, each caller may send that many requests per second.
     #[must_use]
     pub fn new(client: Client, table: &'static [Access], rate_limit: Option<u32>) -> Self {
         let rate_limiter = rate_limit.map(RateLimiter::new);

@@ -4,7 +4,7 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Error;
 
-/// Converts an SDK error into the problem to return to the client.
+/// Converts an SDK error from a request to the cluster into the error response for the service's own client.
 pub fn of_cluster(error: Error) -> Problem {
     match error {
         Error::Refused(problem) => *problem,

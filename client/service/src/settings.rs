@@ -6,15 +6,15 @@ use std::path::Path;
 use holdfast_process::settings::{ConfigError, listen_address, wrong};
 use holdfast_sdk::ApiKey;
 
-/// Parses the `http` setting. An address that is not loopback is accepted only with `any`.
+/// Parses the `http` setting, the address to listen on. A non-loopback address is accepted only if `any` is true.
 ///
 /// # Errors
-/// When the address is invalid or not allowed; `example` shows a valid one.
+/// If the address is invalid or not allowed. The error message shows `example` as a valid address.
 pub fn http_address(text: &str, example: &str, any: bool) -> Result<SocketAddr, ConfigError> {
     listen_address("http", text, any, example, "--tls")
 }
 
-/// Parses a comma-separated list of nodes. The default is the local three-node cluster.
+/// Parses the comma-separated addresses of the cluster's nodes. `None` selects the default three-node cluster on localhost.
 ///
 /// # Errors
 /// If the list is empty.

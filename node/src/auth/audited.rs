@@ -24,8 +24,8 @@ const MAX_SECRET_READS: usize = 10_000;
 #[derive(Clone)]
 pub struct AuditedByLeader;
 
-/// Audits an in-flight request. The line is written with the response, or on drop if the client disconnects first, because the
-/// request may still take effect.
+/// A guard that writes one audit log line for an in-flight request. If the client disconnects before the response is ready, the
+/// line is written on drop, because the request may still take effect.
 pub struct Audited(Option<Attempt>);
 
 #[derive(PartialEq, Eq, Hash)]

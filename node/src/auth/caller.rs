@@ -14,9 +14,9 @@ const ADMINISTRATOR: &str = "administrator";
 /// An authenticated caller and its permissions.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Caller {
-    /// The name that is recorded as the actor of its changes.
+    /// The caller's name, which is recorded as the actor of the changes that it makes.
     pub name: Actor,
-    /// The caller's roles.
+    /// The roles granted to the caller, which determine the operations that it may perform.
     pub roles: Roles,
     /// The stores that the caller may access, or `None` for all.
     pub stores: Option<Arc<[StoreId]>>,
@@ -25,7 +25,7 @@ pub struct Caller {
 }
 
 impl Caller {
-    /// The caller that presents the key in `--admin-key-file`.
+    /// Returns the built-in administrator: the caller identity of requests that present the key in `--admin-key-file`.
     ///
     /// # Panics
     /// Never: the name and the role are valid constants.

@@ -59,7 +59,7 @@ pub fn may_see<'a>(
     }
 }
 
-/// Whether the stores of `target` must be read from the state, which requires a linearizable read.
+/// Whether the stores that `target` touches must be looked up in the replicated state, which requires a linearizable read.
 const fn needs_state(target: Target<'_>) -> bool {
     match target {
         Target::Hold(_) | Target::Transfer(_) | Target::Order(_) | Target::Subscription(_) => true,
@@ -98,7 +98,8 @@ fn check_stores(caller: Judged<'_>, command: &Command, inventory: &Inventory) ->
     }
 }
 
-/// An unknown hold has no stores, so it passes this check. The state machine then refuses the command as not found.
+/// Checks that the caller may access every store of a hold. An unknown hold passes, and the state machine then refuses the
+/// command as not found.
 fn check_hold(caller: Judged<'_>, hold: HoldId, inventory: &Inventory) -> Result<(), Problem> {
     let lines = inventory.hold(hold).map(|hold| hold.lines).unwrap_or_default();
     lines.iter().try_for_each(|line| caller.needs_store(&line.row.store))

@@ -35,14 +35,14 @@ const MIN_SECRET_BYTES: usize = 32;
 /// The minimum length of an RSA modulus, in bytes (RFC 7518, section 3.3).
 const MIN_MODULUS_BYTES: usize = 256;
 
-/// How a node validates JWTs.
+/// The settings with which a node validates JWTs.
 #[derive(Debug, Clone)]
 pub struct TokenSettings {
-    /// The JWK set file.
+    /// The path of the JWK set file that contains the keys for verifying token signatures.
     pub keys: PathBuf,
-    /// The required issuer (`iss`).
+    /// The value that a token's issuer claim (`iss`) must have.
     pub issuer: String,
-    /// The required audience (`aud`).
+    /// The value that a token's audience claim (`aud`) must equal or contain.
     pub audience: String,
     /// The tolerated clock skew between the issuer and this node, in seconds.
     pub leeway: u64,
@@ -77,15 +77,15 @@ struct Claims {
     sub: String,
     /// The expiry in Unix seconds, which may be fractional.
     exp: f64,
-    /// Roles that Holdfast does not know are ignored, because they may be meant for other services.
+    /// The role names that the token grants. Unknown names are ignored, because they may be meant for other services.
     #[serde(default)]
     roles: Vec<String>,
     #[serde(default, deserialize_with = "reject_null")]
     stores: Option<Vec<StoreId>>,
 }
 
-/// An absent `stores` claim grants all stores, but `null` is rejected. Otherwise a claim that the issuer failed to fill in would
-/// grant every store.
+/// Deserializes the `stores` claim, rejecting `null`. An absent claim grants all stores, so treating `null` as absent would grant
+/// every store when the issuer failed to fill the claim in.
 fn reject_null<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<StoreId>>, D::Error> {
     Vec::deserialize(deserializer).map(Some)
 }

@@ -40,7 +40,7 @@ const MIN_ADMIN_KEY_BYTES: usize = 32;
 /// The timeout of the linearizable read that checks whether an unknown API key was created recently.
 const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The rate limit on those reads, so that a client that guesses keys cannot load the cluster.
+/// The rate limit on linearizable reads for unknown API keys, so that a client that guesses keys cannot overload the cluster.
 const UNKNOWN_KEYS_PER_SECOND: u32 = 100;
 
 /// Authenticates, authorizes and rate-limits the callers of one node.
@@ -57,15 +57,15 @@ pub struct Auth {
 /// A node's authentication settings.
 #[derive(Debug, Clone, Default)]
 pub struct AuthSettings {
-    /// The hash of the admin API key.
+    /// The SHA-256 hash of the admin API key, or `None` if no admin key is configured.
     pub admin_key: Option<SecretHash>,
     /// How JWTs are validated, or `None` to accept no JWTs.
     pub tokens: Option<TokenSettings>,
-    /// The rate limit for each caller, in requests per second.
+    /// The rate limit for each caller, in requests per second, or `None` for no limit.
     pub rate_limit: Option<u32>,
 }
 
-/// Records that a request was counted against its caller's rate limit, and the remaining allowance.
+/// Records that a request was counted against its caller's rate limit, and how much of that limit remains.
 pub struct RateLimitCharge {
     caller: Actor,
     left: RateLimitStatus,
@@ -103,7 +103,8 @@ impl Auth {
         self.is_on.load(Ordering::Relaxed)
     }
 
-    /// Requires authentication from now on. Called when the cluster turns out to have API keys.
+    /// Requires authentication from now on. A node started without authentication calls this when it finds API keys in the
+    /// cluster.
     pub fn turn_on(&self) {
         self.is_on.store(true, Ordering::Relaxed);
     }
@@ -141,9 +142,9 @@ impl Auth {
         (judged, counted)
     }
 
-    /// Adds the rate limit headers to a response, unless the leader has added them to a forwarded request's response. In that
-    /// case the leader has counted the request, so this node refunds it. A request that the leader rate-limited is not refunded,
-    /// so that this node does not forward an unlimited number of them.
+    /// Adds this node's rate limit headers to a response. If the response already has them, the request was forwarded and the
+    /// leader counted it, so this node cancels its own charge instead. The charge stays if the leader responded with 429, so that
+    /// this node does not forward an unlimited number of rate-limited requests.
     pub fn add_rate_limit_headers(&self, counted: &RateLimitCharge, response: &mut Response) {
         if !response.headers().contains_key(header::RATE_LIMIT) {
             counted.left.add_headers(response);

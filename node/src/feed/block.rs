@@ -15,12 +15,12 @@ use super::record::{self, Record};
 /// The reconnection delay that server-sent event clients are told to use, in milliseconds.
 const RETRY_MS: u32 = 1000;
 
-/// The wire format of a stream.
+/// The encoding in which the change feed is sent to a subscriber.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
     /// Server-sent events (HTML Living Standard, section 9.2).
     Events,
-    /// JSON lines.
+    /// Newline-delimited JSON, with one object per line.
     Lines,
 }
 
@@ -45,7 +45,7 @@ impl Format {
         }
     }
 
-    /// The content type.
+    /// The `Content-Type` header value of a response in this format.
     pub const fn content_type(self) -> &'static str {
         match self {
             Self::Events => EVENT_STREAM,
@@ -53,7 +53,8 @@ impl Format {
         }
     }
 
-    /// The first chunk of a stream. It contains a bookmark, so that the client has a cursor even if no record follows.
+    /// Encodes the first chunk of a stream. It contains a bookmark at `at`, so that the client has a cursor even if no record
+    /// follows.
     pub fn preamble(self, epoch: &Epoch, at: Seq) -> Bytes {
         let bookmark = self.bookmark(epoch, at);
         match self {
@@ -62,7 +63,7 @@ impl Format {
         }
     }
 
-    /// Encodes a bookmark: a cursor without a record.
+    /// Encodes a bookmark: a message that gives the client the cursor for `at` but carries no record.
     pub fn bookmark(self, epoch: &Epoch, at: Seq) -> Bytes {
         let line = format!("{{\"cursor\":\"{epoch}.{at}\"}}");
         match self {
@@ -158,7 +159,7 @@ impl Block {
         is_some.then(|| Self { records, events: OnceLock::new(), lines: OnceLock::new() })
     }
 
-    /// The records, in sequence order.
+    /// The block's ledger records, in sequence order.
     pub fn records(&self) -> &[Record] {
         &self.records
     }
@@ -178,7 +179,7 @@ impl Block {
         self.records.last().map_or(Seq(0), record::seq)
     }
 
-    /// The encoded records after `after` that match `filter`.
+    /// Returns the records whose sequence number is above `after` and that match `filter`, encoded in `format`.
     pub fn bytes(&self, format: Format, epoch: &Epoch, filter: &Filter, after: Seq) -> Bytes {
         let skip = usize::try_from((after.0 + 1).saturating_sub(self.first().0)).unwrap_or(usize::MAX);
         if skip >= self.records.len() {
@@ -213,7 +214,8 @@ impl Block {
     }
 }
 
-/// Appends the records that match `filter` to `out`, without caching. It serves catch-up reads, which subscribers do not share.
+/// Encodes the records that match `filter` and appends them to `out`. Nothing is cached, because this is used for catch-up reads,
+/// which subscribers do not share.
 pub fn write_wanted(records: &[Record], format: Format, epoch: &Epoch, filter: &Filter, out: &mut Vec<u8>) {
     for record in records.iter().filter(|record| filter.wants(record)) {
         format.write(epoch, record, out);

@@ -15,11 +15,11 @@ const MAX_VALUES: usize = 1000;
 /// Selects records by store, item and kind. A record must match all three lists, and an empty list matches everything.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// The stores to match.
+    /// A record matches only if it belongs to one of these stores. An empty list matches every record.
     pub stores: Vec<StoreId>,
-    /// The items to match.
+    /// A record matches only if it concerns one of these items. An empty list matches every record.
     pub items: Vec<ItemId>,
-    /// The record kinds to match, as the API names them.
+    /// A record matches only if its kind, as the API names it, is one of these. An empty list matches every record.
     pub kinds: Vec<&'static str>,
 }
 
@@ -28,7 +28,7 @@ pub struct Filter {
 pub struct FeedQuery {
     /// The unparsed cursor to resume after.
     pub after: Option<String>,
-    /// The records to send.
+    /// The filter built from the `storeId`, `itemId` and `kind` parameters.
     pub filter: Filter,
 }
 

@@ -25,14 +25,14 @@ const MAX_CONCURRENT_READS: usize = 2;
 /// Limits concurrent snapshot streams, because each keeps its own version of the state in memory while the live state changes.
 const MAX_SNAPSHOTS: usize = 4;
 
-/// The approximate cost of waking one subscriber. The publisher pauses this long for each one it woke, so that on a busy ledger
-/// many subscribers receive larger batches instead of starving writes.
+/// The approximate cost of waking one subscriber. The publisher pauses this long per subscriber that it woke. With many
+/// subscribers and frequent writes, the pause makes batches larger, so that wake-ups do not starve the writes.
 const WAKE_COST: Duration = Duration::from_micros(20);
 
-/// Pauses shorter than the timer's resolution are skipped.
+/// The shortest pause that the publisher takes. Shorter ones are below the timer's resolution and are skipped.
 const MIN_PAUSE: Duration = Duration::from_millis(1);
 
-/// Limits of a feed.
+/// The subscriber limit and slow-consumer timeout of a node's change feed.
 #[derive(Debug, Clone, Copy)]
 pub struct FeedOptions {
     /// The maximum number of concurrent subscribers.
@@ -68,7 +68,7 @@ struct RingState {
 }
 
 impl<H: Host> Feed<H> {
-    /// Creates the feed of `replica`.
+    /// Creates a change feed that streams the ledger of `replica`.
     pub fn new(replica: Replica<H>, options: FeedOptions) -> Self {
         let readers = options.max_readers.min(Semaphore::MAX_PERMITS);
         Self(Arc::new(Inner {
@@ -87,7 +87,7 @@ impl<H: Host> Feed<H> {
         &self.0.replica
     }
 
-    /// The feed's limits.
+    /// The subscriber limit and slow-consumer timeout that the feed was created with.
     pub fn options(&self) -> &FeedOptions {
         &self.0.options
     }
@@ -101,7 +101,7 @@ impl<H: Host> Feed<H> {
         epoch.ok_or_else(|| Problem::new(ErrorCode::NoLeader, "this node has no cluster yet"))
     }
 
-    /// Acquires a permit for one subscriber.
+    /// Reserves a slot for one subscriber under the `max_readers` limit. Dropping the permit frees the slot.
     ///
     /// # Errors
     /// Fails if the subscriber limit is reached or the feed has ended.
@@ -109,7 +109,7 @@ impl<H: Host> Feed<H> {
         self.try_admit(&self.0.readers, self.0.options.max_readers, "feeds")
     }
 
-    /// Acquires a permit for one snapshot stream.
+    /// Reserves a slot for one snapshot stream under the limit on concurrent snapshots. Dropping the permit frees the slot.
     ///
     /// # Errors
     /// Fails if the snapshot limit is reached or the feed has ended.
@@ -144,7 +144,7 @@ impl<H: Host> Feed<H> {
         self.0.ring.lock().ring.wake_all();
     }
 
-    /// The reason that the feed has ended, if it has.
+    /// The error that the feed was ended with, or `None` while it is running.
     pub fn ended(&self) -> Option<&Problem> {
         self.0.end.get()
     }
@@ -221,7 +221,7 @@ impl<H: Host> Feed<H> {
     }
 }
 
-/// A subscriber's registration in the ring. Dropping it unsubscribes.
+/// A subscriber's registration with the feed, through which it takes blocks of new records. Dropping it unsubscribes.
 pub struct SubscriberHandle<H: Host = ProductionHost> {
     feed: Feed<H>,
     key: u64,
@@ -239,7 +239,7 @@ impl<H: Host> SubscriberHandle<H> {
         self.feed.0.ring.lock().ring.take(self.key)
     }
 
-    /// Records that the subscriber has read the ledger up to `after`.
+    /// Updates the subscriber's position after it has read the ledger up to and including the sequence number `after`.
     pub fn move_to(&self, after: Seq) {
         self.feed.with_ring(|ring| ring.move_to(self.key, after));
     }

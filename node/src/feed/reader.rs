@@ -28,20 +28,20 @@ const BOOKMARK_AFTER: Duration = Duration::from_secs(3);
 const READ_RECORDS: usize = 256;
 /// A catch-up batch ends when it has this many bytes for the subscriber.
 const BATCH_BYTES: usize = 64 << 10;
-/// A catch-up batch also ends when this many records have been scanned.
+/// A catch-up batch ends once this many records have been scanned, even if few of them matched the filter.
 const BATCH_RECORDS: usize = 4096;
 
 /// Which records a subscriber receives, and how they are encoded.
 pub struct SubscribeOptions {
-    /// Selects the records.
+    /// The filter that a record must match to be sent to the subscriber.
     pub filter: Arc<Filter>,
-    /// The wire format.
+    /// The encoding of the stream: server-sent events or JSON lines.
     pub format: Format,
-    /// The epoch to put in cursors.
+    /// The cluster's epoch, which is the first part of every cursor that the stream sends.
     pub epoch: Epoch,
 }
 
-/// Produces one subscriber's stream.
+/// Produces one subscriber's change feed as a sequence of encoded chunks.
 pub struct Reader<H: Host = ProductionHost> {
     wish: Arc<SubscribeOptions>,
     seat: SubscriberHandle<H>,
@@ -73,7 +73,7 @@ impl<H: Host> Reader<H> {
         }))
     }
 
-    /// Waits for the next chunk. Returns `None` after the final one.
+    /// Waits for the next encoded chunk to send. Returns `None` once the error that ends the stream has been returned.
     pub async fn next(&mut self) -> Option<Bytes> {
         if self.is_over {
             return None;

@@ -5,7 +5,6 @@ use holdfast_model::{ItemId, MovementKind, OrderEventKind, Seq, StoreId};
 
 pub use holdfast_model::Record;
 
-/// The record's sequence number.
 pub fn seq(record: &Record) -> Seq {
     record.seq()
 }
@@ -31,7 +30,7 @@ pub fn json(record: &Record, out: &mut Vec<u8>) {
         .expect("a record has plain keys, and memory takes it");
 }
 
-/// The names of all kinds.
+/// The API names of all record kinds: stock movements and order events.
 pub fn kinds() -> impl Iterator<Item = &'static str> {
     MovementKind::all().map(kind_name).chain(OrderEventKind::ALL.into_iter().map(order_event_name))
 }

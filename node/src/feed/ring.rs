@@ -36,33 +36,34 @@ struct Subscriber {
 
 /// The result of asking the ring for a subscriber's next block.
 pub enum TakeResult {
-    /// The next block. The subscriber skips the records that it already has, and then asks again.
+    /// The next block to send. The subscriber skips any records that it has already sent, and then calls `take` again.
     Block(Arc<Block>),
     /// The subscriber has caught up, and will be notified when a matching block is published.
     Nothing {
         /// The last sequence number that the subscriber has consumed or that its filter excludes.
         upto: Seq,
     },
-    /// The subscriber must catch up from the ledger, and then report its position with `move_to`.
+    /// The ring does not hold the subscriber's next records. The subscriber must read them from the ledger, and then report its
+    /// new position with `move_to`.
     Behind {
         /// The last sequence number that the subscriber has consumed.
         after: Seq,
     },
 }
 
-/// The newest blocks and the subscribers' positions in them.
+/// A ring buffer of the most recently published blocks of records, with each subscriber's position in it.
 #[derive(Default)]
 pub struct Ring {
     blocks: VecDeque<Arc<Block>>,
-    /// The number of the first of `blocks`.
+    /// The block number of the oldest entry in `blocks`. Blocks are numbered consecutively as they are published.
     first_number: u64,
     records: usize,
     published: Seq,
     /// Keyed in join order, so that the subscribers that one block wakes are woken in a deterministic order.
     subscribers: BTreeMap<u64, Subscriber>,
     next_key: u64,
-    /// Each subscriber is in exactly one index: by store if it filters on stores, else by item if it filters on items, else in
-    /// `others`.
+    /// Subscriber keys indexed by the stores that they filter on. A subscriber without a store filter is in `by_item` instead, or
+    /// in `others` if it has no item filter either.
     by_store: HashMap<StoreId, BTreeSet<u64>>,
     by_item: HashMap<ItemId, BTreeSet<u64>>,
     others: BTreeSet<u64>,
@@ -88,13 +89,15 @@ impl Ring {
         (self.subscribers.len(), taken.min())
     }
 
-    /// Drops all blocks and continues after `published`. No subscriber may be idle, or it would miss the skipped records.
+    /// Drops all blocks and resumes publishing after the sequence number `published`. No subscriber may be idle (caught up and
+    /// waiting for a block), or it would miss the skipped records.
     pub fn restart(&mut self, published: Seq) {
         self.evict(self.blocks.len());
         self.published = published;
     }
 
-    /// Adds a subscriber that has consumed everything up to `after`. Returns its key.
+    /// Adds a subscriber that has consumed every record up to and including `after`. Returns the key that identifies it in later
+    /// calls.
     pub fn join(&mut self, filter: Arc<Filter>, notify: Arc<Notify>, after: Seq) -> u64 {
         let key = self.next_key;
         self.next_key += 1;
@@ -111,7 +114,7 @@ impl Ring {
         key
     }
 
-    /// Removes a subscriber.
+    /// Removes the subscriber with the `key` that `join` returned. An unknown key is ignored.
     pub fn leave(&mut self, key: u64) {
         let Some(subscriber) = self.subscribers.remove(&key) else { return };
         for store in &subscriber.filter.stores {
@@ -123,7 +126,7 @@ impl Ring {
         self.others.remove(&key);
     }
 
-    /// Records that a lagging subscriber has read the ledger up to `after`.
+    /// Updates a lagging subscriber's position after it has read the ledger up to and including the sequence number `after`.
     pub fn move_to(&mut self, key: u64, after: Seq) {
         let place = self.position_after(after);
         if let Some(subscriber) = self.subscribers.get_mut(&key) {
@@ -217,7 +220,7 @@ impl Ring {
         self.wake_all();
     }
 
-    /// Wakes all subscribers.
+    /// Notifies every subscriber, whether or not it has a new block, so that each checks the feed's state again.
     pub fn wake_all(&self) {
         self.subscribers.values().for_each(|subscriber| subscriber.notify.notify_one());
     }

@@ -9,14 +9,14 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_replica::Host;
 use holdfast_replica::{Moment, ProductionHost};
 
-/// Measures the time between one stream's yielding a chunk and its next poll.
+/// Detects a client that has stopped reading, by timing the gap between a stream yielding a chunk and being polled again.
 pub struct SlowConsumerDetector<H: Host = ProductionHost> {
     limit: Duration,
     given_at: Option<Moment<H>>,
 }
 
 impl<H: Host> SlowConsumerDetector<H> {
-    /// Creates a detector for a stream that has not yielded anything yet.
+    /// Creates a detector that allows the client at most `limit` between one chunk and the next poll.
     pub const fn new(limit: Duration) -> Self {
         Self { limit, given_at: None }
     }

@@ -19,15 +19,15 @@ use crate::blocking::blocking;
 const STEP_SLOTS: u32 = 256;
 /// A batch ends when it has this many bytes.
 const BATCH_BYTES: usize = 64 << 10;
-/// A batch also ends when this many slots have been scanned.
+/// A batch ends once this many table slots have been scanned, even if few of them produced output.
 const BATCH_SLOTS: u32 = 64 * STEP_SLOTS;
 
-/// The contents of a snapshot.
+/// Selects whether a snapshot stream contains stock rows or open holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SnapshotKind {
-    /// The stock rows.
+    /// The snapshot lists the stock rows: the quantities of each item in each store.
     Rows,
-    /// Open holds.
+    /// The snapshot lists the holds that are still open.
     Holds,
 }
 
@@ -46,7 +46,7 @@ pub struct SnapshotStream {
 
 enum Stage {
     Head,
-    /// The rows or holds from this slot on.
+    /// Sending rows or holds; the value is the next table slot to scan.
     Slots(u32),
     End,
     Finished,
@@ -167,7 +167,7 @@ fn write_slots(frozen: &Frozen, what: SnapshotKind, store: Option<&StoreId>, fro
     Batch { bytes, count, next }
 }
 
-/// Returns the lines for one step of slots, and the slot to continue from, or `None` at the end.
+/// Scans `STEP_SLOTS` table slots from `slot`. Returns their snapshot lines and the next slot to scan, or `None` at the end.
 fn lines(
     frozen: &Frozen,
     what: SnapshotKind,

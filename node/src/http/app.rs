@@ -40,7 +40,7 @@ struct Inner {
     problems: Problems,
     sync: Option<String>,
     tracer: Tracer,
-    /// This node's address, prebuilt for the leader header that it sends while it is the leader.
+    /// This node's HTTP address as a header value, built once. Responses carry it in the leader header while this node leads.
     own_address: Option<HeaderValue>,
 }
 
@@ -80,7 +80,7 @@ impl App {
         }))
     }
 
-    /// Sets the address of the sync service.
+    /// Sets the address of the sync service, to which this node proxies requests for the stores' sync progress.
     ///
     /// # Panics
     /// If the `App` has already been cloned.
@@ -90,7 +90,7 @@ impl App {
         self
     }
 
-    /// Sets the tracer.
+    /// Sets the tracer that records a span for each traced request.
     ///
     /// # Panics
     /// If the `App` has already been cloned.
@@ -100,7 +100,7 @@ impl App {
         self
     }
 
-    /// The local replica.
+    /// The Raft replica that runs in this process, which handlers read from and submit commands to.
     #[must_use]
     pub fn replica(&self) -> &Replica {
         &self.0.replica
@@ -151,12 +151,12 @@ impl App {
         &self.0.bodies
     }
 
-    /// Limits the ledger look-ups for late counts.
+    /// Limits the threads and CPU time of ledger look-ups for late stock counts.
     pub(crate) fn lookups(&self) -> &LookupLimiter {
         &self.0.lookups
     }
 
-    /// Reports whether disk space is low.
+    /// The shared flag that is set while disk space is low.
     pub(crate) fn storage(&self) -> &Storage {
         &self.0.storage
     }
@@ -181,7 +181,7 @@ impl App {
         self.0.feed.end(Problem::new(ErrorCode::Stopped, reason));
     }
 
-    /// Whether this node is about to stop.
+    /// Whether `drain` has been called, meaning that this node is stopping or has stopped.
     #[must_use]
     pub fn is_draining(&self) -> bool {
         self.0.is_draining.load(Ordering::Acquire)

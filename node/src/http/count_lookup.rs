@@ -16,7 +16,8 @@ use super::write_path::Attempt;
 use crate::blocking::blocking;
 use crate::errors::{of_ledger_error, of_read_error, of_submit_error};
 
-/// The most requests whose look-ups occupy a blocking thread. Others wait without one, which leaves the pool to the disk.
+/// The maximum number of blocking threads that look-ups may occupy. Further requests wait without a thread, so that the rest of
+/// the pool stays available for disk I/O.
 const MAX_THREADS: usize = 8;
 
 /// A look-up yields the core after reading this many records, so that a long one does not delay short ones.
@@ -35,7 +36,8 @@ impl Default for LookupLimiter {
     }
 }
 
-/// Looks up the counts among `requests`, proposes all of them as one entry, and returns one reply for each.
+/// Runs the ledger look-up for each late stock count in `requests`, proposes all the requests as one log entry, and returns one
+/// reply for each. Counts whose look-up turns out to be stale are retried.
 pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
     let mut submitted = match attempt(app, requests.clone(), deadline).await {
         Attempt::Done(submitted) => submitted,
@@ -98,7 +100,7 @@ async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Re
     blocking(work).await?
 }
 
-/// One request's use of the core that look-ups share.
+/// One request's hold on the lock that lets only one look-up run at a time.
 struct Turn<'a> {
     guard: MutexGuard<'a, ()>,
     steps: u64,
@@ -121,12 +123,14 @@ impl Turn<'_> {
 
 /// Why a look-up ended early.
 enum Interrupted {
-    /// The ledger was trimmed meanwhile, or this member has lost its beginning. Only this count is affected.
+    /// The ledger was trimmed during the look-up, or this member has lost its oldest records. The value is the oldest sequence
+    /// number still available. Other counts in the request are not affected.
     Trimmed(Seq),
     Failed(Problem),
 }
 
-/// Attaches the look-up that the model version in force needs.
+/// Looks a late stock count up in the ledger and stores the result in `command`, in the form that the cluster's current model
+/// version requires.
 fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Result<(), Problem> {
     let Some(query) = replica.read(|inventory| inventory.count_query(command, wall_clock())) else {
         if let Command::Count { store, item, as_of: Some(basis), .. } = command {
@@ -150,7 +154,7 @@ fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Resu
     Ok(())
 }
 
-/// A row's on hand right after `seq`, which model versions 1 and 2 need for a count with `asOfSeq`.
+/// Finds a row's on-hand quantity right after the record `seq`. Model versions 1 and 2 need it for a count with `asOfSeq`.
 fn version_2_basis(
     replica: &Replica,
     store: &StoreId,

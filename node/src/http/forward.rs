@@ -34,13 +34,13 @@ pub struct QueryResponse {
     pub status: u16,
     /// The content type: JSON, or a problem document.
     pub content_type: &'static str,
-    /// The body.
+    /// The complete response body.
     pub body: Bytes,
 }
 
 /// The outcome of forwarding a request.
 pub enum Forwarded {
-    /// The leader's response.
+    /// The leader responded, and this is the response to relay to the client.
     Response(Response),
     /// Nothing was applied: the target is unreachable or is no longer the leader.
     NotTaken,
@@ -132,7 +132,7 @@ impl Forwarder {
     /// Fetches at most `max_bytes` of JSON from `path` on another process, with the given credentials.
     ///
     /// # Errors
-    /// The reason for the failure, worded to follow the name of that process in a sentence.
+    /// Returns the reason as a phrase such as "cannot be reached", which the caller can append to the name of the process.
     pub async fn get_json(
         &self,
         address: &str,
@@ -192,7 +192,7 @@ pub fn not_taken() -> Response {
     response
 }
 
-/// Whether a request was forwarded already.
+/// Whether another node forwarded this request, in which case it must not be forwarded again.
 pub fn was_forwarded(parts: &Parts) -> bool {
     parts.headers.contains_key(header::FORWARDED)
 }

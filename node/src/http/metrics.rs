@@ -26,7 +26,7 @@ impl Problems {
         holdfast_metrics::one(&self.0[code as usize]);
     }
 
-    /// The non-zero counters.
+    /// Each error code that has occurred at least once, with its count.
     fn by_code(&self) -> impl Iterator<Item = (ErrorCode, u64)> {
         let counts = self.0.iter().map(|count| count.load(Ordering::Relaxed));
         ErrorCode::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)

@@ -8,14 +8,14 @@ use holdfast_http::response::malformed;
 use super::App;
 use crate::errors::of_read_error;
 
-/// Every route of the node accepts `consistency`, and none ignores a repeated parameter.
+/// The query rules for the node's read routes: `consistency` is always accepted, and a repeated parameter is an error.
 const RULES: QueryRules =
     QueryRules { rejects_duplicates: true, always_known: &["consistency"], reports_limit_as_number: true };
 
 /// Parses the query of a URI whose route accepts the parameters in `known`.
 ///
 /// # Errors
-/// When a parameter cannot be read, is given twice, or is not known: none may be ignored silently.
+/// If a parameter is malformed, repeated or unknown. No parameter may be ignored silently.
 pub fn parse_query(uri: &Uri, known: &[&str]) -> Result<Params, Problem> {
     Params::parse(uri, known, RULES)
 }
@@ -24,7 +24,7 @@ pub fn parse_query(uri: &Uri, known: &[&str]) -> Result<Params, Problem> {
 /// state includes everything that was acknowledged before the request.
 ///
 /// # Errors
-/// When the read barrier does not pass in time, or `consistency` has another value.
+/// If the read barrier times out, or `consistency` is neither `local` nor `linearizable`.
 pub async fn await_consistency(app: &App, params: &Params) -> Result<(), Problem> {
     match params.text("consistency") {
         Some("local") => Ok(()),

@@ -9,7 +9,8 @@ use holdfast_model::{Refusal, Reply};
 
 use super::App;
 
-/// The response for a command's reply. With `created`, a success that is not a replay has status 201.
+/// Builds the HTTP response for a command's reply. If `created` is true, a success has status 201 unless it is an idempotent
+/// replay.
 pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {
@@ -23,10 +24,10 @@ pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     response
 }
 
-/// The problem for a refusal.
+/// Builds the error response for a command that the state machine refused.
 ///
-/// A refusal says how a hold ended, but a hold of which part was sold is `CONFIRMED` however the rest ended. The refusal's released
-/// encoding has no field for that, so `state` is read from the hold.
+/// For a released or expired hold, the `state` field is read from the hold itself. A partly sold hold is `CONFIRMED` even if the
+/// rest was released or expired, and the refusal's encoding, fixed by earlier releases, has no field to say so.
 pub fn of_refusal(app: &App, refusal: &Refusal) -> Problem {
     let problem = Problem::from(refusal);
     let (Refusal::HoldReleased { hold } | Refusal::HoldExpired { hold }) = refusal else { return problem };

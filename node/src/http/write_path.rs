@@ -32,7 +32,7 @@ const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_
 const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
 const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
 
-/// The largest body of a single command, in bytes.
+/// The maximum body size of a request that carries a single command, in bytes.
 pub const MAX_BODY_BYTES: usize = 8 << 20;
 
 /// The model version that every release supports.
@@ -45,9 +45,9 @@ const LEADER_RETRY_DELAY: Duration = Duration::from_millis(10);
 pub struct BufferedRequest {
     /// The method, URI, headers and extensions.
     pub parts: Parts,
-    /// The body.
+    /// The complete request body.
     pub body: Bytes,
-    /// When the headers and the body, respectively, had been read.
+    /// The times at which the headers and the body, respectively, finished arriving.
     read_at: (Instant, Instant),
     /// The body's share of the memory budget.
     _held: MemoryPermit,
@@ -82,8 +82,8 @@ impl BufferedRequest {
         json_object_with(&self.parts.headers, &self.body, classify)
     }
 
-    /// The moment after which the request must not be proposed or forwarded: the end of the node's request timeout, or of the
-    /// client's if that comes first. Time that the request may have spent unread in a socket counts against both.
+    /// Computes the deadline for proposing or forwarding the request, from the node's request timeout or the client's, whichever
+    /// ends first. Time that the request may have waited unread in a socket counts against both.
     ///
     /// # Errors
     /// When `Holdfast-Timeout-Ms` is malformed, or the deadline may have passed before the request was read.
@@ -121,7 +121,7 @@ impl BufferedRequest {
     }
 }
 
-/// Whether a body is in the compact encoding.
+/// Whether the `Content-Type` header says that the body is in the compact binary encoding instead of JSON.
 pub fn is_octets(headers: &HeaderMap) -> bool {
     has_content_type(headers, OCTET_STREAM)
 }

@@ -27,7 +27,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-/// Every hold created here gets a TTL, because the client may crash before confirming it.
+/// Reserves stock on one row. The hold always gets a TTL, because the client may crash before confirming it.
 async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
     let complete = |whole: &BufferedRequest, mut body: Reserve| {
         body.ttl_seconds.get_or_insert(app.config.hold_ttl_seconds);

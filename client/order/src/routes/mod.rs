@@ -25,12 +25,11 @@ fn forwarded() -> Routes<App> {
     orders::routes().merge(inventory::routes())
 }
 
-/// The routes about the service itself.
+/// The health, metrics and OpenAPI routes, which the service handles itself.
 fn own() -> Routes<App> {
     health::routes().merge(openapi::routes())
 }
 
-/// An id for a new hold.
 fn new_hold_id() -> HoldId {
     HoldId::from_uuid(Uuid::now_v7())
 }

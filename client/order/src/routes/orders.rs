@@ -40,7 +40,7 @@ struct Payment {
     outcome: String,
     /// The amount in the currency's minor units.
     amount_minor: Option<u64>,
-    /// The currency.
+    /// The currency in which the payment was made.
     currency: Option<Currency>,
     /// Whether to reserve the stock again if the order has expired. Defaults to the service's policy.
     reacquire: Option<bool>,
@@ -54,7 +54,7 @@ impl Payment {
     }
 }
 
-/// Every order placed here gets a TTL, because the buyer may never return.
+/// Places an order. The order always gets a TTL, because the buyer may never return.
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
     let whole = BufferedRequest::read(&app, request).await?;
     let mut body: PlaceOrder = whole.json()?;

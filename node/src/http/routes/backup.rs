@@ -56,7 +56,7 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
 /// The state of a backup that is being streamed to a client.
 struct BackupStream {
     app: App,
-    /// `None` after a failure.
+    /// The backup being read, or `None` after reading it has failed.
     backup: Option<Backup>,
     patience: SlowConsumerDetector,
     _room: OwnedSemaphorePermit,

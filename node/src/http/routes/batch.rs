@@ -25,13 +25,13 @@ const MAX_BATCH_BYTES: usize = 64 << 20;
 /// limit because decoding can expand the data twentyfold.
 const MAX_COMPACT_BYTES: usize = 16 << 20;
 
-/// The format byte of the compact encoding, and the longest variable-length `u64`.
+/// The maximum size of a compact batch's prefix: one format byte, then the command count as a variable-length `u64`.
 const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
 
 /// The longest idempotency key of a whole batch, in bytes.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
-/// The routes of this file and of `calls`.
+/// The routes for batches of commands and for combined requests (`calls`).
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         BatchRoute::Commands => endpoint(batch),
@@ -105,8 +105,8 @@ fn decode_compact(body: &[u8]) -> Result<Vec<BatchCommand>, Problem> {
     Ok(commands)
 }
 
-/// The number of commands that a compact batch declares. A list starts with its length, so exactly one prefix of the body
-/// decodes as a number.
+/// Reads the command count from the start of a compact batch. The count has a variable length, so each prefix of the body is
+/// tried; exactly one decodes as a number.
 fn declared_commands(body: &[u8]) -> Option<usize> {
     (1..=MAX_LENGTH_PREFIX_BYTES).find_map(|end| codec::decode::<usize>(body.get(..end)?).ok())
 }

@@ -15,7 +15,8 @@ use super::dispatch::dispatch;
 use crate::http::App;
 use crate::http::write_path::{BufferedRequest, is_octets};
 
-/// The largest body, in bytes: 4 KiB per request at the maximum number of requests. All their responses are in memory at once.
+/// The maximum size of a combined request's body, in bytes: 4 KiB per embedded request at the maximum number of them. The
+/// responses to all embedded requests are held in memory at once.
 const MAX_BYTES: usize = 4 << 20;
 
 /// A request extension that carries the router for the embedded requests.
@@ -87,7 +88,8 @@ fn texts(headers: &HeaderMap) -> Vec<(String, String)> {
 /// Converts an embedded call into an HTTP request.
 ///
 /// # Errors
-/// If the call is malformed, nested or read-only. The response to a read could be an endless stream.
+/// If the call is malformed, is itself a combined request, or is a read. Reads are rejected because their response could be an
+/// endless stream.
 fn request(credentials: Option<&HeaderValue>, call: WireCall) -> Result<Request, Problem> {
     let WireCall { method, path, headers, body } = call;
     let method: Method =

@@ -23,7 +23,7 @@ use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
 /// How many ledger records the audit replays in one blocking task.
 const REPLAY_STEP: usize = 10_000;
 
-/// The routes of this file and of `backup`.
+/// The routes for cluster status, administration, backups and the invariant audit.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         ClusterRoute::Status => endpoint(status),
@@ -164,7 +164,7 @@ async fn snapshot(State(app): State<App>, parts: Parts) -> Response {
     response
 }
 
-/// Checks the invariants on this node's state, and the state against this node's ledger.
+/// Checks that this node's state satisfies the invariants and agrees with a replay of this node's ledger.
 async fn audit(State(app): State<App>) -> HandlerResult {
     let frozen = app.replica().read(model::Inventory::freeze);
     let start = app.replica().ledger_start().max(frozen.ledger_start());

@@ -29,7 +29,7 @@ pub fn app(
     tower::service_fn(move |request: Request| dispatch(app.clone(), router.clone(), request))
 }
 
-/// Handles one request.
+/// Traces, authorizes and routes one request, then adds the cluster and rate limit headers to its response.
 pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<Response, Infallible> {
     if request.uri().path() == CALLS_PATH {
         request.extensions_mut().insert(CallRouter(router.clone()));
@@ -60,8 +60,9 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
     Ok(response)
 }
 
-/// The row in the path, if the request is an ordinary single-row reservation. Most requests are, and they bypass the router,
-/// which would take a fifteenth of the leader's work per reservation. Anything unusual is left to the router.
+/// Returns the store and item in the path if the request is an ordinary single-row reservation. These are most of the traffic, so
+/// they bypass the router, which would account for a fifteenth of the leader's work per reservation. Any other request returns
+/// `None` and goes through the router.
 fn reserved_row(request: &Request) -> Option<(StoreId, ItemId)> {
     let (store, rest) = until_slash(request.uri().path().strip_prefix("/inventory/")?)?;
     let (item, "/reserve") = until_slash(rest.strip_prefix("/items/")?)? else { return None };

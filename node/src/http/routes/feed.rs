@@ -20,7 +20,7 @@ use crate::http::read_path::{await_consistency, parse_query};
 /// Tells reverse proxies not to buffer the stream.
 const UNBUFFERED: HeaderName = HeaderName::from_static("x-accel-buffering");
 
-/// The routes of this file.
+/// The routes that stream the change feed and state snapshots.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         FeedRoute::Stream => endpoint(feed),

@@ -16,7 +16,7 @@ use crate::http::read_path::parse_query;
 /// How long a linearizable read may take for the node to count as ready.
 const READY_TIMEOUT: Duration = Duration::from_millis(1000);
 
-/// The routes of this file and of `metrics`.
+/// The liveness, readiness and metrics routes.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HealthRoute::Live => endpoint(live),

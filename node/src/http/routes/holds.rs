@@ -18,7 +18,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes of this file.
+/// The routes that create, read, confirm, release and extend holds.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HoldRoute::Create => endpoint(new_hold),
@@ -72,7 +72,7 @@ fn is_open(hold: &HoldView) -> bool {
     hold.status == HoldStatus::Held
 }
 
-/// Updates the hold's remaining time, which the state machine computed as of the last log entry.
+/// Recomputes the time until the hold expires as of `now`. The state machine computed it as of the last log entry.
 fn refresh_expiry(hold: &mut HoldView, now: ClusterTime) {
     if let Some(left) = hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
         *left = hold.expires_at.map_or(0, |deadline| deadline.since(now));

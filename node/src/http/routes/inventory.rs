@@ -20,7 +20,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes of this file.
+/// The routes for stock rows and for holds on a single row.
 pub fn routes() -> Routes<App> {
     let stock = Routes::of(|route| match route {
         StockRoute::Get => endpoint(row),
@@ -51,7 +51,7 @@ pub fn names(Path((store, item)): &RowPath) -> Result<(StoreId, ItemId), Problem
     Ok((id(store)?, id(item)?))
 }
 
-/// The problem for a row that does not exist.
+/// Builds the error response for an item that the store does not stock.
 pub fn unknown_item(store: &StoreId, item: &ItemId) -> Problem {
     Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}"))
         .with("rows", serde_json::json!([{"storeId": store, "itemId": item}]))
@@ -149,7 +149,7 @@ async fn release(State(app): State<App>, path: RowPath, request: Request) -> Han
     on_part(&app, &path, request, "release", part, command).await
 }
 
-/// Builds and executes a command on the part of a hold that is on the row in the path.
+/// Builds and executes a confirm or release for the hold's line on the stock row that the URL path names.
 async fn on_part<B: DeserializeOwned>(
     app: &App,
     path: &RowPath,
@@ -167,8 +167,8 @@ async fn on_part<B: DeserializeOwned>(
     Ok(execute(app, &buffered, request, false).await)
 }
 
-/// Selects the lines that a confirm or release on a row's path applies to: `qty` units of that row, or without `qty` the whole
-/// hold (`None`), which must then have no other rows.
+/// Selects the hold lines for a confirm or release that was sent to one row's URL. With `qty`, returns that many units of the
+/// row. Without it, returns `None`, meaning the whole hold, and fails if the hold also has lines on other rows.
 async fn lines_on(
     app: &App,
     hold: HoldId,

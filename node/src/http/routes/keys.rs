@@ -21,7 +21,7 @@ use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, execute_
 /// The prefix of generated secrets, which makes a leaked one recognizable.
 const SECRET_PREFIX: &str = "hfk_";
 
-/// The routes of this file.
+/// The routes that list, create and revoke API keys, and `/whoami`.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         KeyRoute::WhoAmI => endpoint(who_am_i),
@@ -94,7 +94,7 @@ async fn revoke(State(app): State<App>, Path(name): Path<String>, request: Reque
     Ok(execute(&app, &buffered, request, false).await)
 }
 
-/// A secret of 244 random bits.
+/// Generates an API key secret that contains 244 random bits.
 fn random_secret() -> String {
     format!("{SECRET_PREFIX}{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple())
 }

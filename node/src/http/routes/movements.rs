@@ -19,7 +19,7 @@ use crate::http::read_path::{await_consistency, parse_query};
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
 
-/// The routes of this file.
+/// The routes that list ledger records and a stock row's history.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         MovementRoute::List => endpoint(movements),
@@ -100,7 +100,8 @@ async fn read_ledger<T: Send + 'static>(
     blocking(move || read(&replica)).await?.map_err(|error| of_ledger_error(&error))
 }
 
-/// Responds with a row as it was right after `seq`. `row` is its current state, read when `last` was the last sequence.
+/// Responds with a stock row as it was right after the record `seq`. `row` is the row's current state, and `last` is the ledger's
+/// last sequence number at the moment `row` was read.
 pub async fn row_at(app: &App, row: RowView, last: Seq, seq: Seq) -> HandlerResult {
     if seq > last {
         let detail = format!("the last sequence is {last}");

@@ -20,7 +20,7 @@ use crate::http::read_path::parse_query;
 /// The largest response accepted from a member or service, in bytes. It fits a page of ten thousand stores.
 const MAX_RESPONSE_BYTES: usize = 8 << 20;
 
-/// The routes of this file.
+/// The routes that report every member's status, refusal counts and the stores' sync progress.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         OverviewRoute::Nodes => endpoint(nodes),

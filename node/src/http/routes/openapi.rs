@@ -13,7 +13,7 @@ use crate::http::App;
 /// The serialized document, built on first use.
 static DOCUMENT: LazyLock<Vec<u8>> = LazyLock::new(|| openapi::node().into_json().to_string().into_bytes());
 
-/// The routes of this file.
+/// The route that serves the OpenAPI document.
 pub fn routes() -> Routes<App> {
     Routes::of(|DocumentRoute::Get| endpoint(document))
 }

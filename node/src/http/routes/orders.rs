@@ -18,7 +18,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes of this file.
+/// The routes that place, read, change, pay, cancel and refund orders.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         OrderRoute::Place => endpoint(place),

@@ -12,7 +12,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes of this file.
+/// The routes that read and change the replicated settings, and the route that trims the ledger.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         SettingsRoute::Get => endpoint(config),

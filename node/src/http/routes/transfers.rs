@@ -15,7 +15,7 @@ use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes of this file.
+/// The routes that create, read, receive, close and cancel stock transfers.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         TransferRoute::Create => endpoint(new_transfer),
