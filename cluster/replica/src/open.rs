@@ -16,7 +16,7 @@ use crate::storage::ledger::SledLocation;
 use crate::storage::log::Limits;
 use crate::types::{Member, Options, StartError};
 
-/// The size of the snapshot part that one peer message carries.
+/// The maximum number of snapshot bytes that one peer message carries.
 const SNAPSHOT_PART_BYTES: usize = 1 << 20;
 
 impl Replica<ProductionHost> {

@@ -108,8 +108,8 @@ impl<H: Host> Replica<H> {
         Reader::new(&self.0.state.ledger)
     }
 
-    /// The oldest movement that this member can serve. It is the same on every member, unless this one has lost a part of its
-    /// ledger that no peer could supply.
+    /// Returns the sequence number of the oldest movement that this member can serve. It is the same on every member, unless this
+    /// one has lost a part of its ledger that no peer could supply.
     pub fn ledger_start(&self) -> Seq {
         self.0.ledger_start()
     }
@@ -212,7 +212,7 @@ impl<H: Host> Replica<H> {
         }
     }
 
-    /// The replica's metrics.
+    /// Returns this replica's counters and latency histograms.
     #[must_use]
     pub fn meters(&self) -> &Meters {
         &self.0.state.meters
@@ -229,8 +229,8 @@ impl<H: Host> Replica<H> {
         self.0.stop.stopped().await.to_owned()
     }
 
-    /// Adds an empty member that is waiting for a cluster. It joins as a learner and, if `voter` is set, is promoted once it has
-    /// caught up.
+    /// Adds a running member that does not belong to a cluster yet. It joins as a learner and, if `voter` is set, is promoted once
+    /// it has caught up.
     ///
     /// # Errors
     /// See [`AdminError`].

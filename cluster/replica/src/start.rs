@@ -38,15 +38,15 @@ pub struct Parts<H: Host> {
     pub disk: H::Disk,
     /// The location of the ledger's database.
     pub ledger: Arc<dyn StoreLocation>,
-    /// Size limits of the Raft log.
+    /// The segment and entry cache sizes of the Raft log.
     pub log_limits: Limits,
-    /// The size of the snapshot part that one peer message carries.
+    /// The maximum number of snapshot bytes that one peer message carries.
     pub snapshot_part_bytes: usize,
     /// The transport for peer RPCs.
     pub network: H::Network,
-    /// The wall clock.
+    /// The source of UTC time, used to timestamp movements.
     pub wall: WallClock,
-    /// Randomness for ids.
+    /// The generator of random IDs for the cluster and the data directory.
     pub random: Random,
     /// A test hook that observes applied entries. `None` in production.
     pub observer: Option<Arc<dyn ApplyObserver>>,
@@ -165,8 +165,8 @@ impl<H: Host> Replica<H> {
     }
 }
 
-/// Waits out any lease that this member granted before it restarted. By acknowledging a leader, it promised not to vote or
-/// campaign for one lease period, and that leader may still be serving reads on that promise.
+/// Waits until any leader lease that this member granted before it restarted has expired. By acknowledging a leader, a member
+/// promises not to vote or campaign for one lease period, and that leader may still be serving reads under the lease.
 async fn outlive_lease<H: Host>(began: Moment<H>, lease: Duration) {
     #[cfg(feature = "planted-bugs")]
     if holdfast_model::planted::is(holdfast_model::planted::Bug::LeaseForgotten) {

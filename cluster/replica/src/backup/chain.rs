@@ -12,7 +12,7 @@ use super::record::{self, Counts, Item, StateHead};
 use crate::storage::ledger::Ledger;
 use crate::types::LedgerError;
 
-/// One file of a chain.
+/// One backup file in a chain of a full backup and its incremental backups.
 pub(super) struct BackupFile {
     pub path: PathBuf,
     pub head: Head,
@@ -85,7 +85,7 @@ impl Chain {
         self.files.last().expect("a chain has a file")
     }
 
-    /// Returns the first ledger record in the chain.
+    /// Returns the sequence number of the first ledger record in the chain.
     pub(super) fn ledger_start(&self) -> Seq {
         self.files[0].head.ledger_start
     }

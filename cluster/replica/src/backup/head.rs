@@ -29,20 +29,20 @@ pub struct Point {
     pub digest: u128,
 }
 
-/// The header of a backup.
+/// The header line of a backup file, which says where the backup came from and what range of history it covers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Head {
     /// The cluster that was backed up.
     pub cluster: ClusterId,
     /// The member that produced the backup.
     pub member: NodeId,
-    /// The UTC time of the state at `end`.
+    /// The UTC time of the backed-up state at the position `end`.
     pub at: UtcMillis,
-    /// The end of the base backup, or `None` for a full backup.
+    /// The position at which the previous (base) backup ends, or `None` for a full backup.
     pub base: Option<Point>,
     /// Whether the backup has its own snapshot. Otherwise its log continues where its base ends.
     pub has_state: bool,
-    /// The first record of the member's ledger. A full backup has the ledger from this record on.
+    /// The sequence number at which the member's ledger starts. A full backup contains the ledger from that record on.
     pub ledger_start: Seq,
     /// The position at which the backup ends.
     pub end: Point,

@@ -24,22 +24,22 @@ const READ_BYTES: usize = 1 << 20;
 /// The metadata of the snapshot in a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateHead {
-    /// The last log entry included, or `None` for the empty state before the first entry.
+    /// The index of the last log entry that the snapshot includes, or `None` for the empty state before the first entry.
     pub index: Option<u64>,
-    /// The last ledger record included.
+    /// The sequence number of the last ledger record that the snapshot includes.
     pub seq: Seq,
-    /// The digest of the state.
+    /// The digest of the state in the snapshot.
     pub digest: Digest,
 }
 
-/// The number of records of each kind, which the end record carries so that missing records are detected.
+/// The number of records of each kind in a backup. The end record stores these counts so that missing records are detected.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
-    /// The number of log entries.
+    /// The number of log entries in the backup.
     pub entries: u64,
-    /// The number of snapshot chunks.
+    /// The number of snapshot chunks in the backup.
     pub chunks: u64,
-    /// The number of ledger blocks.
+    /// The number of ledger blocks in the backup.
     pub blocks: u64,
 }
 
@@ -48,13 +48,13 @@ pub struct Counts {
 pub enum Item {
     /// A log entry. `bytes` is empty if the entry has no commands.
     Entry { index: u64, bytes: Bytes },
-    /// The start of a snapshot.
+    /// The metadata record that starts a snapshot. The snapshot's chunks follow it.
     State(Box<StateHead>),
     /// A chunk of the snapshot.
     Chunk(Bytes),
     /// A ledger block and the sequence number of its first record.
     Block { first: Seq, bytes: Bytes },
-    /// The final record.
+    /// The last record of a backup, with the counts of the records before it.
     End(Counts),
 }
 

@@ -21,7 +21,7 @@ use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer};
 /// Blocks are written to the ledger in batches of about this many bytes, each followed by an fsync.
 const FILL_BYTES: usize = 8 << 20;
 
-/// The result of a restore.
+/// A summary of the cluster that a restore created from backups.
 #[derive(Debug)]
 pub struct Restored {
     /// The ID of the new cluster.

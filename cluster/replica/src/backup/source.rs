@@ -32,7 +32,7 @@ pub enum BackupError {
     /// This member has not yet bootstrapped or joined a cluster.
     #[error("this member belongs to no cluster yet")]
     NoCluster,
-    /// The base of an incremental backup is invalid for this cluster. The string says why.
+    /// The backup named as the base of an incremental backup is invalid for this cluster. The string says why.
     #[error("{0}")]
     Base(String),
     /// This member's ledger cannot supply the required records.
@@ -75,7 +75,7 @@ enum Stage {
 }
 
 impl<H: Host> Backup<H> {
-    /// Fixes the end point of a backup of `node`.
+    /// Starts a backup of `node` and fixes the position at which it will end.
     pub(crate) fn begin(node: &RaftNode<H>, since: Option<&str>) -> Result<Self, BackupError> {
         let cluster = node.files.identity.cluster().ok_or(BackupError::NoCluster)?;
         let (end, at) = node.state.look(|at| {
@@ -122,7 +122,8 @@ impl<H: Host> Backup<H> {
         Ok(backup)
     }
 
-    /// Returns the first log index that the backup needs, and the state before it unless the base already provides that state.
+    /// Returns the first log index that the backup needs, and the state just before that index. The state is `None` if the base
+    /// backup already provides it.
     fn state_for(node: &RaftNode<H>, base: Option<Point>) -> io::Result<(u64, Option<StateSource<H>>)> {
         let files = &node.files;
         for _ in 0..OPEN_TRIES {

@@ -15,15 +15,15 @@ use crate::storage::ledger::Ledger;
 /// The point in time to restore to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Target {
-    /// The end of the last backup.
+    /// Restore to the end of the last backup.
     End,
-    /// Just after the last command whose records are all at or before this sequence number.
+    /// Restore to just after the last command whose ledger records are all at or before this sequence number.
     Seq(Seq),
-    /// The last state at or before this UTC time.
+    /// Restore the last state at or before this UTC time.
     Time(UtcMillis),
 }
 
-/// The result of verifying a chain.
+/// The result of verifying a chain of backups.
 #[derive(Debug)]
 pub struct Checked {
     /// The position at which the chain ends.
@@ -32,15 +32,15 @@ pub struct Checked {
     pub at: UtcMillis,
     /// The ranges to which the chain can be restored.
     pub reach: Vec<RestorableRange>,
-    /// The number of rows in the final state.
+    /// The number of stock rows in the final state.
     pub rows: u64,
     /// The number of holds in the final state.
     pub holds: u64,
     /// The number of orders in the final state.
     pub orders: u64,
-    /// The number of ledger records.
+    /// The number of ledger records that were audited.
     pub records: u64,
-    /// The violations found. Empty if the chain is consistent.
+    /// A description of each inconsistency that verification found. Empty if the chain is consistent.
     pub violations: Vec<String>,
 }
 
@@ -49,7 +49,7 @@ pub(super) struct RebuiltState {
     pub inventory: Inventory,
     /// The index of the last applied entry, which may have been applied only in part.
     pub index: u64,
-    /// A checksum of the records after `checksum_after` that the replay produced, to compare with the backups' ledger.
+    /// A checksum of the replayed ledger records after `checksum_after`. It is compared with the ledger stored in the backups.
     checksum: crc32fast::Hasher,
     checksum_after: Seq,
 }
@@ -143,7 +143,7 @@ impl Chain {
         )))
     }
 
-    /// Returns whether no later file has its own snapshot.
+    /// Returns whether no file after the one at index `start` has its own snapshot.
     fn is_last(&self, start: usize) -> bool {
         self.files[start + 1..].iter().all(|file| file.state.is_none())
     }
@@ -168,9 +168,9 @@ impl Chain {
         Ok(RebuiltState { inventory, index, checksum: crc32fast::Hasher::new(), checksum_after })
     }
 
-    /// Applies the entries that follow the snapshot of file `start`, up to but excluding index `end`, and no further than the
-    /// next file with its own snapshot. Stops early before an entry for which `is_late` holds, or after one that makes
-    /// `is_over` hold, and returns that entry.
+    /// Replays the log entries that follow the snapshot in file `start`. The replay ends before index `end`, or at the next file
+    /// with its own snapshot. It stops early before an entry for which `is_late` is true, or after one that makes `is_over` true,
+    /// and then returns that entry.
     fn replay_log(
         &self,
         start: usize,

@@ -11,7 +11,7 @@ pub type Job = Box<dyn FnOnce() + Send>;
 
 /// The files of one directory, and ways to run blocking work on them.
 pub trait Disk: Clone + Send + Sync + 'static {
-    /// An open file.
+    /// The handle to an open file in this directory.
     type File: DiskFile;
     /// A serial queue for blocking jobs.
     type Lane: Lane;

@@ -19,19 +19,19 @@ use openraft::AsyncRuntime;
 pub use self::moment::Moment;
 pub use self::production::{ProductionHost, wall_clock};
 
-/// The environment of a replica.
+/// The environment that a replica runs in: its async runtime, disk and network.
 pub trait Host:
     fmt::Debug + Clone + Copy + Default + PartialEq + Eq + PartialOrd + Ord + Send + Sync + 'static
 {
-    /// Tasks, timers and the monotonic clock.
+    /// The async runtime, which provides tasks, timers and the monotonic clock.
     type Runtime: AsyncRuntime + Send + Sync;
-    /// The files of one data directory.
+    /// The storage backend, which gives access to the files of one data directory.
     type Disk: disk::Disk;
-    /// RPCs to peers.
+    /// The transport that sends RPCs to peers.
     type Network: network::Network;
 }
 
-/// Reads the wall clock. It timestamps movements and never expires a hold.
+/// A function that reads the wall clock. Wall-clock time is used to timestamp movements, never to expire holds.
 pub type WallClock = Arc<dyn Fn() -> UtcMillis + Send + Sync>;
 
 /// Generates random 128-bit IDs for clusters and data directories.

@@ -11,11 +11,11 @@ use bytes::Bytes;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Channel {
-    /// Log entries, in order.
+    /// The channel for log entries, which are delivered in order.
     Entries = 1,
-    /// Heartbeats, votes, read-index requests and leadership transfers.
+    /// The channel for heartbeats, votes, read-index requests and leadership transfers.
     Control = 2,
-    /// Snapshots and ledger blocks.
+    /// The channel for snapshots and ledger blocks.
     Bulk = 3,
 }
 

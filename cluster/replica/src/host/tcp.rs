@@ -43,7 +43,7 @@ const SHORT_FRAME_BYTES: usize = 16 << 10;
 /// when it has a request to send.
 const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The timeout for each step of a frame once its length has arrived.
+/// The timeout for reading each `READ_STEP_BYTES` of a frame, once the frame's length has arrived.
 const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The most concurrent inbound connections. Each peer needs one per channel, and sometimes another that is about to close.
@@ -56,9 +56,9 @@ const SLOT_TIMEOUT: Duration = Duration::from_millis(100);
 /// The minimum interval between warnings about failed TLS handshakes, which peers retry continuously.
 const TLS_WARNING_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The memory budget, in read steps, that all connections share for requests too large for a connection's own allowance. It
-/// fits two frames of the maximum size, and a request holds its share until its response is written. A request that waits too
-/// long for the budget fails.
+/// The memory budget that all connections share for requests that exceed a connection's own allowance, in units of
+/// `READ_STEP_BYTES`. It fits two frames of the maximum size. A request holds its share until its response is written, and fails if
+/// it waits too long for the budget.
 const SHARED_STEPS: usize = 2 * MAX_FRAME_BYTES / READ_STEP_BYTES;
 
 type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
@@ -85,7 +85,7 @@ impl PeerConnection {
         Self { writer: Box::new(writer), reader: ready_reader(Box::new(buffered(reader))), secure }
     }
 
-    /// Returns whether the connection is still usable, which it is unless a call on it was cancelled or failed.
+    /// Returns whether the connection is still usable. A cancelled or failed call makes it unusable.
     fn is_intact(&mut self) -> bool {
         match self.reader.try_recv() {
             Ok(reader) => {

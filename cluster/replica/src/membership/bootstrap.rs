@@ -26,7 +26,7 @@ const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The result of probing all initial members once.
 enum ProbeOutcome {
-    /// Every initial member is empty. Holds all of them, including this one.
+    /// No initial member belongs to a cluster yet. The map contains all of them, including this member.
     AllEmpty(BTreeMap<NodeId, Peer>),
     /// Probe again: a peer has not responded, or already belongs to a cluster that includes this member.
     Wait(String),
@@ -34,8 +34,8 @@ enum ProbeOutcome {
     Fatal(String),
 }
 
-/// Probes the initial members until all are empty, and returns them if this member is first in the list. Returns `None` once
-/// `taken` reports that this member has been added to a cluster.
+/// Probes the initial members until none belongs to a cluster, and returns them if this member is first in the list. Returns `None`
+/// once `taken` reports that this member has been added to a cluster.
 ///
 /// # Errors
 /// Returns the reason if bootstrap can never succeed.
@@ -86,7 +86,7 @@ async fn probe_all<H: Host>(peers: &Peers<H>, founders: &[Member]) -> ProbeOutco
     if waiting.is_empty() { ProbeOutcome::AllEmpty(members) } else { ProbeOutcome::Wait(waiting.join("; ")) }
 }
 
-/// Returns whether the peer is empty, or an error if this member can never share a cluster with it.
+/// Returns whether the peer has no cluster yet, or an error if this member can never share a cluster with it.
 fn check_peer_is_empty(
     me: &Member,
     incarnation: u128,

@@ -15,14 +15,14 @@ use crate::transport::PROBE_TIMEOUT;
 use crate::transport::message::{PeerResponse, Refused};
 use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
 
-/// How often to check whether a change has taken effect.
+/// How often to check whether a membership or leadership change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// How many lease periods a leadership transfer may take. Voters wait out one lease, and then at most one more before each
 /// election, so a transfer that takes longer is not going to succeed.
 const TRANSFER_LEASES: u32 = 4;
 
-/// Adds the empty member that is listening at `member.peer`.
+/// Adds the member that is listening at `member.peer`, which must not belong to a cluster yet.
 pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
     check_leading(node)?;
     let answer =

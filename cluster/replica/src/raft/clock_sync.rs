@@ -15,10 +15,12 @@ use crate::raft::RaftNode;
 /// How long one peer may take to respond, and the longest wait between rounds.
 const ROUND_TIMEOUT: Duration = Duration::from_millis(250);
 
-/// On a busy cluster peers are rarely at the same stamp, but there every new entry sets the clock anyway.
+/// The most rounds of asking peers for their cluster time. On a busy cluster, peers have rarely applied the same latest timestamp,
+/// so every round may fail. That is harmless, because each new entry sets the clock.
 const MAX_ROUNDS: usize = 20;
 
-/// Runs once at start-up, and ends when a peer at the same stamp has responded.
+/// Catches this member's cluster clock up with its peers' clocks, once at start-up. Ends when a peer that has applied the same
+/// latest timestamp responds, or after `MAX_ROUNDS` rounds.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     // Applying an older entry later would set the clock back again, so wait for one from the current leader's term.
     let has_caught_up = || {

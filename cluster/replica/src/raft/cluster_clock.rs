@@ -21,9 +21,10 @@ pub struct Clock<I> {
 struct ClockState<I> {
     stamp: ClusterTime,
     at: I,
-    /// The latest stamp that was applied, whichever member made it.
+    /// The latest entry timestamp that this member has applied, whichever member issued it.
     latest_stamp: ClusterTime,
-    /// This clock has stamped an entry since it last followed another leader. It must not jump then, or holds would end early.
+    /// Whether this clock has timestamped an entry since it last followed another leader. If so, it must not jump forward, because
+    /// holds would expire early.
     has_stamped: bool,
 }
 
@@ -41,22 +42,23 @@ impl<I: Instant> Clock<I> {
         reading(&state)
     }
 
-    /// The stamp for a new entry.
+    /// Returns the timestamp for a new log entry.
     pub fn stamp(&self) -> ClusterTime {
         let mut state = self.state.lock();
         state.has_stamped = true;
         reading(&state)
     }
 
-    /// The current time, for a peer's [`Self::catch_up`].
+    /// Returns the current time and the latest applied timestamp, which a peer passes to [`Self::catch_up`].
     pub fn reading(&self) -> ClockReading {
         let state = self.state.lock();
         ClockReading { latest_stamp: state.latest_stamp, now: reading(&state) }
     }
 
-    /// Moves forward to a peer's reading, and returns whether the two were comparable.
+    /// Moves this clock forward to a peer's reading, and returns whether the two clocks were comparable.
     ///
-    /// They are if both have applied the same latest stamp. The peer has then measured time that really passed since that stamp.
+    /// Two clocks are comparable if both members have applied the same latest timestamp. The peer's reading then measures time that
+    /// really passed since that timestamp.
     pub fn catch_up(&self, peer: ClockReading) -> bool {
         let mut state = self.state.lock();
         let is_comparable = peer.latest_stamp == state.latest_stamp;
@@ -110,7 +112,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_new_leader_goes_on_from_the_last_stamp_of_the_old_one() {
         let early = TestClock::starting_at(ClusterTime(0));
-        // The other was started later, so that it is behind; and it leads.
+        // The other member is the leader, and its clock is behind because it started later.
         advance(ms(5000)).await;
         let leader = TestClock::starting_at(ClusterTime(0));
         advance(ms(1000)).await;

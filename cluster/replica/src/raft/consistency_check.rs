@@ -19,11 +19,11 @@ const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 /// The result of comparing digests at one log index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
-    /// This member agrees with a majority, or with every voter that responded.
+    /// This member's digest matches that of a majority, or of every voter that responded.
     Consistent,
     /// Some digests differ, and too few voters have responded to establish a majority.
     Undecided,
-    /// A majority agrees on a different digest.
+    /// A majority of voters agrees on a digest that differs from this member's.
     Minority,
     /// Every voter has responded, and no digest has a majority.
     NoMajority,
@@ -45,8 +45,8 @@ fn classify(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
     }
 }
 
-/// Runs until the member stops. Each round checks the index that was last applied in the previous round, which the other members
-/// should have applied by now.
+/// Periodically compares state digests with the other members, until this member stops. Each round checks the index that was last
+/// applied in the previous round, which the other members should have applied by now.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>, every: Duration) {
     let mut last = None;
     while node.stop.reason().is_none() {

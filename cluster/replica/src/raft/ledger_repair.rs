@@ -14,20 +14,21 @@ use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::RaftNode;
 
-/// How often to check for a gap, and to retry one that could not be filled.
+/// How often to check for a gap in the ledger, and to retry one that could not be filled.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The result of requesting the missing movements from all peers.
 enum FetchOutcome {
     /// At least part of the gap was filled.
     Filled,
-    /// Every peer responded and none has the next movement. Holds the first later movement that some peer has.
+    /// Every peer responded and none has the next movement. Contains the sequence number of the first later movement that a peer
+    /// has, if any.
     NoPeerHasIt(Option<Seq>),
     /// A peer that may have the movements could not supply them. Holds the errors.
     RetryLater(String),
 }
 
-/// Repairs gaps until the member stops.
+/// Fills gaps in this member's ledger from peers, until the member stops.
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     let mut said = String::new();
     while node.stop.reason().is_none() {

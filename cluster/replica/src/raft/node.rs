@@ -113,7 +113,7 @@ impl<H: Host> RaftNode<H> {
         self.state.look(|at| look(&at.inventory))
     }
 
-    /// The oldest movement that this member can serve.
+    /// Returns the sequence number of the oldest movement that this member can serve.
     pub fn ledger_start(&self) -> Seq {
         self.read(Inventory::ledger_start).max(self.state.ledger.start())
     }

@@ -46,7 +46,7 @@ impl<H: Host> Clone for Service<H> {
     }
 }
 
-/// The shared state of the service.
+/// The state that all clones of the peer RPC service share.
 pub struct Inner<H: Host> {
     pub raft: Raft<Types<H>, Machine<H>>,
     pub me: Peer,

@@ -25,7 +25,8 @@ pub const MAX_ENTRY_BYTES: usize = 64 << 20;
 pub enum ProposalResult {
     /// The commands were committed and applied.
     Applied(Vec<Reply>),
-    /// The commands were not appended and are returned: their deadline passed, or this member cannot currently act as leader.
+    /// The commands were not appended to the log, because their deadline passed or this member cannot currently act as leader. They
+    /// are returned to the caller.
     NotHanded(Vec<Request>),
     /// The commands were handed to the log and may or may not be committed.
     Unknown,
@@ -64,7 +65,7 @@ impl QueuedCommands {
         self.commands
     }
 
-    /// The approximate size of the commands.
+    /// The approximate size of the commands, in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
@@ -94,7 +95,8 @@ impl Ticket {
     }
 }
 
-/// A caller that has gone, such as a client that closed its connection, may already be retrying elsewhere.
+/// Cancels the commands, because a caller that has gone (such as a client that closed its connection) may already be retrying them
+/// elsewhere.
 impl Drop for Ticket {
     fn drop(&mut self) {
         self.cancel();
@@ -124,7 +126,7 @@ impl Inner {
 }
 
 impl Queue {
-    /// A queue for at most `capacity` commands.
+    /// Creates a queue that holds at most `capacity` commands.
     pub fn new(capacity: usize) -> Self {
         Self { waiting: Mutex::default(), arrived: Notify::new(), capacity }
     }
@@ -241,7 +243,7 @@ mod tests {
             tickets.push(ticket);
         }
         assert_eq!(tickets.len(), MAX_QUEUED_BYTES / LARGE);
-        // Those that were given up make room.
+        // Cancelled commands free their queue capacity.
         assert!(tickets.pop().unwrap().cancel());
         tickets.push(push(large(LARGE)).expect("there is room"));
         let mut entries = 0;

@@ -33,11 +33,12 @@ use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::peer_client::Peers;
 use crate::types::{Proposal, Types};
 
-/// How far the state's idea of UTC may drift from the leader's wall clock before an entry corrects the offset.
+/// How far the UTC time derived from cluster time may drift from the leader's wall clock before an entry corrects the offset.
 const UTC_TOLERANCE_MS: u64 = 1000;
 
-/// The longest gap between entries while a hold has a deadline, in milliseconds. A restarted member resumes cluster time from the
-/// last stamp in the log, so this bounds the time that a hold gets back when no peer kept the time: see `clock_sync`.
+/// The longest interval between entries while any hold has a deadline, in milliseconds. A restarted member resumes cluster time
+/// from the last timestamp in the log. If no peer kept the time (see `clock_sync`), this interval therefore bounds how much of a
+/// hold's elapsed lifetime is forgotten.
 const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
 /// The longest that the proposer waits before it checks again for due holds or a change of leader.
@@ -47,8 +48,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// that batches more commands pays off. With a slow network or disk the delay runs out and entries are pipelined. The runtime's
 /// timers have millisecond resolution, so in effect this waits until the next millisecond.
 ///
-/// While more holds are overdue than one entry can expire, the wait is `POLL_INTERVAL` instead, so that entries go one at a time.
-/// Each then expires as many holds as it may, and its commands would otherwise queue behind all the earlier entries.
+/// While more holds are overdue than one entry can expire, the wait is `POLL_INTERVAL` instead, so that only one entry is in
+/// flight. Each entry then expires the maximum number of holds, so with pipelining its commands would queue behind the expiries of
+/// all earlier entries.
 const MAX_BATCH_DELAY: Duration = Duration::from_micros(10);
 
 /// How many times the proposer yields before it builds an entry, as long as each yield brings more commands. Clients that have
@@ -56,9 +58,9 @@ const MAX_BATCH_DELAY: Duration = Duration::from_micros(10);
 /// followers by a tenth.
 const MAX_YIELDS: usize = 3;
 
-/// A setting that a new cluster's first entry overrides. The model's defaults can never change, because members that replay an
-/// old log start from them. Expiring this few holds adds little to an entry's latency. A million expiries take longer as a
-/// result, but that loses no sales.
+/// The limit on expiries per entry that a new cluster's first entry sets. It overrides the model's default, which can never change
+/// because members that replay an old log start from it. A limit this low adds little to an entry's latency. A million expiries
+/// take longer as a result, but that loses no sales.
 const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
 
 /// The task that batches queued commands into log entries.
@@ -139,8 +141,8 @@ impl<H: Host> Proposer<H> {
     }
 
     /// On the leader, waits until an entry of the current term has been applied, and with it all entries of earlier leaders. Only
-    /// then has the clock seen their stamps. A stamp lower than theirs would not set the other members' clocks, and time would
-    /// jump under the next leader.
+    /// then has the clock seen those leaders' timestamps. A new entry with a lower timestamp would not set the other members'
+    /// clocks, and cluster time would jump under the next leader.
     async fn wait_for_current_term(&self) {
         let has_applied_current_term = || {
             let term = self.raft.metrics().borrow_watched().current_term;
@@ -193,7 +195,7 @@ impl<H: Host> Proposer<H> {
         false
     }
 
-    /// Waits for the commands of the next entry. Returns none if only a tick is due.
+    /// Waits for the commands of the next entry. Returns an empty list if the entry is needed only to advance cluster time.
     async fn next(&self) -> Vec<QueuedCommands> {
         loop {
             let callers = self.queue.take(self.max_entry_commands);
@@ -333,8 +335,8 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// A new offset from cluster time to UTC, if the one in the state has drifted beyond the tolerance, or lags by just enough that
-    /// a fact from the past would appear to be in the future.
+    /// Returns a new offset from cluster time to UTC if the stored one needs correcting. It does if it is unset, has drifted beyond
+    /// the tolerance, or would make a command's past `occurred_at` time appear to be in the future.
     fn new_utc_offset(&self, stamp: ClusterTime, requests: &[Request]) -> Option<i64> {
         let wall = (self.wall)();
         let offset = wall.0.saturating_sub_unsigned(stamp.0);

@@ -20,7 +20,8 @@ const ROUND_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Batches concurrent read index requests into rounds.
 pub struct ReadRounds<H: Host> {
-    /// See [`Options::read_lease`](crate::Options::read_lease).
+    /// How old a quorum's acknowledgements may be and still confirm leadership. See
+    /// [`Options::read_lease`](crate::Options::read_lease).
     lease: Duration,
     peers: Peers<H>,
     waiting: Mutex<Vec<oneshot::Sender<Option<u64>>>>,

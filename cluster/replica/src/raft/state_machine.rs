@@ -27,7 +27,8 @@ pub struct Machine<H: Host> {
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     pub snapshots: Arc<Snapshots<H::Disk>>,
     pub disk: H::Disk,
-    /// Flushed before each snapshot. An entry can be committed by a quorum and applied before it is durable in the local log.
+    /// The Raft log, which is flushed before each snapshot. That is needed because an entry can be committed by a quorum and
+    /// applied before it is durable locally.
     pub log: Log<H>,
     /// The wall clock, which a planted bug uses in place of cluster time.
     #[cfg(feature = "planted-bugs")]
@@ -85,7 +86,7 @@ impl<H: Host> Machine<H> {
     }
 }
 
-/// The error that stops a member of an older release at an entry that it cannot interpret. Continuing would make it diverge.
+/// Builds the error that stops this member at an entry written by a newer release. Continuing would make its state diverge.
 fn unsupported_entry(what: &str) -> io::Error {
     io::Error::other(format!(
         "the log has an entry that this release does not know ({what}): start a later release"
@@ -177,7 +178,8 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
 
 /// Writes one snapshot while entries continue to be applied.
 pub struct Builder<H: Host> {
-    /// Moved into the background write, so that the slow drop of a large state happens there too.
+    /// The metadata and state to write. They are moved into the background write, so that the slow drop of a large state happens
+    /// there too.
     content: Option<(SnapshotHead, Frozen)>,
     ledger: Ledger,
     snapshots: Arc<Snapshots<H::Disk>>,

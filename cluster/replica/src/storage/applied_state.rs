@@ -34,7 +34,7 @@ pub struct State {
     observer: Option<Arc<dyn ApplyObserver>>,
     /// The ledger records of all applied entries.
     pub ledger: Ledger,
-    /// The member's metrics.
+    /// This member's counters and latency histograms.
     pub meters: Meters,
 }
 
@@ -79,13 +79,13 @@ impl LedgerWriter<'_> {
     }
 }
 
-/// The state as of one position in the log.
+/// A member's applied state as of one position in the Raft log.
 pub struct At {
     /// The inventory after applying the log up to `last`.
     pub inventory: Inventory,
     /// The last applied entry, or `None` before the first.
     pub last: Option<LogIdRecord>,
-    /// The last applied membership.
+    /// The cluster membership as of the last applied entry.
     pub membership: MembershipRecord,
     /// The cache of the newest ledger records.
     pub fresh: TailCache,
@@ -219,7 +219,7 @@ impl State {
         self.look(|at| at.inventory.last_seq())
     }
 
-    /// Returns the size of the entries applied since the last snapshot.
+    /// Returns the size in bytes of the entries applied since the last snapshot.
     pub fn log_bytes_since_snapshot(&self) -> u64 {
         self.log_bytes.load(Ordering::Relaxed)
     }

@@ -27,7 +27,7 @@ struct Content {
     incarnation: u128,
 }
 
-/// The identity of one data directory.
+/// The persistent identity of a data directory: its member ID, cluster ID and incarnation ID.
 pub struct Identity<D: Disk> {
     disk: D,
     content: Mutex<Content>,

@@ -13,24 +13,24 @@ use parking_lot::Mutex;
 use crate::host::network::Channel;
 use crate::types::NodeId;
 
-/// Rejections are counted for at most twice this many rows, and then pruned to at most this many. That is enough to find the
-/// rows that are rejected most often.
+/// The most stock rows whose rejection counts survive pruning, which runs when twice this many are tracked. That is enough to find
+/// the rows that are rejected most often.
 const REFUSED_ROWS: usize = 1024;
 
 /// The counters and histograms of one member.
 pub struct Meters {
-    /// Commands that this member proposed and that were applied.
+    /// The number of commands that this member proposed and that were then applied.
     pub applied_here: AtomicU64,
-    /// Commands that were not appended to the log because this member was not the leader, or could not be sure that it was.
-    /// They were retried.
+    /// The number of commands that were retried because this member could not append them to the log: it was not the leader, or
+    /// could not be sure that it was.
     pub not_handed: AtomicU64,
-    /// Commands that were proposed and whose outcome is unknown.
+    /// The number of commands that this member proposed without learning whether they were committed.
     pub unknown: AtomicU64,
-    /// Commands in all applied entries, whichever member proposed them.
+    /// The number of commands in all applied entries, whichever member proposed them.
     pub commands: AtomicU64,
     /// The number of leader changes that this member has observed.
     pub leader_changes: AtomicU64,
-    /// The number of commands per entry.
+    /// The distribution of the number of commands per log entry.
     pub entry_commands: Histogram,
     /// The time from proposing an entry to applying it, measured on the leader.
     pub commit: Histogram,
@@ -42,7 +42,7 @@ pub struct Meters {
 
 #[derive(Default)]
 struct RefusalCounts {
-    /// A count per `Refusal` variant, with the first occurrence as its representative.
+    /// For each `Refusal` variant, the first rejection of that kind and the total count.
     kinds: Vec<(Refusal, u64)>,
     rows: HashMap<RowKey, u64>,
     /// An upper bound on the count of any row that has been pruned from `rows`.

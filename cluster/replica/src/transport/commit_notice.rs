@@ -12,9 +12,9 @@ use openraft::raft::AppendEntriesRequest;
 use crate::host::Host;
 use crate::types::{Types, is_heavy};
 
-/// How many times an empty request yields to other tasks while it waits for entries. In that time the leader has to apply,
-/// respond, propose the next entry and pass it through openraft, and each step takes a yield or two. On an idle runtime all the
-/// yields take a few microseconds.
+/// How many times an append request without entries yields to other tasks, in the hope that one with entries follows. In that time
+/// the leader has to apply, respond, propose the next entry and pass it through openraft, and each step takes a yield or two. On an
+/// idle runtime all the yields take a few microseconds.
 const MAX_YIELDS: u32 = 16;
 
 /// Filters openraft's requests down to those that need to be sent. `is_cut(index)` says whether the entry after `index` has been

@@ -14,7 +14,7 @@ use tokio::sync::Notify;
 use crate::host::Host;
 use crate::types::{NodeId, Types};
 
-/// The most recently sent request that each member has responded to.
+/// Tracks, for each follower, the latest request from this leader that it has responded to.
 pub struct FollowerAcks<H: Host> {
     acks: Mutex<BTreeMap<NodeId, Ack<H>>>,
     changed: Notify,
@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(look(), (Some(true), None));
         followers.note(5, since, true);
         assert_eq!(look(), (Some(true), Some(true)));
-        // The answer to an earlier request may come later.
+        // The response to an earlier request may arrive later.
         followers.note(2, before, true);
         assert_eq!(look(), (Some(true), Some(true)));
         followers.note(3, after, false);

@@ -24,13 +24,13 @@ const MAX_BLOCKS: usize = 64 << 10;
 pub struct Envelope {
     /// The sender's cluster, or `None` if it has none yet.
     pub cluster: Option<ClusterId>,
-    /// The sender.
+    /// The identity of the member that sent the request.
     pub from: Peer,
-    /// The intended recipient, or 0 for any member.
+    /// The ID of the intended recipient, or 0 if any member may handle the request.
     pub to: NodeId,
-    /// The recipient's expected incarnation, or 0 if it is not known yet.
+    /// The incarnation ID that the sender expects the recipient's data directory to have, or 0 if it is not known yet.
     pub to_incarnation: u128,
-    /// The request.
+    /// The RPC that the recipient is asked to perform.
     pub ask: PeerRequest,
 }
 
@@ -71,17 +71,17 @@ pub enum PeerRequest {
         /// The leader's vote, set only on the last part. It tells the peer to install the snapshot.
         install: Option<VoteRecord>,
     },
-    /// Requests ledger blocks that the sender lacks. A response that is empty or starts later means that the peer has applied the
-    /// whole range but lacks the start of it too.
+    /// Requests ledger blocks that the sender lacks. If the response is empty or starts later than requested, the peer has applied
+    /// the whole range but is also missing its first records.
     LedgerBlocks {
-        /// The start of the range, exclusive.
+        /// The sequence number just before the first requested record.
         after: Seq,
-        /// The end of the range, inclusive.
+        /// The sequence number of the last requested record.
         upto: Seq,
     },
     /// Requests the digest of the peer's state after a given entry.
     Digest {
-        /// The log index of the entry.
+        /// The log index of the entry after which the digest was taken.
         index: u64,
     },
     /// Requests the highest model version that the peer supports.
@@ -95,18 +95,18 @@ pub enum PeerRequest {
 /// A member's reading of cluster time.
 #[derive(Debug, Clone, Copy, Serialize, serde::Deserialize)]
 pub struct ClockReading {
-    /// The latest stamp that it has applied.
+    /// The timestamp of the latest log entry that the member has applied.
     pub latest_stamp: ClusterTime,
-    /// Its cluster time when it responded.
+    /// The cluster time on the member's clock when it responded.
     pub now: ClusterTime,
 }
 
 /// The body of an `AppendEntries` request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct Append {
-    /// The leader's vote.
+    /// The sending leader's Raft vote, which gives its term and ID.
     pub vote: VoteRecord,
-    /// The log id that precedes the first entry.
+    /// The ID of the log entry just before `entries`, which the follower's log must contain.
     pub prev: Option<LogIdRecord>,
     /// The entries to append, in order.
     #[serde(deserialize_with = "codec::at_most::<MAX_ENTRIES, _, _>")]
@@ -115,7 +115,7 @@ pub struct Append {
     pub commit: Option<LogIdRecord>,
 }
 
-/// One entry of the log.
+/// One Raft log entry, as sent in an `AppendEntries` request.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct EntryRecord {
     /// The entry's term and index.
@@ -185,7 +185,7 @@ pub enum PeerResponse {
 /// A peer's identity and cluster, in response to a probe.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
 pub struct ProbeResponse {
-    /// The peer itself.
+    /// The responding peer's ID, addresses and incarnation ID.
     pub me: Peer,
     /// The peer's cluster, or `None` if it has none yet.
     pub cluster: Option<ClusterId>,
@@ -212,7 +212,7 @@ pub enum AppendResponse {
 /// Why a peer rejected a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, serde::Deserialize, thiserror::Error)]
 pub enum Refused {
-    /// The sender does not belong to the peer's cluster, whose id is given.
+    /// The sender does not belong to the peer's cluster. Contains the ID of the peer's cluster.
     #[error("it belongs to cluster {0}")]
     OtherCluster(ClusterId),
     /// The address belongs to a different member than the intended one.

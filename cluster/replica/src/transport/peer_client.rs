@@ -49,7 +49,7 @@ impl<H: Host> Clone for Peers<H> {
     }
 }
 
-/// The shared state of the client.
+/// The state that all clones of the peer RPC client share.
 pub struct Inner<H: Host> {
     pub network: H::Network,
     pub disk: H::Disk,
@@ -63,7 +63,7 @@ pub struct Inner<H: Host> {
     pub append_timeout: Duration,
     /// The timeout for one snapshot part or one batch of ledger blocks.
     pub bulk_timeout: Duration,
-    /// See [`crate::Parts::snapshot_part_bytes`].
+    /// The maximum number of snapshot bytes that one message carries. See [`crate::Parts::snapshot_part_bytes`].
     pub snapshot_part_bytes: usize,
     /// The peers that currently reject this member's identity, with their reasons.
     pub refusals: Mutex<BTreeMap<NodeId, Refused>>,
@@ -135,7 +135,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Requests a member's reading of cluster time. None if it does not respond, or runs a release without this request.
+    /// Requests a member's reading of cluster time. Returns `None` if it does not respond, or runs a release without this request.
     pub async fn clock_reading(
         &self,
         peer: &Peer,
@@ -273,7 +273,7 @@ pub struct Link<H: Host> {
     peers: Peers<H>,
     to: Peer,
     channel: Channel,
-    /// See [`AppendPipeline::consecutive_timeouts`].
+    /// How many append requests in a row have timed out. See [`AppendPipeline::consecutive_timeouts`].
     consecutive_timeouts: Arc<AtomicU32>,
 }
 

@@ -9,7 +9,7 @@ use crate::types::Member;
 pub struct Submitted {
     /// One reply per request, in request order.
     pub replies: Vec<Reply>,
-    /// The last applied movement at the time of the response.
+    /// The sequence number of the last movement applied when the response was built.
     pub applied_seq: Seq,
 }
 
@@ -19,7 +19,7 @@ pub enum SubmitError {
     /// Another member is the leader. Nothing was applied.
     #[error("this member is not the leader")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, to which the caller should resubmit the commands.
         leader: Member,
     },
     /// No leader accepted the commands before the deadline. Nothing was applied.
@@ -28,13 +28,13 @@ pub enum SubmitError {
     /// The proposal queue is full. Nothing was applied.
     #[error("overloaded: {queued} commands are queued")]
     Overloaded {
-        /// The number of queued commands.
+        /// The number of commands that were waiting in the proposal queue.
         queued: usize,
     },
     /// The commands were proposed and may or may not be committed. Retry with the same id or idempotency key.
     #[error("the outcome is not known: retry with the same id or idempotency key")]
     OutcomeUnknown,
-    /// This member has stopped. Nothing was applied.
+    /// This member has stopped, for the given reason. Nothing was applied.
     #[error("this member has stopped: {0}")]
     Stopped(String),
 }
@@ -42,10 +42,10 @@ pub enum SubmitError {
 /// Why a linearizable read failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ReadError {
-    /// No leader supplied a read index, or this member did not reach it, before the deadline.
+    /// The deadline passed before a leader supplied a read index and this member applied the log up to it.
     #[error("no leader: a majority of the members is needed")]
     NoLeader,
-    /// This member has stopped.
+    /// This member has stopped, for the given reason, and no longer serves linearizable reads.
     #[error("this member has stopped: {0}")]
     Stopped(String),
 }
@@ -56,7 +56,7 @@ pub enum AdminError {
     /// Another member is the leader. Nothing was changed.
     #[error("this member is not the leader")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, to which the caller should send the operation.
         leader: Member,
     },
     /// The cluster has no leader, or the leader has no quorum.
@@ -71,18 +71,18 @@ pub enum AdminError {
     /// Another membership change is in progress.
     #[error("another membership change is in progress")]
     InProgress,
-    /// Other members are still fetching movements that only the member being removed may have.
+    /// The member cannot be removed yet, because others are still fetching movements that it may be the only one to have.
     #[error("{0}")]
     LedgerNeeded(String),
     /// The operation was started and may or may not take effect.
     #[error("the outcome is not known")]
     OutcomeUnknown,
-    /// This member has stopped.
+    /// This member has stopped, for the given reason, and no longer performs admin operations.
     #[error("this member has stopped: {0}")]
     Stopped(String),
 }
 
-/// Why a replica did not start, as one line that says what to do.
+/// The error from a replica that failed to start: a one-line message that tells the operator what to do.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct StartError(pub String);
@@ -90,13 +90,13 @@ pub struct StartError(pub String);
 /// Why a ledger operation failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum LedgerError {
-    /// The requested records have been trimmed.
+    /// The requested records have been trimmed from the start of the ledger.
     #[error("the ledger starts at {oldest}")]
     Compacted {
         /// The oldest sequence number that is retained.
         oldest: Seq,
     },
-    /// Movements are missing here and are being fetched from other members.
+    /// The requested movements fall in a gap in this member's ledger, which is being filled from other members.
     #[error("movements after {after} and up to {upto} are being fetched from other members")]
     Rebuilding {
         /// The last sequence number before the gap.

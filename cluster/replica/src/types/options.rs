@@ -9,11 +9,11 @@ pub type NodeId = u64;
 /// A member's id and advertised addresses.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Member {
-    /// The member's id.
+    /// The ID that identifies this member within its cluster.
     pub id: NodeId,
-    /// The `host:port` for peer RPCs.
+    /// The `host:port` at which other members send RPCs to this member.
     pub peer: String,
-    /// The `host:port` of the HTTP API.
+    /// The `host:port` at which clients reach this member's HTTP API.
     pub http: String,
 }
 
@@ -58,7 +58,7 @@ impl Timing {
 /// The configuration that a replica starts with.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// This member, as advertised to others.
+    /// This member's ID and the addresses that it advertises to others.
     pub me: Member,
     /// The `address:port` to bind for peer RPCs. It differs from `me.peer` only if peers reach this member by another address.
     pub listen: String,
@@ -76,12 +76,12 @@ pub struct Options {
     pub max_entry_commands: usize,
     /// The maximum number of entries that are proposed but not yet committed. At least 1.
     pub max_entries_in_flight: u32,
-    /// The log compaction threshold. A snapshot is taken once the log written since the last one is larger than both that
-    /// snapshot and this value.
+    /// The minimum log growth between snapshots, in bytes. A snapshot is taken once the log written since the last one is larger
+    /// than both that snapshot and this value.
     pub snapshot_min_log_bytes: u64,
-    /// How old a quorum's acknowledgements may be for the leader to serve a linearizable read from them. Zero confirms leadership
-    /// again for every round of reads. A value of up to half the leader lease is safe even if one member's clock runs twice as
-    /// fast as another's.
+    /// The maximum age of the quorum acknowledgements that let the leader serve a linearizable read without confirming its
+    /// leadership again. With zero, it confirms leadership for every round of reads. A value of up to half the leader lease is safe
+    /// even if one member's clock runs twice as fast as another's.
     pub read_lease: Duration,
     /// How often to compare the state digest with other members. `None` disables the check.
     pub compare_every: Option<Duration>,

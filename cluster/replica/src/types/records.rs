@@ -69,7 +69,7 @@ pub const MAX_MEMBERS: usize = 256;
 pub struct ClusterId(pub u128);
 
 impl ClusterId {
-    /// The first 8 hex digits of the id, which precede the sequence number in a feed cursor.
+    /// Returns the feed's epoch: the first 8 hex digits of the ID, which precede the sequence number in a feed cursor.
     pub fn epoch(self) -> String {
         self.to_string()[..8].to_owned()
     }
@@ -99,7 +99,8 @@ pub struct Proposal {
     pub entry: Option<CachedEntry>,
 }
 
-/// The size from which applying an entry costs more than a message to a peer. It corresponds to a hundred commands or more.
+/// The entry size, in bytes, from which applying the entry costs more than sending a message to a peer. It corresponds to a hundred
+/// commands or more.
 const HEAVY_BYTES: usize = 4 << 10;
 
 /// Whether an entry is large enough to be slow to apply.
@@ -107,8 +108,8 @@ pub fn is_heavy(payload: &EntryPayload<Proposal, NodeId, Peer>) -> bool {
     matches!(payload, EntryPayload::Normal(proposal) if proposal.bytes.len() >= HEAVY_BYTES)
 }
 
-/// The unencoded form of a locally proposed entry. Applying it empties the slot, because the log retains proposals for longer and
-/// needs only their bytes.
+/// A slot for the unencoded form of a locally proposed entry. Applying the entry empties the slot, because the log keeps the
+/// proposal for longer and needs only its bytes.
 pub type CachedEntry = Arc<Mutex<Option<Entry>>>;
 
 impl fmt::Debug for Proposal {
@@ -132,9 +133,9 @@ impl PartialEq for Proposal {
 /// The serialized form of a log id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LogIdRecord {
-    /// Term of the leader that proposed the entry.
+    /// The Raft term of the leader that proposed the entry.
     pub term: u64,
-    /// Index in the log.
+    /// The entry's position in the Raft log.
     pub index: u64,
 }
 
@@ -153,7 +154,7 @@ impl LogIdRecord {
 /// The serialized form of a vote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct VoteRecord {
-    /// The term of the vote.
+    /// The Raft term in which the vote was cast.
     pub term: u64,
     /// The candidate that was voted for.
     pub node: NodeId,
@@ -178,12 +179,12 @@ impl VoteRecord {
 /// The serialized form of the cluster's membership.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MembershipRecord {
-    /// The log entry that set this membership. `None` before the first one.
+    /// The ID of the log entry that set this membership, or `None` if no membership has been set yet.
     pub log_id: Option<LogIdRecord>,
     /// The voter sets. There are two during a joint-consensus change, and one otherwise.
     #[serde(deserialize_with = "codec::at_most::<MAX_MEMBERS, _, _>")]
     pub voters: Vec<BTreeSet<NodeId>>,
-    /// Voters and learners.
+    /// All members of the cluster, both voters and learners, by ID.
     #[serde(deserialize_with = "bounded_peers")]
     pub peers: BTreeMap<NodeId, Peer>,
 }

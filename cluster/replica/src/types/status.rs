@@ -7,17 +7,17 @@ use crate::types::Member;
 /// A member's role in the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
-    /// Orders commands and replicates the log.
+    /// The member is the Raft leader: it orders commands and replicates the log.
     Leader,
-    /// Replicates the leader's log and votes in elections.
+    /// The member replicates the leader's log and votes in elections.
     Follower,
-    /// Replicates the leader's log but does not vote.
+    /// The member replicates the leader's log but does not vote.
     Learner,
-    /// Is campaigning in an election.
+    /// The member is campaigning to become the leader.
     Candidate,
-    /// Is waiting to bootstrap or join a cluster.
+    /// The member is waiting to bootstrap or join a cluster.
     Waiting,
-    /// No longer participates. [`Status::stopped`] has the reason.
+    /// The member has stopped and no longer takes part in the cluster. [`Status::stopped`] has the reason.
     Stopped,
 }
 
@@ -35,39 +35,40 @@ pub struct MemberStatus {
 /// A point-in-time status report of one replica.
 #[derive(Debug, Clone)]
 pub struct Status {
-    /// The cluster's id, once there is one.
+    /// The cluster's ID, or `None` until this member has bootstrapped or joined a cluster.
     pub cluster_id: Option<String>,
     /// The feed's epoch. It identifies the cluster's history and changes when that history is replaced.
     pub epoch: String,
-    /// This member.
+    /// The ID and advertised addresses of the reporting member.
     pub me: Member,
-    /// This member's role.
+    /// The reporting member's current role in the cluster, such as leader or follower.
     pub role: Role,
-    /// Raft term.
+    /// The current Raft term, as far as this member knows.
     pub term: u64,
     /// The current leader, if known.
     pub leader: Option<Member>,
-    /// The last index removed by log compaction. A member that is further behind is sent a snapshot.
+    /// The index of the last log entry removed by compaction, or 0 if none was. A follower that is further behind is sent a
+    /// snapshot.
     pub purged_index: u64,
-    /// Last index in the log.
+    /// The index of the last entry in this member's Raft log.
     pub last_log_index: u64,
-    /// Last index applied.
+    /// The index of the last log entry that this member has applied.
     pub applied_index: u64,
-    /// Last movement applied.
+    /// The sequence number of the last movement that this member has applied.
     pub applied_seq: Seq,
-    /// Index of the newest durable snapshot.
+    /// The index of the last log entry in the newest durable snapshot, or 0 if there is no snapshot.
     pub snapshot_index: u64,
-    /// Bytes of the log on disk.
+    /// The size of the Raft log on disk, in bytes.
     pub log_size_bytes: u64,
-    /// Bytes of the newest snapshot.
+    /// The size of the newest snapshot file in bytes, or 0 if there is no snapshot.
     pub snapshot_size_bytes: u64,
-    /// Bytes of the ledger on disk.
+    /// The size of the ledger database on disk, in bytes.
     pub ledger_size_bytes: u64,
-    /// Digest of the state at `applied_index`.
+    /// The digest of this member's state at `applied_index`.
     pub digest: Digest,
-    /// All voters and learners.
+    /// The status of every voter and learner in the cluster, as this member sees it.
     pub members: Vec<MemberStatus>,
-    /// Commands waiting to be proposed.
+    /// The number of commands waiting in this member's proposal queue.
     pub queued: usize,
     /// The reason why the replica stopped, if it has.
     pub stopped: Option<String>,

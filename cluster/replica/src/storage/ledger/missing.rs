@@ -9,10 +9,10 @@ use holdfast_model::{Record, Seq, codec};
 use super::{Ledger, Store, block, damaged, failed, last_of};
 use crate::types::LedgerError;
 
-/// The name of the note that stores the gap, as `(after, upto)`.
+/// The key of the metadata value (note) that stores the ledger's gap, as `(after, upto)`.
 const GAP: &str = "gap";
 
-/// The name of the note that stores the ledger's first sequence number.
+/// The key of the metadata value (note) that stores the ledger's first sequence number.
 const START: &str = "start";
 
 /// The most blocks deleted in one step after a trim. A concurrent trim waits for the step, which takes a few milliseconds.
@@ -122,9 +122,10 @@ impl Ledger {
         self.flush()
     }
 
-    /// Abandons the start of the gap because no member has those records. `next` is the first record that some member does
-    /// have; without it, the gap is abandoned up to the next block stored here. Earlier records are deleted too, so the ledger
-    /// starts after the lost range. Returns the first and last record lost, or `None` if they were here after all.
+    /// Gives up on the start of the gap, because no member has those records. The lost range ends before `next`, the first record
+    /// that some member does have. If `next` is `None`, it ends at the next block stored here. Earlier records are deleted too, so
+    /// the ledger starts after the lost range. Returns the first and last sequence numbers lost, or `None` if the records were
+    /// stored here after all.
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.

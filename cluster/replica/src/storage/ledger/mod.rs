@@ -237,7 +237,7 @@ impl Ledger {
         Ok(codec::encode_fast(&records).into())
     }
 
-    /// Returns the size of the database on disk.
+    /// Returns the size of the database on disk, in bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         self.store.size_bytes()
@@ -275,7 +275,7 @@ impl Ledger {
     }
 }
 
-/// Reads single records. It caches the last block, so neighbouring records cost one read.
+/// Reads individual ledger records. It caches the last block that it read, so neighbouring records cost one read.
 pub struct Reader<'a> {
     ledger: &'a Ledger,
     block: Vec<Record>,
@@ -346,7 +346,7 @@ fn text_bytes(record: &Record) -> usize {
     names.into_iter().chain(texts).flatten().map(str::len).sum()
 }
 
-/// The optional strings that both kinds of record have.
+/// The optional attribution strings that both kinds of ledger record have.
 struct Attribution<'a> {
     actor: &'a Option<Actor>,
     reason: &'a Option<Reason>,

@@ -38,9 +38,9 @@ const CORRUPTION_MARKER: &str = "found-damaged";
 /// The names of a database's two trees: one for blocks and one for notes.
 type Trees = [&'static str; 2];
 const TREES: Trees = ["packed-blocks", "packed-notes"];
-/// The trees of a database created by the previous release. Such a database keeps its uncompressed format, so that the previous
-/// release can read it after a downgrade. In a database of the new format that release finds nothing, and fetches the whole
-/// ledger from peers.
+/// The tree names in a database created by the previous release. Such a database keeps its uncompressed format, so that the
+/// previous release can read it after a downgrade. If that release opens a new-format database, it sees an empty ledger and fetches
+/// all of it from peers.
 const LEGACY_TREES: Trees = ["blocks", "notes"];
 
 /// The directory of a sled ledger database.

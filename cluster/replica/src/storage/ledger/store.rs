@@ -41,13 +41,13 @@ pub trait Store: Send + Sync {
     /// Fails if the database cannot be read or written.
     fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()>;
 
-    /// Reads the note with this name.
+    /// Reads the metadata value (note) with this name, or returns `None` if there is none.
     ///
     /// # Errors
     /// Fails if the database cannot be read.
     fn note(&self, name: &str) -> io::Result<Option<Bytes>>;
 
-    /// Writes several notes atomically.
+    /// Writes several named metadata values (notes) atomically.
     ///
     /// # Errors
     /// Fails if the database cannot be written.
@@ -59,7 +59,7 @@ pub trait Store: Send + Sync {
     /// Returns any I/O error. A failed flush is never retried.
     fn flush(&self) -> io::Result<()>;
 
-    /// Returns the size of the database on disk.
+    /// Returns the size of the database on disk, in bytes.
     fn size_bytes(&self) -> u64;
 }
 

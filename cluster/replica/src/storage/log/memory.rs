@@ -18,7 +18,7 @@ const SPARE_BYTES: usize = 1 << 20;
 /// The location of a record on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecordLocation {
-    /// The number of its segment.
+    /// The number of the segment file that contains the record.
     pub segment: u64,
     /// The byte offset of the record in the segment.
     pub offset: u64,
@@ -26,7 +26,7 @@ pub struct RecordLocation {
     pub length: u64,
 }
 
-/// The index item for one log entry.
+/// One log entry's ID and disk location, as kept in the in-memory index.
 #[derive(Debug, Clone, Copy)]
 pub struct Slot {
     /// The entry's term and index.
@@ -38,9 +38,9 @@ pub struct Slot {
 /// Metadata of a segment file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
-    /// Segments are numbered consecutively.
+    /// The number in the segment's file name. Segments are numbered consecutively.
     pub number: u64,
-    /// The size in bytes, including queued writes.
+    /// The size of the segment file in bytes, including queued writes.
     pub size: u64,
     /// The highest index ever written to the segment, even if it was truncated later. `None` if it has no entries.
     pub highest: Option<u64>,
@@ -81,7 +81,7 @@ pub struct Batch<H: Host> {
     pub ops: Vec<DiskOp>,
     /// The waiters to notify once the operations are durable.
     pub waiters: Vec<Waiter<H>>,
-    /// An obsolete segment to delete after that.
+    /// The number of an obsolete segment to delete once the operations are durable.
     pub remove: Option<u64>,
     /// The end of the log after this batch. Everything before it is durable once the batch completes.
     end: Position,
@@ -200,7 +200,7 @@ impl<H: Host> InMemoryLog<H> {
             .map_or_else(|| self.purged.map_or(0, |purged| purged.index + 1), |slot| slot.id.index)
     }
 
-    /// Returns the total size of all segments.
+    /// Returns the total size of all segment files, in bytes.
     pub fn size_bytes(&self) -> u64 {
         self.segments.iter().map(|segment| segment.size).sum()
     }

@@ -101,7 +101,7 @@ impl<H: Host> Log<H> {
         self.memory().lock().purged
     }
 
-    /// Returns the total size of all segments.
+    /// Returns the total size of all segment files, in bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {
         self.memory().lock().size_bytes()
@@ -120,8 +120,8 @@ impl<H: Host> Log<H> {
         self.0.damage.as_ref()
     }
 
-    /// Returns whether the log has lost entries that it may have acknowledged and has not yet got back from the leader. Does
-    /// blocking I/O.
+    /// Returns whether the log has lost entries that this member may have acknowledged, and the leader has not yet resent them.
+    /// Does blocking I/O.
     ///
     /// # Errors
     /// Returns any I/O error.

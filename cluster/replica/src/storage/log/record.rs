@@ -32,11 +32,11 @@ pub enum Kind {
     Head = 1,
     /// A Raft log entry.
     Entry = 2,
-    /// The ID of the last entry known to be committed.
+    /// A record of the ID of the last entry known to be committed.
     Committed = 3,
-    /// Entries after the given ID were truncated.
+    /// A record that the entries after the ID in its payload were truncated.
     Truncated = 4,
-    /// Entries up to and including the given ID were removed by log compaction.
+    /// A record that log compaction removed the entries up to and including the ID in its payload.
     Purged = 5,
     /// A vote. It appears only in the vote files, never in a segment.
     Vote = 6,
@@ -50,7 +50,7 @@ impl Kind {
 /// The payload of a segment's first record: the state of the log when the segment was started.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
-    /// The segment's number.
+    /// The number of the segment that this record starts.
     pub segment: u64,
     /// The last entry removed by log compaction.
     pub purged: Option<LogIdRecord>,

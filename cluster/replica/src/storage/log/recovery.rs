@@ -31,7 +31,7 @@ const STEP_BYTES: usize = 1 << 20;
 pub struct Damage {
     /// The segment file in which the corruption starts.
     pub file: String,
-    /// The byte offset in that file at which it starts.
+    /// The byte offset in `file` at which the corruption starts.
     pub offset: u64,
     /// The index of the first lost entry.
     pub lost_from_index: u64,

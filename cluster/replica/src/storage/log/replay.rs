@@ -13,11 +13,11 @@ use crate::types::LogIdRecord;
 /// Where the replay of a segment stopped.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ReplayEnd {
-    /// At the end of the segment.
+    /// The replay reached the end of the segment.
     End,
-    /// At a torn write.
+    /// The replay stopped at a record that a crash left partly written.
     Torn,
-    /// At corruption, which the string describes.
+    /// The replay stopped at corruption, which the string describes.
     Corrupt(String),
 }
 

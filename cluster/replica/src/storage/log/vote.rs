@@ -7,7 +7,7 @@ use super::record::{self, Kind, RecordError};
 use crate::host::disk::{Disk, read_whole, replace};
 use crate::types::VoteRecord;
 
-/// The two copies, in the order they are written. A vote is granted only once both are durable.
+/// The names of the two files that each store a copy of the vote, in write order. A vote is granted only once both are durable.
 pub const FILES: [&str; 2] = ["vote-a", "vote-b"];
 
 /// Writes both copies of a vote durably.

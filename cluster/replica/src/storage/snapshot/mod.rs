@@ -41,22 +41,22 @@ const WRITE_BYTES: usize = 1 << 20;
 pub struct SnapshotHead {
     /// The last log entry that the snapshot includes.
     pub last: Option<LogIdRecord>,
-    /// The cluster membership as of that entry.
+    /// The cluster membership as of the snapshot's last log entry.
     pub membership: MembershipRecord,
-    /// The sequence number of the last ledger record as of that entry.
+    /// The sequence number of the last ledger record that the snapshot includes.
     pub seq: Seq,
-    /// The digest of the state.
+    /// The digest of the state in the snapshot.
     pub digest: Digest,
 }
 
 /// A snapshot on disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SnapshotFile {
-    /// The file name.
+    /// The name of the snapshot file within the data directory.
     pub name: String,
-    /// The snapshot's metadata.
+    /// The metadata from the file's first record.
     pub head: SnapshotHead,
-    /// The size of the file.
+    /// The size of the snapshot file, in bytes.
     pub size_bytes: u64,
 }
 

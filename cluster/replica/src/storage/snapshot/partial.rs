@@ -17,7 +17,7 @@ pub struct PartialFile<D: Disk> {
 }
 
 impl<D: Disk> PartialFile<D> {
-    /// Creates an empty file named `stem` plus the suffix.
+    /// Creates an empty temporary file whose name is `stem` followed by `.partial`.
     ///
     /// # Errors
     /// Returns any I/O error.
