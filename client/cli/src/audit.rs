@@ -23,7 +23,7 @@ const MAX_LISTED_VIOLATIONS: usize = 20;
 /// The number and column heading of each invariant.
 const INVARIANTS: [(u8, &str); 6] =
     [(1, "1 sums"), (2, "2 reserved"), (3, "3 holds"), (4, "4 ledger"), (5, "5 keys"), (6, "6 orders")];
-/// The invariant that can only be checked against an untrimmed ledger.
+/// The number of the invariant that can only be checked against an untrimmed ledger.
 const LEDGER: u8 = 4;
 
 /// Arguments of `holdfast audit`.
@@ -38,9 +38,9 @@ pub struct AuditArgs {
 pub struct Agreement {
     /// The number of nodes that responded.
     pub nodes: usize,
-    /// The last log index that all of them have applied.
+    /// The last log index that all responding nodes have applied.
     pub applied_index: u64,
-    /// The digest of their state.
+    /// The state digest that all responding nodes reported at `applied_index`.
     pub digest: String,
 }
 

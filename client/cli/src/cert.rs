@@ -21,9 +21,9 @@ const CERTIFICATE: &str = "tls.crt";
 const KEY: &str = "tls.key";
 const AUTHORITY: &str = "ca.crt";
 
-/// Owner-only access for files.
+/// The mode of generated files, which gives access only to their owner.
 const SECRET_MODE: u32 = 0o600;
-/// Owner-only access for directories.
+/// The mode of generated directories, which gives access only to their owner.
 const SECRET_DIR_MODE: u32 = 0o700;
 
 /// Subcommands of `holdfast cert`.

@@ -28,7 +28,7 @@ pub struct Compare {
     sync: String,
 }
 
-/// The result so far: rows that are equal, that changed after the snapshot, and that differ.
+/// Tallies the rows compared so far as equal, changed after the snapshot, or different.
 #[derive(Default)]
 struct Comparison {
     same: u64,

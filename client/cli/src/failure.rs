@@ -7,13 +7,13 @@ use holdfast_sdk::Error;
 use holdfast_sdk::api::Problem;
 use serde_json::{Value, json};
 
-/// The cluster refused the request, or a check failed.
+/// The exit code when the cluster refused the request or a check failed.
 const REFUSED: u8 = 1;
-/// The arguments are invalid, or a file cannot be used.
+/// The exit code when the arguments are invalid or a file cannot be used.
 const USAGE: u8 = 2;
-/// No node accepted the request, so nothing was changed.
+/// The exit code when no node accepted the request, so nothing was changed.
 const UNAVAILABLE: u8 = 3;
-/// The request may or may not have been applied.
+/// The exit code when the request may or may not have been applied.
 const UNKNOWN: u8 = 4;
 
 /// The maximum number of out-of-stock lines listed for a refusal.

@@ -37,7 +37,7 @@ struct NewRow {
     available: u64,
 }
 
-/// The outcomes of the lines that were not rejected.
+/// Counts the input lines that were not rejected, by outcome.
 #[derive(Default)]
 struct Counts {
     created: u64,

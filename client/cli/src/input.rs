@@ -28,9 +28,9 @@ pub struct InputReader<const N: usize> {
 }
 
 enum InputFormat<const N: usize> {
-    /// CSV, with the position of each requested column.
+    /// The input is CSV. Holds the position of each requested column.
     Csv([usize; N]),
-    /// JSON Lines, with the first line, which was read to detect the format, until `next_line` returns it.
+    /// The input is JSON Lines. Holds the first line, which was read to detect the format, until `next_line` returns it.
     Json(Option<String>),
 }
 

@@ -23,7 +23,8 @@ use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{histogram, latency, millis, numbers, record, table};
 
-/// High enough to keep batches small, so that the time to process a batch does not distort the measurement.
+/// The rate at which the producer sends batches. It is high enough to keep batches small, so that the time to process one does
+/// not distort the measurement.
 const BATCHES_PER_SECOND: u32 = 100;
 /// The number of rows that the load is spread over.
 const ROWS: u64 = 1000;
@@ -47,7 +48,7 @@ pub struct Lag {
 /// Maps a sequence number to the time at which a consumer had received everything up to it.
 type ArrivalTimes = Arc<Mutex<BTreeMap<u64, Instant>>>;
 
-/// The movements of one batch, and when the batch was acknowledged.
+/// The sequence numbers of one batch's movements, and when the cluster acknowledged the batch.
 struct Acknowledged {
     seqs: Vec<u64>,
     at: Instant,

@@ -42,7 +42,7 @@ use holdfast_sdk::{ApiKey, Client, Options};
 use crate::failure::Failure;
 use crate::output::{Format, Output};
 
-/// Appended to the top-level `--help`.
+/// The description of the exit codes that is appended to the top-level `--help`.
 const EXIT_CODES: &str = "Exit codes:
   0  success
   1  the cluster refused the request, or a check failed

@@ -10,7 +10,7 @@ use tokio::process::Command;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// Looked up next to this executable first, then in `PATH`.
+/// The name of the node executable, which is looked up next to this executable first, then in `PATH`.
 const NODE_PROGRAM: &str = "holdfast-node";
 
 /// Runs `holdfast-node` with this process's standard output and error, and propagates its exit code.

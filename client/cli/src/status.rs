@@ -54,7 +54,7 @@ pub async fn status(client: &Client, out: &Output) -> CliResult {
     check(nodes)
 }
 
-/// Returns the leader of the highest term, because a partitioned node may still report an old leader.
+/// Returns the leader reported by the node with the highest term, because a partitioned node may still report an old leader.
 fn leader(nodes: &[NodeResponse<Status>]) -> Option<&MemberState> {
     let named = nodes.iter().filter_map(|(_, status)| status.as_ref().ok());
     named.filter(|status| status.leader.is_some()).max_by_key(|status| status.term)?.leader.as_ref()

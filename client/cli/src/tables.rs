@@ -8,7 +8,7 @@ use hdrhistogram::Histogram;
 use holdfast_sdk::api::{Hold, HoldLine, Record, Row, Transfer};
 use serde_json::{Value, json};
 
-/// Longer durations are clamped to this value, to bound the size of a histogram.
+/// The longest duration that a latency histogram records. Longer ones are clamped to it, to bound the histogram's size.
 const LONGEST: Duration = Duration::from_secs(24 * 3600);
 
 /// Creates an empty, borderless table with a header.

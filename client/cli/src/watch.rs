@@ -99,7 +99,7 @@ fn movement_summary(movement: &Movement) -> String {
     )
 }
 
-/// Returns the ID of whatever caused a movement, followed by its reason and reference.
+/// Returns the ID of the order, hold, transfer or event that caused a movement, followed by its reason and reference.
 fn movement_details(movement: &Movement) -> [&Option<String>; 3] {
     let by = [&movement.order_id, &movement.hold_id, &movement.transfer_id, &movement.event_id];
     let by = by.into_iter().find(|id| id.is_some()).unwrap_or(&None);

@@ -29,11 +29,11 @@ pub struct App(Arc<Shared>);
 
 /// The parts of the service that handlers use.
 pub struct Shared {
-    /// The settings.
+    /// The service's validated settings.
     pub config: Config,
-    /// The client for the cluster.
+    /// The SDK client through which the service calls the cluster.
     pub client: Client,
-    /// The view.
+    /// The handle to the view, which is the service's local copy of the stock rows.
     pub views: Views,
     /// Wakes a store's consumers when it has new movements.
     pub wakers: Wakers,
@@ -41,7 +41,7 @@ pub struct Shared {
     pub progress: Arc<Progress>,
     /// The delivery progress of each subscription.
     pub delivered: Arc<Delivered>,
-    /// Subscriptions and dead letters.
+    /// Reads and writes the subscriptions and dead letters that are stored in the cluster.
     pub registry: Registry,
     /// Notified when this instance changes a subscription.
     pub changed: Arc<Notify>,
@@ -57,9 +57,9 @@ pub struct Shared {
     pub streams: Arc<Semaphore>,
     /// The memory budget for request bodies.
     pub bodies: MemoryBudget,
-    /// Becomes true when the service stops.
+    /// A shutdown signal whose value becomes true when the service stops.
     pub stop: watch::Receiver<bool>,
-    /// Set when shutdown begins.
+    /// Whether shutdown has begun, after which the service reports that it is not ready.
     pub is_draining: AtomicBool,
 }
 

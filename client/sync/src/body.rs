@@ -18,27 +18,27 @@ pub fn cursor(epoch: &Epoch, seq: u64) -> String {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct RowBody {
-    /// The store ID.
+    /// The ID of the store that holds this stock.
     pub store_id: String,
-    /// The item ID.
+    /// The ID of the item whose stock this row tracks.
     pub item_id: String,
-    /// On hand − reserved.
+    /// Units on hand minus units reserved. May be negative.
     pub available: i64,
     /// Units reserved by holds.
     pub reserved: u64,
-    /// Units physically present, as far as is known. Negative when goods are owed.
+    /// Units physically in the store, according to the recorded movements. Negative when goods are owed.
     pub on_hand: i64,
     /// Units that a new hold could reserve. Always 0 for a retired row.
     pub sellable: i64,
-    /// The row's change counter.
+    /// The row's version number, which increases whenever the row changes.
     pub version: u64,
-    /// The sequence number of the row's last movement. Of two balances, the one with the higher number is newer.
+    /// The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer.
     pub last_seq: u64,
-    /// Units that holds may not reserve.
+    /// Units kept back as a buffer, which holds may not reserve.
     pub safety_stock: u64,
     /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
-    /// Whether more is reserved or sold than the stock and the backorder limit cover.
+    /// Whether reservations and sales exceed the stock plus the backorder limit.
     pub oversold: bool,
     /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
@@ -69,7 +69,7 @@ impl RowBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StateBody {
-    /// The row.
+    /// The stock row that the request named.
     #[serde(flatten)]
     pub row: RowBody,
     /// The sequence number of the last feed record applied to the view.
@@ -84,7 +84,7 @@ pub struct StateBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StatePage {
-    /// The store ID.
+    /// The ID of the store whose rows are listed.
     pub store_id: String,
     /// The sequence number of the last feed record applied to the view.
     pub seq: u64,
@@ -118,21 +118,22 @@ pub struct StoresBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct StoreBody {
-    /// The store ID.
+    /// The ID of the store that this entry describes.
     pub store_id: String,
     /// The sequence number of the store's last movement, or 0 if it has had none since the view was built.
     pub last_seq: u64,
     /// The number of movements retained in the store's outbox, delivered or not.
     pub kept: u64,
-    /// The number of webhook subscriptions.
+    /// The number of webhook subscriptions that the store has.
     pub subscriptions: u64,
     /// The number of subscriptions whose last delivery attempt failed.
     pub failing: u64,
-    /// The last sequence number delivered to the slowest receiver. Null if there is no receiver, or while one awaits a reset.
+    /// The last sequence number delivered to the store's slowest webhook receiver. Null if the store has no receiver, or while
+    /// any of them awaits a reset.
     pub delivered_seq: Option<u64>,
     /// The number of feed records from `deliveredSeq` to the store's last movement. Null when `deliveredSeq` is null.
     pub behind: Option<u64>,
-    /// The error of the last failed delivery attempt.
+    /// The error from the last delivery attempt of one of the store's failing subscriptions. Null if none is failing.
     pub last_error: Option<String>,
 }
 
@@ -140,17 +141,20 @@ pub struct StoreBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ResetBody {
-    /// The store ID.
+    /// The ID of the store whose balances are being sent.
     pub store_id: String,
-    /// Movements resume after this cursor. Skip any movement that is not newer than its row's `lastSeq`.
+    /// The feed cursor after which movements resume once the reset is complete. The store should skip any movement that is not
+    /// newer than its row's `lastSeq`.
     pub cursor: String,
-    /// `START`, `DEAD_LETTER`, `BEHIND` or `OTHER_EPOCH`.
+    /// Why the reset is sent: `START` (there is no position to resume from), `DEAD_LETTER` (a message could not be delivered),
+    /// `BEHIND` (the missed movements are no longer retained) or `OTHER_EPOCH` (the store's cursor belongs to another epoch of
+    /// the feed).
     pub reason: &'static str,
-    /// The part number, starting at 1. On part 1 the store discards its copy.
+    /// The number of this part, starting at 1. On receiving part 1, the store should discard its copy of the balances.
     pub part: u32,
-    /// Whether this is the last part.
+    /// Whether this part completes the reset.
     pub is_last: bool,
-    /// The rows, ordered by item ID.
+    /// The stock rows in this part, ordered by item ID.
     pub rows: Vec<RowBody>,
 }
 
@@ -179,13 +183,13 @@ impl ResetBody {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SubscriptionBody {
-    /// The subscription ID.
+    /// The ID that identifies this subscription in requests to rotate its secret or delete it.
     pub subscription_id: String,
-    /// The store ID.
+    /// The ID of the store whose movements are delivered.
     pub store_id: String,
     /// The URL that messages are posted to.
     pub url: String,
-    /// A free-text description.
+    /// The free-text description that was given when the subscription was created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
     /// The signing secret. Present only in the response to the request that created or changed it.
@@ -193,23 +197,23 @@ pub struct SubscriptionBody {
     pub secret: Option<String>,
     /// The state of the circuit breaker: `CLOSED` while deliveries succeed, `OPEN` while they fail.
     pub circuit: &'static str,
-    /// The delivery status.
+    /// How far delivery has progressed, and any failures since the last success.
     #[serde(flatten)]
     pub standing: Standing,
 }
 
-/// The result of one store event.
+/// The outcome of one event that a store submitted, such as a sale or a count.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EventResult {
-    /// The event ID, if it could be parsed.
+    /// The ID that the store assigned to the event, or null if it could not be parsed.
     pub event_id: Option<String>,
-    /// What happened to the event.
+    /// Whether the event was applied, was a duplicate, became a dead letter or must be sent again.
     pub status: EventStatus,
     /// The sequence number of the resulting movement. Absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
-    /// The ID of the dead letter that holds the event.
+    /// The ID of the dead letter that holds the event. Absent unless the event was dead-lettered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dead_letter_id: Option<String>,
     /// Why the event was not applied.
@@ -231,10 +235,10 @@ pub enum EventStatus {
     Retry,
 }
 
-/// The results of a request with store events.
+/// The response to a request that submits store events.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct EventResults {
-    /// One result for each event, in order.
+    /// One result for each submitted event, in request order.
     pub results: Vec<EventResult>,
 }
 
@@ -242,19 +246,19 @@ pub struct EventResults {
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Letter {
-    /// The dead letter's ID.
+    /// The ID with which to replay or delete this dead letter.
     pub letter_id: String,
-    /// The store ID.
+    /// The ID of the store that the message was for, or that sent the event.
     pub store_id: String,
-    /// `TO_STORE` or `FROM_STORE`.
+    /// `TO_STORE` for an undelivered webhook message, or `FROM_STORE` for a store event that could not be applied.
     pub direction: String,
-    /// `DEAD` or `REQUEUED`.
+    /// `DEAD` if the letter awaits an operator, or `REQUEUED` if it has been marked for replay.
     pub status: String,
     /// When the letter was first stored, in RFC 3339 format.
     pub at: String,
     /// Why the message or event failed.
     pub reason: String,
-    /// The payload: JSON if it parses as JSON, otherwise a string.
+    /// The failed message or event: JSON if it parses as JSON, otherwise a string.
     #[schemars(with = "serde_json::Value")]
     pub body: Box<RawValue>,
 }
@@ -262,7 +266,7 @@ pub struct Letter {
 /// A page of dead letters.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 pub struct LetterPage {
-    /// The letters, oldest first.
+    /// The dead letters on this page, oldest first.
     pub letters: Vec<Letter>,
     /// Pass this as `after` to get the next page. Null on the last page.
     pub next: Option<u64>,
@@ -272,9 +276,9 @@ pub struct LetterPage {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Replayed {
-    /// The dead letter's ID.
+    /// The ID of the dead letter that was replayed.
     pub letter_id: String,
-    /// The result of the replay.
+    /// The result of applying the letter's event or delivering its webhook message.
     pub result: ReplayResult,
 }
 
@@ -286,12 +290,12 @@ pub enum ReplayResult {
     Event(EventResult),
     /// The webhook message was delivered.
     Message {
-        /// `DELIVERED`.
+        /// The delivery status, which is always `DELIVERED`.
         status: &'static str,
     },
 }
 
-/// A store's subscriptions.
+/// The response that lists a store's webhook subscriptions.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Subscriptions {
     /// All subscriptions of the store.

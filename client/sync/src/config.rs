@@ -117,15 +117,15 @@ pub struct Config {
     pub tls: Option<PathBuf>,
     /// The rate limit per authenticated caller, in requests per second.
     pub rate_limit: Option<u32>,
-    /// The maximum number of feed records in one transaction.
+    /// The maximum number of feed records applied to the view in one transaction.
     pub batch: usize,
     /// How many movements are retained per store.
     pub outbox: Outbox,
-    /// The lag above which the service is not ready, in milliseconds.
+    /// The view's lag, in milliseconds, above which the service reports that it is not ready.
     pub ready_lag_ms: u64,
     /// Webhook delivery settings.
     pub webhooks: Webhooks,
-    /// The interval for polling the list of subscriptions.
+    /// How often the service polls the cluster for the list of webhook subscriptions.
     pub subscriptions_every: Duration,
     /// The brokers to publish the feed to.
     pub sinks: Vec<Target>,
@@ -133,9 +133,9 @@ pub struct Config {
     pub max_streams: usize,
     /// The maximum number of concurrent client connections.
     pub max_connections: usize,
-    /// A stream is ended if its client reads nothing for this long.
+    /// How long a client may read nothing before its event stream is ended.
     pub stall: Duration,
-    /// The time limit for a request.
+    /// The time limit for handling one client request.
     pub request_timeout: Duration,
     /// How long shutdown waits for in-flight work.
     pub drain_timeout: Duration,
@@ -150,7 +150,7 @@ pub struct Config {
 pub struct Outbox {
     /// The number of movements retained even after delivery, so that a store can resume from an earlier cursor.
     pub keep: u64,
-    /// The maximum number of undelivered movements.
+    /// The maximum number of undelivered movements per store. A subscription that falls further behind gets a reset.
     pub max: u64,
 }
 
@@ -163,7 +163,7 @@ pub struct Webhooks {
     pub attempts: u32,
     /// The backoff before the first retry.
     pub first_backoff: Duration,
-    /// The cap on the backoff.
+    /// The maximum backoff between two delivery attempts.
     pub max_backoff: Duration,
     /// The maximum number of movements in one message.
     pub batch: usize,

@@ -33,7 +33,7 @@ pub const MAX_EVENTS: usize = MAX_BATCH_COMMANDS;
 pub enum Unreadable {
     /// The body is not JSON, or is not an event or a list of events.
     NotEvents(String),
-    /// The body has this many events, which exceeds the limit.
+    /// The body contains more than `MAX_EVENTS` events. The value is how many it contains.
     TooMany(usize),
 }
 
@@ -208,8 +208,8 @@ fn applied(reply: &Reply) -> Outcome {
     }
 }
 
-/// Builds an event's result. An event that failed permanently consumes the next item of `kept`, and is reported as dead-lettered
-/// only if its letter was stored.
+/// Builds the result reported for one event. If the event failed permanently, the next item of `kept` says whether its dead
+/// letter was stored; only then is the event reported as dead-lettered.
 fn result(
     app: &App,
     event: &RawValue,

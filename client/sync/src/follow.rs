@@ -26,21 +26,21 @@ const MAX_BACKOFF: Duration = Duration::from_secs(2);
 /// The time limit for checking whether the view has caught up. The check is repeated at the next bookmark.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The only writer of the view's rows and outboxes.
+/// The task that applies the cluster's feed to the view. It is the only writer of the view's rows and outboxes.
 pub struct Follower {
-    /// The client for the cluster.
+    /// The SDK client that reads the cluster's feed and snapshots.
     pub client: Client,
-    /// The current view.
+    /// The handle to the view that the follower updates, and replaces on a rebuild.
     pub views: Views,
-    /// Notified of new movements.
+    /// Wakes a store's webhook workers and streams when the store has new movements.
     pub wakers: Wakers,
     /// Delivery progress, which determines the outbox entries that may be trimmed.
     pub delivered: Arc<Delivered>,
-    /// The lag estimate.
+    /// The estimate of the view's lag behind the cluster, which the follower keeps up to date.
     pub progress: Arc<Progress>,
-    /// The service's counters.
+    /// The counters that the service exports as metrics.
     pub counters: Arc<Counters>,
-    /// The maximum number of records in one transaction.
+    /// The maximum number of feed records applied to the view in one transaction.
     pub batch: usize,
     /// How many movements are retained per store.
     pub outbox: Outbox,

@@ -34,9 +34,9 @@ counters! {
 pub struct SinkMetrics {
     /// The sink's URL, without credentials.
     pub name: String,
-    /// Records that the broker has acknowledged.
+    /// The number of feed records that the broker has acknowledged since this process started.
     pub records: u64,
-    /// Failures to connect or publish.
+    /// The number of failures to connect or publish since this process started.
     pub failures: u64,
     /// How many records the sink is behind the view.
     pub lag: u64,
@@ -49,19 +49,19 @@ pub struct Gauges {
     pub seq: u64,
     /// The view's lag in milliseconds, or `None` while there is no view.
     pub lag_ms: Option<u64>,
-    /// Whether the service is ready.
+    /// Whether the service currently passes its readiness check.
     pub ready: bool,
-    /// Rows in the view.
+    /// The number of stock rows in the view.
     pub rows: u64,
     /// The size of the view on disk.
     pub view_size_bytes: u64,
-    /// Open event streams to stores.
+    /// The number of open event streams to stores.
     pub streams: u64,
-    /// Active webhook subscriptions.
+    /// The number of active webhook subscriptions.
     pub subscriptions: u64,
-    /// Subscriptions whose last delivery attempt failed.
+    /// The number of subscriptions whose last delivery attempt failed.
     pub circuits_open: u64,
-    /// Movements retained in the outboxes, delivered or not.
+    /// The number of movements retained in all stores' outboxes, delivered or not.
     pub outbox: u64,
     /// The lag of the slowest webhook receiver, in feed records.
     pub delivery_lag: u64,
@@ -69,7 +69,7 @@ pub struct Gauges {
     pub sinks: Vec<SinkMetrics>,
 }
 
-/// Renders all metrics.
+/// Renders the counters and gauges in the Prometheus text format.
 pub fn text(counters: &Counters, gauges: &Gauges) -> String {
     let mut out = Text::default();
     counters.write(&mut out);

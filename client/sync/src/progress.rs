@@ -15,7 +15,7 @@ const CURRENT_MS: u64 = 1000;
 /// The feed counts as stalled after this long without data. A healthy node sends something every 3 seconds.
 const FEED_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The lag estimate.
+/// A thread-safe estimate of how far the view lags behind the cluster.
 #[derive(Debug)]
 pub struct Progress(Mutex<LagState>);
 
@@ -76,7 +76,7 @@ impl Progress {
         known.heard = None;
     }
 
-    /// The lag in milliseconds.
+    /// Returns an upper bound on how far the view is behind the cluster, in milliseconds.
     pub fn lag_ms(&self) -> u64 {
         let known = self.0.lock();
         match (known.heard, known.delay_ms) {

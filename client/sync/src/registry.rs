@@ -26,7 +26,7 @@ const MAX_BATCH_BYTES: usize = 2 << 20;
 /// A webhook subscription to one store's movements.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Subscription {
-    /// The subscription ID.
+    /// The ID under which the cluster stores this subscription.
     pub id: SubscriptionId,
     /// The store whose movements are delivered.
     pub store: StoreId,
@@ -34,22 +34,22 @@ pub struct Subscription {
     pub url: String,
     /// The active signing secrets, newest first.
     pub secrets: Vec<Secret>,
-    /// A free-text description.
+    /// The free-text description that was given when the subscription was created.
     pub description: Option<String>,
 }
 
 /// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letter {
-    /// Derived by hashing the event or the message ID, so that storing the same letter twice is idempotent.
+    /// The letter's ID, a hash of the event or of the message ID, so that storing the same letter twice is idempotent.
     pub id: DeadLetterId,
     /// The store that the message was for, or that sent the event.
     pub store: StoreId,
-    /// Whether it was going to the store or coming from it.
+    /// Whether the letter holds a webhook message to the store or an event from the store.
     pub direction: Direction,
-    /// Why it failed.
+    /// Why the message could not be delivered or the event could not be applied.
     pub reason: Reason,
-    /// The payload.
+    /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
     pub body: Vec<u8>,
 }
 
@@ -59,9 +59,9 @@ pub struct Letter {
 pub struct Undelivered {
     /// The subscription that the message was for.
     pub subscription_id: SubscriptionId,
-    /// The message ID.
+    /// The message's original `webhook-id`, which a replay reuses.
     pub message_id: String,
-    /// The message body.
+    /// The message's original JSON body, which a replay sends unchanged.
     pub body: String,
 }
 
@@ -170,8 +170,8 @@ impl Registry {
         self.0.remove_subscription(id).await.map(drop)
     }
 
-    /// Stores dead letters, and returns one result per letter, in order. A letter that already exists counts as stored. A letter
-    /// is refused if the cluster's dead letters are full or it is too large.
+    /// Stores dead letters, and returns one result per letter, in order. A letter that already exists counts as stored. The
+    /// cluster refuses a letter that is too large or that it has no capacity left for.
     pub async fn keep(&self, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
         let mut kept = Vec::with_capacity(letters.len());
         let mut rest = letters;
@@ -205,7 +205,7 @@ impl Registry {
         self.0.dead_letters(Some(letter_status_name(LetterStatus::Requeued)))
     }
 
-    /// Returns a dead letter.
+    /// Fetches the dead letter with this ID from the cluster.
     pub async fn letter(&self, id: DeadLetterId) -> Result<DeadLetter, Error> {
         self.0.get_dead_letter(id).await
     }

@@ -23,8 +23,8 @@ use crate::sinks::{self, SinkStatus};
 use crate::view::Views;
 use crate::wakers::Wakers;
 
-/// A stalled connection is closed after this multiple of the stall timeout that ends its stream. A client that resumes reading in
-/// between can still learn why the stream ended.
+/// A connection whose client reads nothing is closed after this many stall timeouts. Its stream ends after the first, so a client
+/// that resumes reading before the close can still learn why the stream ended.
 const CLOSE_AFTER_STALLS: u32 = 3;
 
 /// How long shutdown waits for the last spans to reach the trace collector.

@@ -7,7 +7,7 @@ use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 
 use crate::view::{FeedRecord, Row};
 
-/// An item of the feed.
+/// A record or heartbeat that the follower receives from the cluster's change feed.
 #[derive(Debug)]
 pub enum FeedItem {
     /// A record to apply.
@@ -21,7 +21,7 @@ pub enum FeedItem {
 pub enum SourceError {
     /// The feed cannot resume from the view's cursor, so a new snapshot is needed.
     Rebuild(String),
-    /// The failure is transient.
+    /// The failure is transient, so the read can be retried. The text describes the failure.
     Retry(String),
 }
 
@@ -42,7 +42,7 @@ impl From<Error> for SourceError {
     }
 }
 
-/// A row of a snapshot.
+/// A stock row from a snapshot, with the store and item that identify it.
 pub type SnapshotRow = (StoreId, ItemId, Row);
 
 /// A consistent snapshot of all stock rows.

@@ -10,7 +10,7 @@ use tempfile::{Builder, NamedTempFile};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// Owner-only access, because backups contain webhook secrets.
+/// The file mode for backups: owner-only access, because they contain webhook secrets.
 pub const SECRET_MODE: u32 = 0o600;
 
 /// A file that appears at its path only when it is finished. Until then it is a temporary file in the same directory, named after

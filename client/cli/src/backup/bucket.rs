@@ -14,10 +14,10 @@ use object_store::prefix::PrefixStore;
 use object_store::{ClientConfigKey, ClientOptions, ObjectStore, RetryConfig};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long the object store may stay silent. This also limits how long the upload of one part may take.
+/// The read timeout for requests to the object store. It also limits how long the upload of one part may take.
 const READ_TIMEOUT: Duration = Duration::from_secs(120);
-/// How long a request is retried. It is short because the schedule retries a failed backup anyway, and a node does not wait for a
-/// stalled reader.
+/// How long a failed request to the object store is retried. It is short because the schedule retries a failed backup anyway, and
+/// a node disconnects a backup reader that stalls.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_RETRIES: usize = 4;
 

@@ -12,13 +12,13 @@ use tokio::task::JoinHandle;
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// Owner-only access, because backups contain webhook secrets.
+/// The mode of the temporary directory: owner-only access, because backups contain webhook secrets.
 const SECRET_DIR_MODE: u32 = 0o700;
 
 /// By shell convention, a process terminated by a signal exits with this code plus the signal number.
 const ENDED_BY_SIGNAL: i32 = 128;
 
-/// A temporary directory that is removed on drop.
+/// A temporary directory for backups downloaded from a bucket. It is removed on drop.
 pub struct TempCopies {
     dir: TempDir,
     removal: Option<JoinHandle<()>>,

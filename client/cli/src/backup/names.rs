@@ -12,7 +12,7 @@ use super::header::BackupHeader;
 /// The parsed name of a backup in a repository.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BackupName {
-    /// The serial number. Backups are ordered by it rather than by time, because clocks can be wrong.
+    /// The backup's serial number. Backups are ordered by it rather than by time, because clocks can be wrong.
     pub number: u64,
     /// When the backup was taken, by the writer's clock, truncated to seconds.
     pub at: UtcMillis,

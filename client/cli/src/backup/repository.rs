@@ -34,15 +34,16 @@ pub struct Repository {
     text: String,
     store: Arc<dyn ObjectStore>,
     dir: Option<PathBuf>,
-    /// If set, backups after this one are ignored.
+    /// The backup that the user selected, if any. Later backups are ignored.
     last: Option<BackupName>,
-    /// Set for one-shot commands, which do not handle signals themselves and so need a handler to remove temporary copies.
+    /// Whether a one-shot command uses the repository. Such commands do not handle signals themselves, so they need a handler
+    /// that removes temporary copies.
     is_for_once: bool,
 }
 
 /// Backups as local files: either the originals, or temporary copies that are deleted when this is dropped.
 pub struct LocalFiles {
-    /// The paths of the files.
+    /// The local path of each requested backup.
     pub paths: Vec<PathBuf>,
     _copies: Option<TempCopies>,
 }
@@ -61,8 +62,8 @@ impl Repository {
         Ok(Self { text: text.to_owned(), store, dir, last: None, is_for_once: false })
     }
 
-    /// Interprets command-line paths as a repository, or returns `None` if they are ordinary backup files. The path of one
-    /// scheduled backup selects its repository as it was when that backup was the newest.
+    /// Interprets command-line paths as a repository, or returns `None` if they are ordinary backup files. If the path names one
+    /// scheduled backup, the result is that backup's repository with all later backups ignored.
     pub fn from_paths(files: &[PathBuf]) -> Result<Option<Self>, Failure> {
         let [only] = files else { return Ok(None) };
         let last = only.file_name().and_then(|name| BackupName::parse(name.to_str()?));
@@ -117,9 +118,10 @@ impl Repository {
         Ok(BackupHeader::of(&start.map_err(|error| self.failed(&error))?))
     }
 
-    /// Returns the oldest chain whose last header satisfies `reaches`, or else the newest chain. Unless the user selected a
-    /// specific backup, this fails if several clusters have written here, or if a gap makes newer backups that may be needed
-    /// unusable.
+    /// Selects the chain to restore from: the oldest one whose last backup's header satisfies `reaches`, or else the newest.
+    ///
+    /// Fails if the repository holds backups of several clusters and the user has not selected a backup. Also fails if the newest
+    /// chain does not satisfy `reaches` and a missing backup makes later ones unusable.
     pub async fn chain(&self, reaches: impl Fn(&BackupHeader) -> bool) -> Result<Chain, Failure> {
         let names = self.names().await?;
         let clusters = self.newest(&names).await?;
@@ -164,7 +166,7 @@ impl Repository {
         self.failed(&format!("{text}: {}", last.join(", ")))
     }
 
-    /// Fails if there are backups after the newest chain that are unusable because of a gap.
+    /// Fails if backups exist after the end of the newest chain but cannot be used because an earlier backup is missing.
     fn check_end(&self, newest: &[BackupName], names: &[BackupName]) -> CliResult {
         let Some(last) = newest.last() else { return Ok(()) };
         match orphans(names).into_iter().find(|name| name.number > last.number) {

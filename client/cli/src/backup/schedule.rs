@@ -158,7 +158,7 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     /// Takes an incremental backup, then a full one if it is due or the chain cannot be continued. The incremental backup is
-    /// taken even when a full one is due, so that no point in time is lost between two chains.
+    /// taken even when a full one is due, so that every point in time between two chains stays restorable.
     async fn make(&self) -> Result<Duration, Failure> {
         let names = self.place.names().await?;
         // Another writer may have taken the backup just before this one got the lock.
@@ -202,8 +202,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Writes a backup, reads it back and verifies it: completely if it is a full backup, and only for integrity if it is
-    /// incremental.
+    /// Writes a backup, then reads it back and verifies it. A full backup gets every check; an incremental backup is checked only
+    /// for integrity.
     async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;

@@ -34,7 +34,7 @@ const OPENING_STOCK: u64 = 1 << 50;
 const TTL_SECONDS: u64 = 3600;
 /// The store in which the benchmark creates its rows. They are not removed afterwards.
 pub(crate) const STORE: &str = "BENCH";
-/// Items per store. Further rows go into additional stores with the same items, as in a retail chain.
+/// The number of items per benchmark store. Further rows go into additional stores with the same items, as in a retail chain.
 const ITEMS: u64 = 10_000;
 /// The number of concurrent batches that create rows.
 const CREATE_CONCURRENCY: usize = 4;
@@ -94,7 +94,7 @@ fn rate(text: &str) -> Result<f64, String> {
 /// The state that all connections of a run share.
 struct Run {
     client: Client,
-    /// The targets of requests that bypass the SDK, with the leader first.
+    /// The node addresses for requests that bypass the SDK, with the leader first.
     nodes: Arc<[String]>,
     bench: Bench,
     rows: u64,
@@ -102,8 +102,8 @@ struct Run {
 }
 
 impl Bench {
-    /// Returns whether to use a single-threaded runtime, which uses the least CPU because it has no cross-thread handoffs.
-    /// Encoding concurrent batches needs more than one thread.
+    /// Returns whether the benchmark should run on a single-threaded runtime, which saves CPU by avoiding cross-thread handoffs.
+    /// The batch workload is the exception: encoding concurrent batches needs more than one thread.
     pub fn runs_on_one_thread(&self) -> bool {
         self.work != Work::Batch
     }

@@ -52,7 +52,7 @@ impl RawConnection {
         self.exchange().await
     }
 
-    /// Sends the buffered request. An error response is returned as its error code and leaves the connection open.
+    /// Sends the buffered request. If the node responds with an error, returns its error code and keeps the connection open.
     async fn exchange(&mut self) -> Result<(), String> {
         let response = self.round_trip().await;
         if response.is_err() {

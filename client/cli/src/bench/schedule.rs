@@ -14,7 +14,7 @@ use crate::tables::{histogram, record};
 /// away from the nodes that are holding the election.
 const FAILURE_BACKOFF: Duration = Duration::from_millis(1);
 
-/// The source of one connection's requests.
+/// Generates and sends the requests of one benchmark connection.
 pub trait Requests: Send {
     /// Sends one request and waits for the response. The error is the reason for the failure.
     fn send(&mut self) -> impl Future<Output = Result<(), String>> + Send;

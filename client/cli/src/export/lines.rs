@@ -25,7 +25,7 @@ pub enum Form {
 /// The destination of an export: a file or standard output.
 pub type Target = Box<dyn Write + Send>;
 
-/// Encodes values in one format and counts them.
+/// Writes exported values as lines of CSV, JSON Lines or Parquet, and counts the lines.
 pub struct ExportWriter {
     file: FormatWriter,
     columns: &'static [Column],

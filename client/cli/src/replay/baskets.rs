@@ -11,7 +11,7 @@ use indicatif::ProgressBar;
 use crate::failure::Failure;
 use crate::input::{InputReader, Rejects};
 
-/// Shares are stored as integer millionths, so that floating-point rounding never changes a quantity.
+/// The fixed-point scale of a `Share`. Shares are integer millionths, so that floating-point rounding never changes a quantity.
 const MILLION: u64 = 1_000_000;
 /// The maximum number of decimal places in a share.
 const MAX_DECIMALS: usize = 6;
@@ -106,7 +106,7 @@ fn parse([basket, store, item, quantity]: [String; 4]) -> Result<LineBody, Strin
     Ok(LineBody { store_id, item_id, qty })
 }
 
-/// A multiplier for demand, as a fixed-point number with six decimal places.
+/// The fraction of a row's demand that becomes its opening stock, as a fixed-point number with six decimal places.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share(u64);
 

@@ -29,7 +29,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(200);
 
 /// The baskets, settings and progress that all buyers share.
 pub struct Workload {
-    /// The client of the cluster.
+    /// The SDK client through which the buyers reach the cluster.
     pub client: Client,
     /// The baskets to play, in order.
     pub baskets: Vec<Basket>,
@@ -39,7 +39,7 @@ pub struct Workload {
     pub seed: u64,
     /// A shell command to run once half of the baskets have been played.
     pub at_half: Option<String>,
-    /// The client of the order service, if baskets are played as orders.
+    /// The client that connects to the order service, or `None` if baskets are played as holds.
     pub orders: Option<Client>,
     /// The progress bar, which counts played baskets.
     pub bar: ProgressBar,
@@ -233,7 +233,8 @@ fn basket_failure(basket: &Basket, error: Error) -> Failure {
     }
 }
 
-/// Decides whether the basket at index `place` is released. The seed determines the choice, regardless of which buyer plays it.
+/// Decides whether the basket at index `place` is released rather than sold. The choice depends on the seed, not on which buyer
+/// plays the basket.
 fn is_released(seed: u64, percent: f64, place: usize) -> bool {
     // The multiplier is the golden ratio as a fraction of 2^64, which gives neighbouring baskets very different seeds.
     let seed = seed.wrapping_add((place as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15));

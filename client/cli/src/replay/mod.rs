@@ -133,7 +133,8 @@ impl ReplayArgs {
     }
 }
 
-/// Returns a path in the current directory, because the input file's directory may not be meant for writing.
+/// Returns the default path of the reject file. It is in the current directory, because the input file's directory may not be
+/// meant for writing.
 fn default_reject_file(file: &Path) -> PathBuf {
     let name = file.file_name().unwrap_or_else(|| "baskets".as_ref());
     Path::new(name).with_extension("rejects.csv")

@@ -18,9 +18,9 @@ const MOST_MISSED: usize = 10;
 /// How baskets are sent to the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BasketKind {
-    /// As holds, which are confirmed or released.
+    /// Each basket becomes a hold, which is then confirmed or released.
     Holds,
-    /// As orders, which are paid or cancelled.
+    /// Each basket becomes an order, which is then paid or cancelled.
     Orders,
 }
 
@@ -160,7 +160,7 @@ pub struct Report {
     pub tally: Tally,
     /// The number of lines read from the file.
     pub lines: u64,
-    /// The number of invalid lines.
+    /// The number of input lines that were rejected as invalid.
     pub lines_rejected: u64,
     /// The number of baskets played.
     pub baskets: u64,

@@ -18,7 +18,7 @@ const LIST_LIMIT: u64 = 50;
 
 /// The cluster's state at one refresh. A part that could not be fetched is `None` or empty.
 pub struct ClusterSample {
-    /// Each endpoint with its status.
+    /// Each node's endpoint, with its status or the error from requesting it.
     pub nodes: Vec<NodeResponse<Status>>,
     /// Open holds, the earliest deadline first.
     pub holds: Option<HoldList>,

@@ -63,7 +63,7 @@ pub struct Renderer {
     pub size: Size,
     /// Whether to emit ANSI escape sequences.
     pub has_colours: bool,
-    /// Ledger records per second, which is known from the second sample onwards.
+    /// The number of new ledger records per second, or `None` until two samples have been taken.
     pub rate: Option<f64>,
 }
 

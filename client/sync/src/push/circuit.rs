@@ -22,9 +22,9 @@ impl Circuit {
         self.failures = 0;
     }
 
-    /// Counts a failure and returns the delay before the next attempt. The delay doubles each time, and half of it is jitter, so
-    /// that receivers that failed together are not retried together. `asked` is the receiver's `Retry-After`, which may lengthen
-    /// the delay. The result never exceeds the maximum backoff.
+    /// Counts a failure and returns the delay before the next attempt, which never exceeds the maximum backoff. The delay doubles
+    /// with each failure. Half of it is jitter, so that receivers that failed together are not retried together. `asked` is the
+    /// receiver's `Retry-After`, which may lengthen the delay.
     pub fn failed(&mut self, settings: &Webhooks, asked: Option<Duration>) -> Duration {
         let doublings = self.failures.min(31);
         self.failures = self.failures.saturating_add(1);

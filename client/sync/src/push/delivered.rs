@@ -16,7 +16,7 @@ pub struct Standing {
     pub delivered_seq: Option<u64>,
     /// The number of failed attempts since the last successful delivery.
     pub failures: u32,
-    /// The error of the last failed attempt.
+    /// The error from the last delivery attempt, if that attempt failed.
     pub last_error: Option<String>,
 }
 

@@ -13,10 +13,10 @@ use crate::view::{Entry, Page, ResetReason};
 /// A webhook message. Its ID and body are identical in every attempt.
 #[derive(Debug)]
 pub struct Message {
-    /// The `webhook-id`. It is derived from the range that the message covers, so a redelivery of that range after a crash has
-    /// the same ID.
+    /// The value of the `webhook-id` header. It is derived from the range of the feed that the message covers, so a redelivery of
+    /// that range after a crash has the same ID.
     pub id: String,
-    /// The JSON body.
+    /// The JSON text that is signed and posted to the receiver.
     pub body: String,
     /// The sequence number that the receiver has reached once it accepts this message.
     pub upto: u64,
@@ -46,9 +46,9 @@ struct Movements<'a> {
 
 /// The subscription that a message is for.
 pub struct Recipient<'a> {
-    /// The subscription ID.
+    /// The ID of the subscription that receives the message.
     pub subscription: SubscriptionId,
-    /// The subscription's store.
+    /// The store whose movements or balances the message carries.
     pub store: &'a StoreId,
     /// The epoch that the message's sequence numbers belong to.
     pub epoch: &'a Epoch,
@@ -60,7 +60,7 @@ impl Recipient<'_> {
     }
 }
 
-/// Builds a message from the entries that follow `after`. There must be at least one.
+/// Builds a webhook message from `entries`, the store's movements after the sequence number `after`. `entries` must not be empty.
 ///
 /// # Errors
 /// Fails if an entry is not valid JSON.

@@ -32,13 +32,13 @@ use worker::Worker;
 
 /// The state that all workers share.
 pub struct Shared {
-    /// The current view.
+    /// The handle to the view from which workers read movements and balances.
     pub views: Views,
     /// Notifies workers of new movements.
     pub wakers: Wakers,
     /// The delivery status of each subscription.
     pub delivered: Arc<Delivered>,
-    /// Subscriptions and dead letters.
+    /// Reads the subscriptions from the cluster and stores dead letters in it.
     pub registry: Registry,
     /// Sends webhook requests.
     pub sender: Sender,
@@ -46,7 +46,7 @@ pub struct Shared {
     pub tracer: Tracer,
     /// Webhook delivery settings.
     pub settings: Webhooks,
-    /// The service's counters.
+    /// The counters that the service exports as metrics.
     pub counters: Arc<Counters>,
 }
 

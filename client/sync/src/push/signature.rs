@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 /// The prefix of a secret's text form.
 const PREFIX: &str = "whsec_";
-/// The length of a secret that the specification allows.
+/// The secret lengths, in bytes, that the Standard Webhooks specification allows.
 const BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// A base64 decoder that allows non-zero trailing bits, because the cluster accepts such secrets.
@@ -41,7 +41,7 @@ impl Secret {
         bytes.map(Self).ok_or_else(|| "cannot decode a webhook secret stored in the cluster".to_owned())
     }
 
-    /// The text form, including the prefix.
+    /// Returns the secret as text: `whsec_` followed by its bytes in base64.
     pub fn text(&self) -> String {
         format!("{PREFIX}{}", STANDARD.encode(&self.0))
     }

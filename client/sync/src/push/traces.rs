@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use crate::view::Entry;
 
-/// The only field of a movement that tracing needs.
+/// A movement parsed only for the ID of the order that caused it, which is all that tracing needs.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Caused {

@@ -18,7 +18,7 @@ use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
 
 /// The number of rows in one part of a reset.
 const RESET_ROWS: usize = 500;
-/// The approximate limit on the movements in one message, so that the message fits in a dead letter.
+/// The approximate size limit for the movements in one message, in bytes, so that the message fits in a dead letter.
 const MAX_MESSAGE_BYTES: usize = 48 << 10;
 /// The delay before retrying after an error from the view.
 const VIEW_WAIT: Duration = Duration::from_millis(500);
@@ -28,15 +28,15 @@ pub struct Worker {
     pub(super) subscription: Subscription,
     pub(super) shared: Arc<Shared>,
     pub(super) circuit: Circuit,
-    /// The backoff still to be waited out after the last attempt at an abandoned message.
+    /// The backoff to wait before the next message, set when the worker gives up on a message.
     pub(super) pause: Option<Duration>,
-    /// Becomes true when the service stops.
+    /// A shutdown signal whose value becomes true when the service stops.
     pub(super) stop: watch::Receiver<bool>,
 }
 
 /// Why the worker stopped trying to deliver a message.
 enum DeliveryAborted {
-    /// Its attempts are exhausted. A message with movements has been stored as a dead letter.
+    /// All delivery attempts failed. If the message carried movements, it has been stored as a dead letter.
     GivenUp,
     /// The service is shutting down, or the view has been replaced.
     Cancelled,
@@ -112,7 +112,8 @@ impl Worker {
         Recipient { subscription: self.subscription.id, store: &self.subscription.store, epoch }
     }
 
-    /// Delivers a message with movements and updates the position. The spans end when the delivery does.
+    /// Delivers a message with movements and updates the subscription's position. The order trace spans end when the delivery
+    /// does.
     async fn movements(
         &mut self,
         view: &Generation,
@@ -134,8 +135,9 @@ impl Worker {
         }
     }
 
-    /// Sends the balances of all the store's rows, in parts. Each part is read just before it is sent, so it may be newer than
-    /// the first. Those changes are delivered again as movements, and their versions let the receiver skip them.
+    /// Sends the balances of all the store's rows, in parts. Each part is read just before it is sent, so later parts may already
+    /// include movements made since the reset began. Those movements are still delivered afterwards, and the receiver uses their
+    /// versions to skip them.
     async fn reset(&mut self, view: &Arc<Generation>, reason: ResetReason) -> Result<(), ViewError> {
         self.note_seq(None);
         let mark = view.mark();

@@ -15,7 +15,8 @@ use crate::events::{self, Unreadable};
 
 /// The maximum size of a request body.
 const MAX_BODY_BYTES: usize = 8 << 20;
-/// The status when some events were not applied; each has its own result (RFC 4918, section 11.1).
+/// The HTTP status (RFC 4918, section 11.1) for a request in which some events were not applied. The body gives each event's
+/// result.
 const MULTI_STATUS: u16 = 207;
 
 /// Returns this module's routes.

@@ -23,7 +23,7 @@ use crate::app::App;
 use crate::body::ResetBody;
 use crate::view::{Entries, Generation, Mark, ResetReason, ViewError};
 
-/// The longest silence on a stream, so that both sides notice a dead connection.
+/// How long a stream may be idle before a keep-alive comment is sent, so that both sides notice a dead connection.
 const KEEP_ALIVE: Duration = Duration::from_secs(5);
 /// The reconnection delay sent to the client.
 const RECONNECT: Duration = Duration::from_secs(1);

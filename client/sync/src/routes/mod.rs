@@ -16,7 +16,6 @@ pub use dead_letters::try_again;
 
 use crate::app::App;
 
-/// All routes.
 fn all() -> Routes<App> {
     state::routes()
         .merge(subscriptions::routes())

@@ -39,12 +39,13 @@ pub struct Wanted {
     /// The URL that messages are posted to.
     #[serde(deserialize_with = "read_post_url")]
     url: WebhookUrl,
-    /// The subscription's id, generated if omitted. An existing subscription gets the new secret; its other fields must match.
+    /// The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret, and the
+    /// other fields must match the existing ones.
     subscription_id: Option<SubscriptionId>,
     /// The signing secret, generated if omitted. The previous secret stays valid alongside it.
     #[schemars(with = "Option<holdfast_sdk::model::Secret>")]
     secret: Option<String>,
-    /// A description of the subscription.
+    /// An optional free-text note, returned when subscriptions are listed.
     description: Option<Description>,
 }
 

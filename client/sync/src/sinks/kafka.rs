@@ -20,9 +20,9 @@ use rskafka::record::Record;
 use super::{Message, Sink, Target, root_cause};
 use crate::clock;
 
-/// The header with the cursor up to which every record was acknowledged when the message was sent.
+/// The name of the header that holds the resume cursor: all records up to it had been acknowledged when the message was sent.
 const AFTER: &str = "holdfast-after";
-/// The header with the cursor right after the message's own record.
+/// The name of the header that holds the feed cursor right after the message's own record.
 const CURSOR: &str = "holdfast-cursor";
 /// How long the Kafka client retries internally.
 const RETRY_DEADLINE: Duration = Duration::from_secs(10);
@@ -33,7 +33,7 @@ const MAX_FETCH_BYTES: i32 = 1 << 20;
 /// The maximum wait of a fetch request, in milliseconds.
 const FETCH_MS: i32 = 1000;
 
-/// One client for each partition of the topic.
+/// The Kafka sink, which holds one client for each partition of the topic.
 pub struct Kafka(Vec<PartitionClient>);
 
 impl Sink for Kafka {

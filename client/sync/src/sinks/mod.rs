@@ -28,8 +28,8 @@ use nats::Nats;
 use rabbitmq::RabbitMq;
 use target::Broker;
 
-/// The maximum number of records published together. As many again are read ahead, which bounds a sink's memory, since a record
-/// is under 2 KiB.
+/// The maximum number of records published in one batch. At most one more batch is read ahead, and a record is under 2 KiB, so
+/// this bounds a sink's memory use.
 const BATCH: usize = 500;
 /// The time limit for connecting to a broker, and for it to acknowledge a batch.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(30);
@@ -52,7 +52,7 @@ trait Sink: Sized + Send {
 
 /// A feed record, ready to publish.
 struct Message {
-    /// The position right after this record.
+    /// The feed cursor right after this record.
     cursor: Cursor,
     /// The routing key. Messages with the same key stay in order.
     key: String,
@@ -83,7 +83,7 @@ pub struct SinkStatus {
     pub seq: AtomicU64,
     /// Records acknowledged since this process started.
     pub records: AtomicU64,
-    /// Failures since this process started. Each causes a reconnect.
+    /// The number of failures to connect or publish since this process started. Each causes a reconnect.
     pub failures: AtomicU64,
 }
 
@@ -206,7 +206,8 @@ fn split_events(events: Vec<Result<FeedEvent, FeedError>>) -> (Vec<Message>, Opt
     (messages, end)
 }
 
-/// Returns the cursor just before the oldest record, if the error means that the feed cannot resume from its cursor.
+/// If the error means that the feed cannot resume from the requested cursor, returns the cursor just before the ledger's oldest
+/// record.
 fn oldest(error: &FeedError) -> Option<Cursor> {
     match error {
         FeedError::Compacted { oldest } => Some(Cursor::bare(oldest.saturating_sub(1))),

@@ -16,7 +16,7 @@ use super::{Message, Sink, Target, root_cause};
 pub struct Nats {
     context: Context,
     stream: String,
-    /// The stream sequence of the last message.
+    /// The JetStream sequence number of the stream's last message, which the next publish expects to follow.
     last: u64,
 }
 

@@ -26,8 +26,8 @@ use super::{Message, Sink, Target, root_cause};
 
 /// The default user and password, which RabbitMQ accepts only from localhost.
 const GUEST: &str = "guest";
-/// How long to wait for a publisher confirm before flushing. Over TLS, the AMQP library buffers what a full socket did not
-/// accept, and sends it only with the next write.
+/// How long to wait for a publisher confirm before forcing a flush. Over TLS, the AMQP library buffers data that did not fit in
+/// the socket and sends it only with the next write, so a confirm might otherwise never arrive.
 const FLUSH_AFTER: Duration = Duration::from_millis(50);
 
 /// A channel that publishes to one exchange.

@@ -6,33 +6,33 @@ use std::str::FromStr;
 
 use percent_encoding::percent_decode_str;
 
-/// The kind of broker.
+/// The kind of message broker that a sink publishes to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Broker {
     /// NATS with JetStream.
     Nats,
     /// RabbitMQ, over AMQP 0.9.1.
     RabbitMq,
-    /// Kafka.
+    /// Apache Kafka, where records go to the partitions of one topic.
     Kafka,
 }
 
 /// The address and credentials of a sink. Neither `Debug` nor `Display` prints the credentials.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Target {
-    /// The kind of broker.
+    /// The kind of broker, as selected by the URL's scheme.
     pub broker: Broker,
     /// Whether to connect over TLS.
     pub is_secure: bool,
     /// The file with the broker's CA certificates, or `None` to use the system trust store.
     pub ca: Option<PathBuf>,
-    /// User and password.
+    /// The user name and password from the sink's URL, if it has any.
     pub credentials: Option<(String, String)>,
     /// One or more servers, each `host:port`.
     pub servers: Vec<String>,
     /// The virtual host, for RabbitMQ only.
     pub virtual_host: Option<String>,
-    /// The stream, exchange or topic.
+    /// The name of the NATS stream, RabbitMQ exchange or Kafka topic to publish to.
     pub name: String,
 }
 
@@ -40,7 +40,7 @@ pub struct Target {
 const SCHEMES: [(&str, Broker); 3] =
     [("nats", Broker::Nats), ("amqp", Broker::RabbitMq), ("kafka", Broker::Kafka)];
 
-/// The maximum length of a name. RabbitMQ allows 255 bytes, and the cursor queue's name adds a suffix.
+/// The maximum length of a stream, exchange or topic name. RabbitMQ allows 255 bytes, and the cursor queue's name adds a suffix.
 const MAX_NAME_BYTES: usize = 200;
 
 impl FromStr for Target {

@@ -51,11 +51,11 @@ fn is_corruption(error: &sled::Error) -> bool {
 
 /// Why a database could not be opened as a view.
 pub(super) enum OpenError {
-    /// It is corrupt and can be rebuilt.
+    /// The database is corrupt, so the view must be rebuilt.
     Broken(String),
-    /// It may be intact: another process has locked it, the disk is full, or permission is denied.
+    /// The database may be intact but is inaccessible: another process has locked it, the disk is full, or permission is denied.
     Blocked(String),
-    /// Its build was interrupted.
+    /// The view's build from a snapshot was interrupted before it finished.
     Unfinished,
 }
 

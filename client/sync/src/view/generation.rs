@@ -31,7 +31,7 @@ pub struct Generation {
     /// The generation number. A later generation has a higher number.
     pub number: u64,
     pub(super) dir: PathBuf,
-    /// An `Option` so that `drop` can close the database before it deletes the directory.
+    /// The sled database, in an `Option` so that `drop` can close it before deleting the directory.
     db: Option<sled::Db>,
     /// The writer holds this lock exclusively while it applies a batch, so that readers never see part of one.
     pub(super) gate: RwLock<()>,
@@ -39,7 +39,7 @@ pub struct Generation {
     is_replaced: AtomicBool,
 }
 
-/// An in-memory copy of the mark and the heads, which saves reading them from the database.
+/// An in-memory copy of the view's checkpoint and each store's outbox head, which saves reading them from the database.
 pub(super) struct WriterState {
     pub mark: Mark,
     pub heads: BTreeMap<StoreId, Head>,
@@ -59,7 +59,7 @@ pub struct Page {
     pub rows: Vec<(String, Row)>,
     /// The item after which the next page starts, or `None` on the last page.
     pub next: Option<String>,
-    /// The view's position when the page was read.
+    /// The view's position in the feed when the page was read.
     pub mark: Mark,
 }
 
@@ -96,7 +96,7 @@ impl Generation {
         self.db.as_ref().expect("the database is there until the view is dropped")
     }
 
-    /// Checks all rows and heads against the checksum and row count in the mark.
+    /// Checks the stored rows and outbox heads against the checksum and row count in the view's checkpoint.
     fn verify(&self) -> Result<(), ViewError> {
         let mark = self.mark();
         let (mut sum, mut rows) = (0_u128, 0);
@@ -117,7 +117,7 @@ impl Generation {
         }
     }
 
-    /// The view's current position.
+    /// Returns the view's checkpoint, which includes its current position in the feed.
     pub fn mark(&self) -> Mark {
         self.state.lock().mark.clone()
     }

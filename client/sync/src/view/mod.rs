@@ -109,7 +109,7 @@ impl Views {
         self.0.damaged.subscribe()
     }
 
-    /// Creates an empty view beside the current one, for a snapshot taken at `seq`. This call blocks.
+    /// Creates an empty generation beside the current one, to be loaded from a snapshot taken at `seq`. This call blocks.
     ///
     /// # Errors
     /// Fails if the database cannot be created.

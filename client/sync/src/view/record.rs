@@ -14,7 +14,7 @@ use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128;
 
-/// The key of the mark.
+/// The database key under which the view's checkpoint (`Mark`) is stored.
 pub const MARK: &[u8] = b"c";
 /// The key prefix of rows.
 pub const ROWS: u8 = b'r';
@@ -36,28 +36,28 @@ pub struct Mark {
     pub epoch: Epoch,
     /// The sequence number of the last feed record applied.
     pub seq: u64,
-    /// That record's timestamp, in milliseconds since the Unix epoch.
+    /// The timestamp of the last feed record applied, in milliseconds since the Unix epoch.
     pub at_ms: i64,
     /// The sequence number of the snapshot that the view was built from. The outboxes hold only later movements.
     pub base: u64,
     /// The number of rows in the view.
     pub rows: u64,
-    /// The wrapping sum of the hashes of all rows and heads, which detects corruption.
+    /// The wrapping sum of the hashes of all rows and outbox heads, which detects corruption.
     pub checksum: u128,
 }
 
 /// A stock row, with the fields that stores see.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
-    /// On hand − reserved.
+    /// Units on hand minus units reserved. May be negative.
     pub available: i64,
     /// Units reserved by holds.
     pub reserved: u64,
-    /// The row's change counter.
+    /// The row's version number, which increases whenever the row changes.
     pub version: u64,
     /// The sequence number of the row's last movement.
     pub last_seq: u64,
-    /// Units that holds may not reserve.
+    /// Units kept back as a buffer, which holds may not reserve.
     pub safety_stock: u64,
     /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
@@ -70,18 +70,19 @@ pub struct Row {
 pub struct Entry {
     /// The movement's sequence number.
     pub seq: u64,
-    /// The sequence number of the store's previous movement, or the view's base. Readers use it to detect gaps.
+    /// The sequence number of the store's previous movement or, for its first in this view, of the snapshot that the view was
+    /// built from. Readers use it to detect gaps.
     pub prev: u64,
     /// The movement as JSON.
     pub json: String,
 }
 
-/// The end and length of a store's outbox.
+/// A summary of a store's outbox: its last movement and its number of entries.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Head {
     /// The sequence number of the store's last movement.
     pub last: u64,
-    /// The number of entries retained.
+    /// The number of movements retained in the store's outbox.
     pub count: u64,
 }
 
@@ -107,13 +108,13 @@ impl Position {
 /// Why a store gets a reset, which is a full copy of its balances.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResetReason {
-    /// Nothing has been delivered yet, or the position was lost with an earlier view.
+    /// There is no position to resume from: nothing has been delivered yet, or the position was lost when the view was rebuilt.
     Start,
     /// A message could not be delivered and became a dead letter.
     DeadLetter,
     /// The store needed movements that are no longer retained.
     Behind,
-    /// The store's cursor is from another epoch.
+    /// The cursor that the store resumed from belongs to another epoch of the feed, as happens after a restore from backup.
     OtherEpoch,
 }
 
@@ -161,12 +162,12 @@ pub fn seq_of(key: &[u8]) -> Option<u64> {
     key.last_chunk().map(|bytes| u64::from_be_bytes(*bytes))
 }
 
-/// Encodes any value other than an entry.
+/// Encodes a database value of any type except `Entry`, which has its own encoding.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     codec::encode(value)
 }
 
-/// Decodes any value other than an entry.
+/// Decodes a database value of any type except `Entry`, which has its own encoding.
 ///
 /// # Errors
 /// Fails if the bytes are malformed.
@@ -174,7 +175,7 @@ pub fn decode<T: for<'de> Deserialize<'de>>(bytes: &[u8]) -> Result<T, CodecErro
     codec::decode(bytes)
 }
 
-/// The key of a row.
+/// Builds the database key of the stock row for this store and item.
 pub fn row_key(store: &StoreId, item: &ItemId) -> Vec<u8> {
     let mut key = rows_of(store);
     key.extend_from_slice(item.as_str().as_bytes());
@@ -192,19 +193,19 @@ pub fn item_of(key: &[u8]) -> Option<&str> {
     std::str::from_utf8(&key[place + 1..]).ok()
 }
 
-/// The key of an entry.
+/// Builds the database key of the entry with sequence number `seq` in a store's outbox.
 pub fn entry_key(store: &StoreId, seq: u64) -> Vec<u8> {
     let mut key = entries_of(store);
     key.extend_from_slice(&seq.to_be_bytes());
     key
 }
 
-/// The key prefix of a store's entries.
+/// Builds the key prefix that all entries in a store's outbox share.
 pub fn entries_of(store: &StoreId) -> Vec<u8> {
     of_store(ENTRIES, store)
 }
 
-/// The key of a store's head.
+/// Builds the database key of a store's outbox head.
 pub fn head_key(store: &StoreId) -> Vec<u8> {
     [&[HEADS], store.as_str().as_bytes()].concat()
 }
@@ -215,7 +216,7 @@ pub fn store_of_head(key: &[u8]) -> Option<StoreId> {
     StoreId::new(text).ok()
 }
 
-/// The key of a position.
+/// Builds the database key of a subscription's delivery position.
 pub fn position_key(subscription: SubscriptionId) -> Vec<u8> {
     [&[POSITIONS], subscription.uuid().as_bytes().as_slice()].concat()
 }

@@ -28,11 +28,11 @@ pub struct FeedRecord {
 /// The result of applying a batch.
 #[derive(Debug, Default)]
 pub struct WriteResult {
-    /// The stores that have new movements, each with its last sequence number.
+    /// The stores that have new movements, each with the sequence number of its last one.
     pub stores: Vec<(StoreId, u64)>,
 }
 
-/// The rows that a batch changes, by key: the stored bytes and the new row.
+/// Maps the key of each row that a batch changes to the row's previously stored bytes and its new value.
 type TouchedRows = BTreeMap<Vec<u8>, (Option<sled::IVec>, Option<Row>)>;
 
 impl Generation {
@@ -100,7 +100,8 @@ impl Generation {
         Ok(())
     }
 
-    /// Trims a store's oldest entries: delivered ones beyond `keep`, and any beyond `max`.
+    /// Trims a store's outbox, oldest first. Delivered entries are removed down to `keep` entries, and undelivered ones down to
+    /// `max`.
     fn trim(
         &self,
         batch: &mut sled::Batch,
@@ -191,7 +192,7 @@ impl Generation {
         Ok(())
     }
 
-    /// Completes a build by writing the mark, after which the view can be reopened. This call blocks.
+    /// Completes a build by writing the view's checkpoint, after which the view can be reopened. This call blocks.
     ///
     /// # Errors
     /// Fails if the database cannot be written.
@@ -205,7 +206,7 @@ impl Generation {
 }
 
 impl WriterState {
-    /// Copies the mark for a new batch. Heads are not copied; they are read on demand.
+    /// Copies the checkpoint for a new batch. Outbox heads are not copied; they are read on demand.
     fn clone_for_write(&self) -> Self {
         Self { mark: self.mark.clone(), heads: BTreeMap::new() }
     }
