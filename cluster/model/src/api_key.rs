@@ -34,7 +34,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// Every role.
+    /// All roles, in declaration order.
     pub const ALL: [Self; 4] = [Self::Read, Self::Sell, Self::Stock, Self::Admin];
 
     /// The role's lowercase name.

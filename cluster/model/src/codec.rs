@@ -24,7 +24,7 @@ pub const FORMAT: u8 = 2;
 /// The most bytes that the decoder charges against its limit per byte of input: one byte can decode to a 16-byte integer.
 const COUNTED_PER_BYTE: usize = 16;
 
-/// A typical lower bound on the encoded size of an element of a long list, in bytes.
+/// A typical lower bound on the encoded size of a list element, in bytes. It decides whether a declared length is plausible.
 const USUAL: usize = 16;
 
 /// Size classes of records, in bytes, each with its own decoding limit. The decoder allocates the declared length of a string or
@@ -36,8 +36,8 @@ const LARGEST: usize = 256 << 20;
 
 const CONFIG: bincode::config::Configuration = bincode::config::standard();
 
-/// The decoder's limit is part of its type, and each type compiles its own copy of every `decode` function. So there is one
-/// limit, and a shorter record starts with part of it already used.
+/// The decoding limit for all size classes. The limit is part of the decoder's type, and each type compiles its own copy of every
+/// `decode` function, so there is only one. A record of a smaller size class starts with part of the limit already used.
 const LIMIT: usize = LARGEST * COUNTED_PER_BYTE;
 
 /// Decodes a complete record, within the limit of its size class.
@@ -103,7 +103,7 @@ pub enum CodecError {
     /// The bytes are not a valid encoding of the expected type.
     #[error("record cannot be decoded: {0}")]
     Decode(#[from] DecodeError),
-    /// This many bytes remain after the value.
+    /// The input continues after the decoded value. Contains the number of extra bytes.
     #[error("{0} bytes follow the record")]
     Trailing(usize),
 }

@@ -15,9 +15,9 @@ use crate::{
 pub struct Line {
     /// The store that has the goods.
     pub store: StoreId,
-    /// The item.
+    /// The item that the line reserves, sells or releases.
     pub item: ItemId,
-    /// The quantity.
+    /// The number of units that the line asks for.
     pub qty: Quantity,
 }
 
@@ -37,9 +37,9 @@ pub enum Command {
     Tick,
     /// Creates a stock row.
     CreateSku {
-        /// The store.
+        /// The store in which to create the row.
         store: StoreId,
-        /// The item.
+        /// The item whose stock the new row tracks.
         item: ItemId,
         /// The initial quantity on hand, which may be 0.
         opening: u64,
@@ -59,7 +59,7 @@ pub enum Command {
     },
     /// Sells stock that a hold has reserved.
     Confirm {
-        /// The hold.
+        /// The hold whose reserved stock is sold.
         hold: HoldId,
         /// The lines to sell. `None` sells everything that is still reserved.
         lines: Option<Vec<Line>>,
@@ -68,89 +68,89 @@ pub enum Command {
     },
     /// Makes stock that a hold has reserved available again.
     Release {
-        /// The hold.
+        /// The hold whose reserved stock is released.
         hold: HoldId,
         /// The lines to release. `None` releases everything that is still reserved.
         lines: Option<Vec<Line>>,
-        /// A free-text reason.
+        /// A free-text reason for the release.
         reason: Option<Reason>,
     },
     /// Moves a hold's deadline to `ttl_ms` from now. It never moves the deadline earlier.
     Extend {
-        /// The hold.
+        /// The hold whose deadline is extended.
         hold: HoldId,
         /// The new time to live, in milliseconds of cluster time from now.
         ttl_ms: u64,
     },
     /// Corrects a row's available quantity, up or down.
     Adjust {
-        /// The store.
+        /// The store whose stock is adjusted.
         store: StoreId,
-        /// The item.
+        /// The item whose stock is adjusted.
         item: ItemId,
-        /// The signed change, which must not be 0.
+        /// The number of units to add, or to remove if negative. It must not be 0.
         delta: i64,
-        /// A free-text reason.
+        /// A free-text reason for the adjustment.
         reason: Reason,
-        /// A related external document.
+        /// A reference to the external document behind the adjustment.
         reference: Option<Reference>,
         /// If set, the command is refused unless the row has this version.
         expected_version: Option<u64>,
     },
     /// Sets a row's on-hand quantity from a stock count.
     Count {
-        /// The store.
+        /// The store in which the count was taken.
         store: StoreId,
-        /// The item.
+        /// The item that was counted.
         item: ItemId,
         /// The number of units that were physically present.
         counted: u64,
         /// The ledger position at which the count was taken. `None` means now.
         as_of: Option<CountBasis>,
-        /// A free-text reason.
+        /// A free-text reason for the count.
         reason: Option<Reason>,
-        /// A related external document.
+        /// A reference to the external document behind the count.
         reference: Option<Reference>,
-        /// The store's event id and time, which make the command idempotent.
+        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
         event: Option<Event>,
     },
     /// Records a sale that has already happened in a store.
     RecordSale {
-        /// The store.
+        /// The store in which the sale happened.
         store: StoreId,
-        /// The item.
+        /// The item that was sold.
         item: ItemId,
         /// The number of units sold.
         qty: Quantity,
-        /// A free-text reason or location.
+        /// A free-text note on the sale, such as its reason or location.
         reason: Option<Reason>,
         /// A related document, such as a receipt.
         reference: Option<Reference>,
-        /// The store's event id and time, which make the command idempotent.
+        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
         event: Option<Event>,
     },
     /// Records goods that have already arrived in a store.
     Receive {
-        /// The store.
+        /// The store at which the goods arrived.
         store: StoreId,
-        /// The item.
+        /// The item that arrived.
         item: ItemId,
         /// The number of units received.
         qty: Quantity,
-        /// The source of the goods.
+        /// Whether the goods are a supplier's delivery or a customer's return.
         kind: ReceiptKind,
-        /// A free-text reason.
+        /// A free-text reason for the receipt.
         reason: Option<Reason>,
         /// A related document, such as a delivery note.
         reference: Option<Reference>,
-        /// The store's event id and time, which make the command idempotent.
+        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
         event: Option<Event>,
     },
     /// Sends goods from one store to another.
     Transfer {
         /// The id of the new transfer.
         transfer: TransferId,
-        /// The item.
+        /// The item to send.
         item: ItemId,
         /// The source store.
         from: StoreId,
@@ -160,44 +160,44 @@ pub enum Command {
         qty: Quantity,
         /// Whether to book the arrival in the same step.
         at_once: bool,
-        /// A free-text reason.
+        /// A free-text reason for the transfer.
         reason: Option<Reason>,
-        /// A related external document.
+        /// A reference to the external document behind the transfer.
         reference: Option<Reference>,
     },
     /// Books the arrival of all or part of a transfer.
     ReceiveTransfer {
-        /// The transfer.
+        /// The transfer whose goods have arrived.
         transfer: TransferId,
         /// The number of units that arrived. `None` means everything that is still in transit.
         qty: Option<Quantity>,
     },
     /// Ends a transfer whose remaining units will never arrive, and books them as a shortfall.
     CloseTransfer {
-        /// The transfer.
+        /// The transfer to close.
         transfer: TransferId,
         /// The reason for the shortfall.
         reason: Reason,
     },
     /// Cancels a transfer of which nothing has arrived. The goods return to the source store.
     CancelTransfer {
-        /// The transfer.
+        /// The transfer to cancel.
         transfer: TransferId,
-        /// A free-text reason.
+        /// A free-text reason for the cancellation.
         reason: Option<Reason>,
     },
     /// Creates or changes an order. An order and its hold change atomically.
     Order {
-        /// The order.
+        /// The id of the order to create or change.
         order: OrderId,
-        /// The operation to perform.
+        /// The operation to perform on the order.
         action: OrderAction,
     },
     /// Changes a row's safety stock or backorder limit.
     SetPolicy {
-        /// The store.
+        /// The store of the row whose policy changes.
         store: StoreId,
-        /// The item.
+        /// The item of the row whose policy changes.
         item: ItemId,
         /// The number of units that holds may not reserve. `None` leaves it unchanged.
         safety_stock: Option<u64>,
@@ -208,25 +208,25 @@ pub enum Command {
     },
     /// Retires a row, so that it accepts no new holds, and optionally removes it.
     RetireSku {
-        /// The store.
+        /// The store of the row to retire.
         store: StoreId,
-        /// The item.
+        /// The item of the row to retire.
         item: ItemId,
         /// Whether to remove the row as well. The row must be empty.
         remove: bool,
     },
     /// Creates a webhook subscription, rotates its secret, or deletes it.
     Subscription {
-        /// The subscription.
+        /// The id of the subscription to create, change or delete.
         subscription: SubscriptionId,
-        /// The operation to perform.
+        /// The operation to perform on the subscription.
         action: SubscriptionAction,
     },
     /// Stores, requeues or deletes a dead letter.
     DeadLetter {
-        /// The dead letter.
+        /// The id of the dead letter to store, requeue or delete.
         letter: DeadLetterId,
-        /// The operation to perform.
+        /// The operation to perform on the dead letter.
         action: LetterAction,
     },
     /// Changes replicated settings: the limits and retention windows that affect outcomes.
@@ -236,28 +236,28 @@ pub enum Command {
     },
     /// Deletes the ledger records before `before` on every member.
     TrimLedger {
-        /// The oldest sequence to keep.
+        /// The sequence number of the oldest ledger record to keep.
         before: Seq,
     },
     /// Raises the model version. The leader proposes it once every member supports the new version.
     RaiseModelVersion {
-        /// The new version.
+        /// The model version to switch to.
         to: u32,
     },
     /// Creates or revokes an API key.
     ApiKey {
         /// The key's name, which is recorded as the actor of its requests.
         name: Actor,
-        /// The operation to perform.
+        /// Whether to create or revoke the key.
         action: ApiKeyAction,
     },
-    /// A sale, receipt or count in the form that model version 3 adds. Build one with [`Fact::into_command`].
+    /// Records a sale, receipt or count, in the encoding that model version 3 adds. Build one with [`Fact::into_command`].
     Fact(Box<Fact>),
-    /// Lets a retired row take holds again.
+    /// Reactivates a retired row, so that it accepts new holds again.
     ReactivateSku {
-        /// The store.
+        /// The store of the row to reactivate.
         store: StoreId,
-        /// The item.
+        /// The item of the row to reactivate.
         item: ItemId,
     },
 }
@@ -282,12 +282,12 @@ pub enum OrderAction {
     ReplaceLines {
         /// The id of the replacement hold, which inherits the old hold's deadline.
         hold: HoldId,
-        /// The new lines.
+        /// The lines that replace the order's current lines.
         lines: Vec<Line>,
     },
     /// Reports the result of a payment attempt.
     Pay {
-        /// The payment.
+        /// The id that the payment provider assigned to the payment.
         payment: PaymentId,
         /// Whether the payment succeeded.
         outcome: PaymentOutcome,
@@ -298,30 +298,30 @@ pub enum OrderAction {
     },
     /// Cancels an unpaid order and releases its goods.
     Cancel {
-        /// A free-text reason.
+        /// A free-text reason for the cancellation.
         reason: Option<Reason>,
     },
     /// Records that a payment for which nothing could be sold has been refunded.
     Refund {
-        /// The payment.
+        /// The id of the payment that was refunded.
         payment: PaymentId,
     },
 }
 
-/// The sequence that a count refers to. Before model version 3 the leader fills in `on_hand` from the ledger; from version 3 on
-/// it attaches a [`crate::CountLookup`] instead.
+/// The ledger position at which a stock count was taken. Before model version 3 the leader fills in `on_hand` from the ledger; from
+/// version 3 on it attaches a [`crate::CountLookup`] instead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct CountBasis {
-    /// The last movement that the count can have seen.
+    /// The sequence number of the last movement that the counted quantity can include.
     pub seq: Seq,
     /// The row's on-hand quantity immediately after that movement, or `None` if the row did not exist then.
     pub on_hand: Option<i64>,
 }
 
-/// A store's id and time for something that happened there. The id makes retries idempotent.
+/// The id and time that a store assigned to a sale, receipt or count. The id makes retries idempotent.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Event {
-    /// The event id, which is unique within the store.
+    /// The id that the store assigned to this event. It is unique within the store, and a retry must reuse it.
     pub id: EventId,
     /// When the event occurred, by the store's clock.
     pub occurred_at: UtcMillis,

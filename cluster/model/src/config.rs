@@ -15,13 +15,13 @@ pub enum Setting {
     KeyWindowMs,
     /// The maximum size of the idempotency key table in bytes, at 64 bytes per key.
     KeyTableCapBytes,
-    /// How long a store's event id is retained, in milliseconds of cluster time.
+    /// How long the id of a store event is retained to detect retries, in milliseconds of cluster time.
     EventWindowMs,
     /// The maximum size of the event table in bytes, at 64 bytes per event.
     EventTableCapBytes,
     /// How long an ended hold, transfer or order is retained, in milliseconds of cluster time.
     EndedWindowMs,
-    /// The maximum number of holds that an entry expires before it runs its commands.
+    /// The maximum number of overdue holds that are expired at the start of each log entry, before its commands run.
     ExpiriesPerEntry,
     /// The maximum number of lines in a hold.
     MaxHoldLines,
@@ -44,38 +44,38 @@ pub enum Setting {
 pub struct ConfigChange {
     /// The setting to change.
     pub setting: Setting,
-    /// Its new value.
+    /// The value to assign to the setting.
     pub value: u64,
 }
 
 /// The current values of all settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
-    /// See [`Setting::KeyWindowMs`].
+    /// How long an idempotency key is retained. See [`Setting::KeyWindowMs`].
     pub key_window_ms: u64,
-    /// See [`Setting::KeyTableCapBytes`].
+    /// The maximum size of the idempotency key table. See [`Setting::KeyTableCapBytes`].
     pub key_table_cap_bytes: u64,
-    /// See [`Setting::EventWindowMs`].
+    /// How long the id of a store event is retained. See [`Setting::EventWindowMs`].
     pub event_window_ms: u64,
-    /// See [`Setting::EventTableCapBytes`].
+    /// The maximum size of the table of store events. See [`Setting::EventTableCapBytes`].
     pub event_table_cap_bytes: u64,
-    /// See [`Setting::EndedWindowMs`].
+    /// How long an ended hold, transfer or order is retained. See [`Setting::EndedWindowMs`].
     pub ended_window_ms: u64,
-    /// See [`Setting::ExpiriesPerEntry`].
+    /// The maximum number of holds that are expired at the start of a log entry. See [`Setting::ExpiriesPerEntry`].
     pub expiries_per_entry: u64,
-    /// See [`Setting::MaxHoldLines`].
+    /// The maximum number of lines in a hold. See [`Setting::MaxHoldLines`].
     pub max_hold_lines: u64,
-    /// See [`Setting::MaxTtlMs`].
+    /// The maximum time to live of a hold. See [`Setting::MaxTtlMs`].
     pub max_ttl_ms: u64,
-    /// See [`Setting::MaxOrderPayments`].
+    /// The maximum number of payments that an order records. See [`Setting::MaxOrderPayments`].
     pub max_order_payments: u64,
-    /// See [`Setting::MaxSubscriptions`].
+    /// The maximum number of webhook subscriptions. See [`Setting::MaxSubscriptions`].
     pub max_subscriptions: u64,
-    /// See [`Setting::MaxDeadLetters`].
+    /// The maximum number of dead letters. See [`Setting::MaxDeadLetters`].
     pub max_dead_letters: u64,
-    /// See [`Setting::DeadLetterCapBytes`].
+    /// The maximum total size of all dead letters. See [`Setting::DeadLetterCapBytes`].
     pub dead_letter_cap_bytes: u64,
-    /// See [`Setting::MaxDeadLetterBytes`].
+    /// The maximum size of one dead letter's body. See [`Setting::MaxDeadLetterBytes`].
     pub max_dead_letter_bytes: u64,
 }
 
@@ -100,7 +100,7 @@ impl Default for Config {
 }
 
 impl Setting {
-    /// Every setting.
+    /// All settings, in declaration order.
     pub const ALL: [Self; 13] = [
         Self::KeyWindowMs,
         Self::KeyTableCapBytes,

@@ -42,9 +42,9 @@ impl<'de, C> BorrowDecode<'de, C> for Entry {
 /// A command with its caller and its idempotency key.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Request {
-    /// The command.
+    /// The state change that the caller requested.
     pub command: Command,
-    /// Set if the caller sent an `Idempotency-Key` header.
+    /// The hashed idempotency key, if the caller sent an `Idempotency-Key` header.
     pub key: Option<Key>,
     /// The caller that made the request.
     pub actor: Option<Actor>,

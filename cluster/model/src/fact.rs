@@ -14,15 +14,15 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Fact {
-    /// The store.
+    /// The store in which the sale, receipt or count happened.
     pub store: StoreId,
-    /// The item.
+    /// The item that was sold, received or counted.
     pub item: ItemId,
-    /// What happened.
+    /// Whether this is a sale, a receipt or a count, and its quantity.
     pub kind: FactKind,
-    /// When it happened.
+    /// When the fact happened according to the store, and its event id if it has one.
     pub occurred: Occurred,
-    /// A free-text reason.
+    /// A free-text reason for the sale, receipt or count.
     pub reason: Option<Reason>,
     /// A related document, such as a receipt or a delivery note.
     pub reference: Option<Reference>,
@@ -30,7 +30,7 @@ pub struct Fact {
     pub lookup: Option<CountLookup>,
 }
 
-/// What a [`Fact`] reports.
+/// The type of a [`Fact`], with the quantity that it reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum FactKind {
@@ -38,11 +38,11 @@ pub enum FactKind {
     Sale(Quantity),
     /// Units arrived from a supplier or a customer.
     Receipt(Quantity, ReceiptKind),
-    /// The shelf was counted.
+    /// A stock count of the units on the shelf.
     Count {
         /// The units that were physically present.
         counted: u64,
-        /// The last movement booked at the centre that the count had seen.
+        /// The sequence number of the last centrally booked movement that the counted quantity already includes.
         as_of_seq: Option<Seq>,
     },
 }
@@ -53,9 +53,9 @@ pub enum FactKind {
 pub enum Occurred {
     /// No time is stated: the fact occurs when it is committed.
     Unstated,
-    /// A time without an event id. A retry needs an idempotency key.
+    /// The store stated a time but no event id, so a safe retry needs an idempotency key.
     At(UtcMillis),
-    /// A time and an event id, which makes the fact idempotent.
+    /// The store stated a time and an event id. The id makes retries idempotent.
     Event(Event),
 }
 
@@ -67,28 +67,28 @@ pub enum Occurred {
 pub enum CountLookup {
     /// The stated time is in the future and no sequence is given: the count occurs when it is committed.
     OnArrival,
-    /// The count names a sequence that had not been committed.
+    /// The count names a sequence number that was not yet committed at the time of the look-up.
     SeqAhead,
-    /// The ledger cannot tell when the count occurred.
+    /// The ledger records that are needed to tell when the count occurred can no longer be read.
     OutOfReach {
-        /// The oldest sequence that can be read.
+        /// The sequence number of the oldest ledger record that can be read.
         oldest: Seq,
     },
     /// The count occurred in the past.
     Past(PastCount),
 }
 
-/// Where a count lies in its row's history.
+/// The position of a late stock count in its row's history, as the leader's look-up found it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PastCount {
     /// When the count occurred.
     pub time: CountTime,
-    /// The last sequence at the look-up. `apply` accounts for later movements itself.
+    /// The ledger's last sequence number at the time of the look-up. `apply` accounts for later movements itself.
     pub read_at: Seq,
     /// The row's creation number, which changes when a row is removed and created again. None if there was no row.
     pub row_number: Option<u64>,
-    /// What the row's movements up to `read_at` show.
+    /// What the look-up found in the row's movements up to `read_at`.
     pub history: RowHistory,
 }
 
@@ -96,7 +96,7 @@ pub struct PastCount {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum RowHistory {
-    /// The sum of the changes that occurred before the count, which the count has therefore seen.
+    /// The net stock change that occurred before the count, and that the counted quantity therefore already includes.
     SeenByCount(i64),
     /// The movements were not read, because the row already had a later count.
     Skipped,
@@ -104,7 +104,7 @@ pub enum RowHistory {
     CreatedLater,
     /// The look-up needed movements that are trimmed or beyond [`crate::MAX_LOOKUP_MOVEMENTS`].
     OutOfReach {
-        /// The oldest sequence that it could read.
+        /// The sequence number of the oldest ledger record that the look-up could read.
         oldest: Seq,
     },
 }
@@ -113,15 +113,15 @@ pub enum RowHistory {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum CountTime {
-    /// At the time that the store stated.
+    /// The count occurred at the time that the store stated.
     Stated(UtcMillis),
-    /// When a ledger record was committed: the one that the count names, or its own movement.
+    /// The count occurred when a ledger record was committed: either the record that the count names, or the count's own movement.
     Committed {
-        /// The record.
+        /// The sequence number of the ledger record that dates the count.
         seq: Seq,
-        /// Its cluster time.
+        /// The commit time of that ledger record, in cluster time.
         at: ClusterTime,
-        /// Its UTC time.
+        /// The commit time of that ledger record, in UTC.
         at_utc: UtcMillis,
     },
 }
@@ -233,7 +233,7 @@ impl Command {
         self.fact()?.occurred_at
     }
 
-    /// The store event that this command reports, and the store that owns its id.
+    /// The store event that this command reports, if any, and the store within which the event's id is unique.
     #[must_use]
     pub fn event(&self) -> Option<(&StoreId, &Event)> {
         let fact = self.fact()?;

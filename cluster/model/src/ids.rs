@@ -33,7 +33,7 @@ pub enum IdError {
     /// The text contains a character that is not allowed.
     #[error("{what} must consist of {allowed}, got {found:?}")]
     Character {
-        /// The name of the field.
+        /// The name of the field that has the invalid value.
         what: &'static str,
         /// A description of the allowed characters.
         allowed: &'static str,
@@ -45,7 +45,7 @@ pub enum IdError {
         "{what} must be {prefix:?} followed by a non-nil UUID, such as {prefix}0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5, got {got:?}"
     )]
     NotUuid {
-        /// The name of the field.
+        /// The name of the field that has the invalid value.
         what: &'static str,
         /// The prefix of this kind of id.
         prefix: &'static str,
@@ -59,7 +59,8 @@ pub(crate) const MAX_ID_BYTES: usize = 64;
 /// The maximum length of free text in bytes. It is small because the ledger stores the reason of every movement.
 pub(crate) const MAX_TEXT_BYTES: usize = 256;
 
-/// Store and item ids appear in URL paths, where these two are dot segments that resolve to another path (RFC 3986, section 5.2.4).
+/// The two strings that are not valid ids. Store and item ids appear in URL paths, where these are dot segments that resolve to
+/// another path (RFC 3986, section 5.2.4).
 pub(crate) const DOT_SEGMENTS: [&str; 2] = [".", ".."];
 
 const ID_CHARACTERS: &str = "ASCII letters, digits and any of - _ . : ~ @ + = ,";
@@ -72,8 +73,8 @@ fn is_text_character(c: char) -> bool {
     !c.is_control()
 }
 
-/// The fast path of validation, which the decoder runs twice per line. Every type allows these bytes, and most ids contain no
-/// others.
+/// Whether every id and text type allows `byte`. Most ids contain no other bytes, so this is the fast path of validation, which the
+/// decoder runs twice per line.
 fn is_plain(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'-'
 }

@@ -49,26 +49,26 @@ impl std::fmt::Display for Seq {
 pub enum MovementKind {
     /// The row was created with `qty` on hand.
     Created,
-    /// `qty` went from available to reserved.
+    /// A hold reserved `qty` units, which moved from available to reserved.
     Reserved,
-    /// `qty` that was reserved was sold.
+    /// A hold was confirmed, which sold `qty` reserved units.
     Confirmed,
-    /// `qty` went back from reserved to available.
+    /// A hold released `qty` units, which moved from reserved back to available.
     Released,
     /// `qty` went back from reserved to available because the hold expired.
     Expired,
     /// The deadline of a hold on `qty` units was extended; no balance changed.
     Extended,
-    /// `qty` was sold in a store.
+    /// A store reported a sale of `qty` units that did not go through a hold.
     Sold,
-    /// `qty` arrived from outside the chain.
+    /// `qty` units arrived as a supplier's delivery or a customer's return.
     Received,
-    /// Available was corrected by `qty`, which may be negative.
+    /// The available quantity was adjusted by `qty`, which may be negative.
     Adjusted,
-    /// On hand was corrected by `qty`, which may be negative or 0: after a count, or to cancel a late sale or receipt that the
-    /// latest count already includes.
+    /// The on-hand quantity was corrected by `qty`, which may be negative or 0. This follows a stock count, or cancels a late sale
+    /// or receipt that the latest count already includes.
     Counted,
-    /// `qty` left for another store.
+    /// `qty` units were shipped to another store.
     TransferOut,
     /// `qty` arrived from another store, or came back from a cancelled transfer.
     TransferIn,
@@ -76,15 +76,15 @@ pub enum MovementKind {
     Shortfall,
     /// The safety stock or backorder limit changed; no balance changed.
     Policy,
-    /// The row takes no new holds. On a row that is already retired, it means that the row was removed.
+    /// The row was retired and accepts no new holds. On a row that is already retired, this kind means that the row was removed.
     Retired,
-    /// A retired row takes holds again; no balance changed.
+    /// A retired row was reactivated and accepts new holds again; no balance changed.
     Reactivated,
 }
 
 impl MovementKind {
-    /// The kinds of model versions 1 and 2. The length is part of this constant's released type, so use [`Self::all`] to
-    /// include later kinds.
+    /// The movement kinds of model versions 1 and 2. The array's length is part of the released API and cannot grow, so use
+    /// [`Self::all`] to include later kinds.
     pub const ALL: [Self; 15] = [
         Self::Created,
         Self::Reserved,
@@ -103,7 +103,7 @@ impl MovementKind {
         Self::Retired,
     ];
 
-    /// Every kind that this release knows.
+    /// All movement kinds that this release supports.
     pub fn all() -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().chain([Self::Reactivated])
     }
@@ -128,30 +128,30 @@ impl Policy {
 /// The cause of a movement.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum Cause {
-    /// A command that concerns only the row.
+    /// The movement came from a command on the row itself, with no hold, transfer or store event involved.
     Row,
-    /// An operation on a hold.
+    /// The movement came from an operation on a hold.
     Hold {
-        /// The hold.
+        /// The hold that caused the movement.
         hold: HoldId,
         /// The hold's deadline after the movement, or `None` if it never expires.
         expires_at: Option<ClusterTime>,
         /// The order that the hold belongs to, if any.
         order: Option<OrderId>,
     },
-    /// A transfer.
+    /// The movement came from a transfer between two stores.
     Transfer {
-        /// The transfer.
+        /// The transfer that caused the movement.
         transfer: TransferId,
     },
-    /// A store event with an id.
+    /// The movement came from a sale, receipt or count that a store reported with an event id.
     Event {
-        /// The store's id for the event.
+        /// The id that the store assigned to the event.
         event: EventId,
     },
-    /// A policy change. It contains the new policy.
+    /// The movement came from a change of the row's policy. Contains the new policy.
     Policy(Policy),
-    /// A receipt, or a sale or count with a stated time, booked under model version 3 or later.
+    /// The movement came from a receipt, or from a sale or count with a stated time. Used from model version 3 on.
     Fact(FactCause),
 }
 
@@ -159,19 +159,20 @@ pub enum Cause {
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FactCause {
-    /// The store's id of the event.
+    /// The id that the store assigned to this event, if it sent one.
     pub event: Option<EventId>,
-    /// The stated time. None if no time was stated, or one in the future: then the fact occurred when it was committed.
+    /// When the fact occurred according to the store. `None` if the store stated no time or a future one; the fact then counts as
+    /// having occurred when it was committed.
     pub occurred_at: Option<UtcMillis>,
     /// Where received goods came from; None for a sale or count.
     pub receipt_kind: Option<ReceiptKind>,
-    /// Set with `occurred_at`: the latest stated time among the row's earlier changes. It tells a look-up where to stop without
-    /// relying on commit times, which can step back.
+    /// The latest stated time among the row's earlier changes, set only together with `occurred_at`. It tells the look-up for a
+    /// late count where to stop without relying on commit times, which can go backwards.
     pub newest_before: Option<UtcMillis>,
 }
 
 impl FactCause {
-    /// A cause with the given fields.
+    /// Creates a cause from all of its fields. Other crates need this because the struct is non-exhaustive.
     #[must_use]
     pub const fn new(
         event: Option<EventId>,
@@ -186,19 +187,19 @@ impl FactCause {
 /// An immutable record of one change to one stock row, with the resulting balances.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct Movement {
-    /// The sequence number.
+    /// The movement's position in the ledger.
     pub seq: Seq,
     /// The commit time, in cluster time.
     pub at: ClusterTime,
     /// The commit time in UTC.
     pub at_utc: UtcMillis,
-    /// The effect on the row.
+    /// The type of change that the movement made to the row.
     pub kind: MovementKind,
-    /// The store.
+    /// The store whose stock row changed.
     pub store: StoreId,
-    /// The item.
+    /// The item whose stock row changed.
     pub item: ItemId,
-    /// The quantity. It is negative only where [`MovementKind`] allows it.
+    /// The number of units that the movement concerns. It is negative only where [`MovementKind`] allows it.
     pub qty: i64,
     /// The row's available quantity after the movement.
     pub available: i64,
@@ -208,13 +209,13 @@ pub struct Movement {
     pub version: u64,
     /// The sequence number of the row's previous movement, or 0 if this is the first.
     pub prev_seq: Seq,
-    /// The cause of the movement.
+    /// The hold, transfer, store event or other operation that caused the movement.
     pub cause: Cause,
     /// The caller that made the request.
     pub actor: Option<Actor>,
-    /// A free-text reason.
+    /// A free-text reason for the change.
     pub reason: Option<Reason>,
-    /// A related external document.
+    /// A reference to the external document behind the change, such as a delivery note.
     pub reference: Option<Reference>,
 }
 

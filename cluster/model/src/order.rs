@@ -22,7 +22,7 @@ pub enum OrderStatus {
 }
 
 impl OrderStatus {
-    /// Every status.
+    /// All order statuses, in declaration order.
     pub const ALL: [Self; 4] = [Self::Placed, Self::Paid, Self::Cancelled, Self::Expired];
 }
 
@@ -51,9 +51,9 @@ pub enum PaymentState {
 /// A payment of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Payment {
-    /// The payment provider's id for the payment.
+    /// The id that the payment provider assigned to the payment.
     pub id: PaymentId,
-    /// The payment's state.
+    /// Whether the payment failed, was accepted, is due for a refund or was refunded.
     pub state: PaymentState,
     /// The amount, if it was reported. It does not affect whether the payment is accepted.
     pub amount: Option<Amount>,
@@ -91,7 +91,7 @@ impl Amount {
         self.minor_units
     }
 
-    /// The currency.
+    /// The currency in which the amount is stated.
     #[must_use]
     pub const fn currency(self) -> Currency {
         self.currency

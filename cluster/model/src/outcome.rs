@@ -30,11 +30,11 @@ pub enum Outcome {
     DeadLetter(DeadLetterId),
     /// A dead letter was deleted.
     DeadLetterRemoved(DeadLetterId),
-    /// The settings after the change.
+    /// The replicated settings were changed. Contains all settings after the change.
     Configured(Config),
-    /// The ledger now starts at this sequence.
+    /// The ledger was trimmed. Contains the sequence number at which it now starts.
     Trimmed(Seq),
-    /// The model version now in force.
+    /// The model version was set. Contains the version now in force.
     ModelVersion(u32),
     /// An API key was created.
     ApiKeyCreated(Actor),
@@ -47,7 +47,8 @@ pub enum Outcome {
 pub struct Reply {
     /// The command's outcome, or the reason it was refused.
     pub result: Result<Outcome, Refusal>,
-    /// The last ledger record that the command wrote, or 0 if it wrote none. A retry gets the value of the original command.
+    /// The sequence number of the last ledger record that the command wrote, or 0 if it wrote none. A retry gets the value of the
+    /// original command.
     pub seq: Seq,
     /// Whether the command was a retry of an earlier one, and so changed nothing.
     pub replayed: bool,

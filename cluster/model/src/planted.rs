@@ -3,42 +3,42 @@
 
 use std::cell::Cell;
 
-/// A planted bug.
+/// A deliberate bug that a test can activate to check that the simulator detects it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bug {
-    /// The log acknowledges a batch before its fsync, which it delays until the next batch.
+    /// Planted bug: the log acknowledges a batch before its fsync, which it delays until the next batch.
     AcknowledgedBeforeSync,
-    /// A request with a known idempotency key is applied again.
+    /// Planted bug: `apply` executes a request again although its idempotency key is already known.
     DuplicateKeyApplied,
-    /// An overdue hold is confirmed.
+    /// Planted bug: a confirm succeeds on a hold whose deadline has passed.
     ConfirmedAfterExpiry,
-    /// A linearizable read skips the read index and trusts the member's own applied state.
+    /// Planted bug: a linearizable read skips the read index and trusts the member's own applied state.
     ReadWithoutIndex,
-    /// The last line of a hold is lost.
+    /// Planted bug: a reservation with several lines silently drops its last line.
     LostLine,
-    /// A reservation is refused for stock that only overdue holds reserve.
+    /// Planted bug: a reservation is refused for lack of stock, although overdue holds reserve that stock and should be expired.
     RefusedForAHoldThatIsOver,
-    /// A sequence number is occasionally skipped.
+    /// Planted bug: the ledger occasionally skips a sequence number.
     SkippedSequence,
-    /// Corruption at the end of the log is truncated as if it were a torn write.
+    /// Planted bug: log recovery mistakes corruption at the end of the log for a torn write and truncates it.
     DamageTakenForTorn,
-    /// Log compaction purges up to the newest snapshot instead of the older one.
+    /// Planted bug: log compaction purges up to the newest snapshot instead of the older one.
     PurgedBeyondOlderSnapshot,
-    /// Only the first vote is persisted.
+    /// Planted bug: a member persists only its first Raft vote, so a restart loses later ones.
     VoteNotDurable,
-    /// Restoring a snapshot loses the idempotency key table.
+    /// Planted bug: restoring a snapshot loses the idempotency key table.
     SnapshotForgetsKeys,
-    /// The change feed delivers entries that are not committed.
+    /// Planted bug: the change feed delivers entries that are not committed.
     FeedBeyondCommitted,
-    /// `apply` uses the member's wall clock instead of the entry's timestamp.
+    /// Planted bug: `apply` uses the member's wall clock instead of the entry's timestamp.
     WallClockInApply,
-    /// The leader derives an entry's timestamp from its wall clock.
+    /// Planted bug: the leader derives an entry's timestamp from its wall clock.
     WallClockInStamp,
-    /// A restarted leader resumes leadership in its old term.
+    /// Planted bug: a restarted leader resumes leadership in its old term.
     LeaderRestored,
-    /// A restarted member votes immediately, although a leader's lease may still depend on it.
+    /// Planted bug: a restarted member votes immediately, although a leader's lease may still depend on it.
     LeaseForgotten,
-    /// A sale that occurred before the latest count is subtracted from that count.
+    /// Planted bug: a sale that occurred before the latest count is subtracted from that count.
     LateSaleSubtractedAfterCount,
 }
 

@@ -18,14 +18,14 @@ pub struct Properties<'a> {
     pub target: Target<'a>,
     /// The lines that the command carries, if any.
     pub lines: Option<&'a [Line]>,
-    /// Whether the command adds to the state.
+    /// Whether the command makes the state grow, which decides whether it is accepted while disk space is low.
     pub effect: Effect,
     /// Whether a retry is safe without an idempotency key. A command that leaves its ID to the node is not idempotent, because each
     /// attempt would get a different ID.
     pub idempotent: bool,
     /// Whether the leader must attach a ledger look-up before proposing it: see [`crate::Inventory::count_query`].
     pub needs_lookup: bool,
-    /// Whether it may appear in a batch. Commands that administer the cluster may not.
+    /// Whether the command may appear in a batch. Commands that administer the cluster may not.
     pub batchable: bool,
     /// The model version that every member must support before the command enters the log. Older members cannot decode it.
     pub model_version: u32,
@@ -42,9 +42,9 @@ pub enum Target<'a> {
     Hold(HoldId),
     /// A transfer that the command creates.
     NewTransfer {
-        /// The transfer.
+        /// The id of the new transfer.
         transfer: TransferId,
-        /// The item.
+        /// The item that the transfer sends.
         item: &'a ItemId,
         /// The source store.
         from: &'a StoreId,
@@ -53,15 +53,15 @@ pub enum Target<'a> {
     },
     /// An existing transfer.
     Transfer(TransferId),
-    /// An order. A retried `Place` finds one too, so this covers new and existing orders.
+    /// A new or existing order. One variant covers both, because a retried `Place` finds its order already there.
     Order(OrderId),
     /// A subscription or dead letter that the command creates for this store.
     Store(&'a StoreId),
     /// An existing subscription.
     Subscription(SubscriptionId),
-    /// An API key.
+    /// The API key with this name, which the command creates or revokes.
     ApiKey(&'a Actor),
-    /// Something that belongs to no single store.
+    /// Cluster-wide state that belongs to no single store, such as the settings or the ledger.
     Cluster,
 }
 
@@ -72,13 +72,13 @@ pub enum Effect {
     Creates,
     /// Takes more space for an existing resource. Refused while disk space is low.
     Grows,
-    /// Ends something, records what has already happened, or changes state of bounded size. Accepted for as long as the log can be
-    /// written.
+    /// The command ends something, records what has already happened, or changes state of bounded size. It is accepted even while
+    /// disk space is low, as long as the log can be written.
     Updates,
 }
 
 impl<'a> Properties<'a> {
-    /// A row of the table with the most common values for the remaining columns.
+    /// Creates the properties of a command that is batchable, has no lines and needs no look-up.
     const fn new(
         role: Role,
         target: Target<'a>,
@@ -108,7 +108,7 @@ impl<'a> Properties<'a> {
 }
 
 impl Command {
-    /// This command's row of the table.
+    /// The properties that authorization, retries, admission control and deduplication need for this command.
     #[must_use]
     #[inline]
     pub const fn properties(&self) -> Properties<'_> {

@@ -31,7 +31,7 @@ pub enum OrderEventKind {
 }
 
 impl OrderEventKind {
-    /// Every kind.
+    /// All order event kinds, in declaration order.
     pub const ALL: [Self; 8] = [
         Self::Placed,
         Self::LinesReplaced,
@@ -47,15 +47,15 @@ impl OrderEventKind {
 /// An immutable record of one change to one order. It directly follows the movements that the same change caused.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderEvent {
-    /// The sequence number.
+    /// The event's position in the ledger.
     pub seq: Seq,
     /// The commit time, in cluster time.
     pub at: ClusterTime,
     /// The commit time in UTC.
     pub at_utc: UtcMillis,
-    /// The type of the event.
+    /// What happened to the order.
     pub kind: OrderEventKind,
-    /// The order.
+    /// The order that changed.
     pub order: OrderId,
     /// The order's status after the event.
     pub status: OrderStatus,
@@ -67,7 +67,7 @@ pub struct OrderEvent {
     pub amount: Option<Amount>,
     /// The caller that made the request.
     pub actor: Option<Actor>,
-    /// A free-text reason.
+    /// A free-text reason for the change.
     pub reason: Option<Reason>,
     /// The order's external reference. Only the `Placed` event carries it.
     pub reference: Option<Reference>,

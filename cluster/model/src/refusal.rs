@@ -11,7 +11,7 @@ use crate::{
 /// A line that requests more than is available to it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShortLine {
-    /// The row.
+    /// The stock row that the line named.
     pub row: RowKey,
     /// The requested quantity.
     pub requested: u64,
@@ -39,7 +39,7 @@ pub enum Refusal {
     },
     /// The row already exists.
     SkuExists {
-        /// The row.
+        /// The stock row that the command tried to create.
         row: RowKey,
         /// The row's current version.
         current_version: u64,
@@ -53,34 +53,34 @@ pub enum Refusal {
     },
     /// The hold does not exist, or it ended and its retention window has passed.
     UnknownHold {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
     },
     /// The hold id is already used by a different request.
     HoldExists {
-        /// The hold.
+        /// The hold id that the command tried to reuse.
         hold: HoldId,
         /// The existing hold's status.
         state: HoldStatus,
     },
-    /// The hold has expired.
+    /// The command cannot be applied because the hold has expired.
     HoldExpired {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
     },
-    /// The hold has been released.
+    /// The command cannot be applied because the hold has already been released.
     HoldReleased {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
     },
-    /// The hold has been confirmed.
+    /// The command cannot be applied because the hold has already been confirmed.
     HoldConfirmed {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
     },
     /// One or more lines request more than the hold still reserves.
     ExceedsHold {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
         /// The lines that request too much. Their `available` is the quantity that is still reserved.
         lines: Vec<ShortLine>,
@@ -89,54 +89,54 @@ pub enum Refusal {
     },
     /// The hold belongs to an order, so it can be confirmed or released only through that order.
     HoldOfOrder {
-        /// The hold.
+        /// The hold that the command named.
         hold: HoldId,
-        /// The order.
+        /// The order that the hold belongs to.
         order: OrderId,
     },
     /// The order does not exist, or it ended and its retention window has passed.
     UnknownOrder {
-        /// The order.
+        /// The order that the command named.
         order: OrderId,
     },
     /// The order id is already used by a different request.
     OrderExists {
-        /// The order.
+        /// The order id that the command tried to reuse.
         order: OrderId,
         /// The existing order's status.
         state: OrderStatus,
     },
     /// The order's status does not allow the action.
     OrderConflict {
-        /// The order.
+        /// The order that the command named.
         order: OrderId,
         /// The order's current status.
         state: OrderStatus,
     },
     /// The order has no such payment.
     UnknownPayment {
-        /// The order.
+        /// The order that the command named.
         order: OrderId,
-        /// The payment.
+        /// The payment id that the order does not have.
         payment: PaymentId,
     },
     /// The payment was already reported with a different amount, or it succeeded and is now reported as failed.
     PaymentExists {
-        /// The payment.
+        /// The id of the payment that was reported again.
         payment: PaymentId,
         /// The payment's current state.
         state: PaymentState,
     },
     /// No refund is due for the payment.
     RefundNotDue {
-        /// The payment.
+        /// The payment that the command reported as refunded.
         payment: PaymentId,
         /// The payment's current state.
         state: PaymentState,
     },
     /// The order has reached its payment limit and cannot record another failed payment.
     TooManyPayments {
-        /// The limit.
+        /// The configured maximum number of payments per order.
         limit: u64,
     },
     /// The command has an empty list of lines.
@@ -145,12 +145,12 @@ pub enum Refusal {
     TooManyLines {
         /// The number of lines after merging.
         got: u64,
-        /// The limit.
+        /// The configured maximum number of lines in a hold.
         limit: u64,
     },
     /// The time to live is 0 or exceeds the limit.
     TtlOutOfRange {
-        /// The limit in milliseconds.
+        /// The configured maximum time to live of a hold, in milliseconds.
         max_ms: u64,
     },
     /// A total would exceed 2^53 − 1, or a quantity is out of range.
@@ -160,7 +160,7 @@ pub enum Refusal {
     },
     /// The adjustment would make the available quantity negative.
     BelowZero {
-        /// The available quantity.
+        /// The row's available quantity before the adjustment.
         available: i64,
         /// The requested adjustment.
         delta: i64,
@@ -170,10 +170,10 @@ pub enum Refusal {
         /// The row's current version.
         current_version: u64,
     },
-    /// A count is older than the part of its row's history that can be read: the ledger is trimmed, or the look-up would pass
-    /// [`crate::MAX_LOOKUP_MOVEMENTS`].
+    /// A late stock count needs more of its row's history than can be read. Either the ledger has been trimmed, or the look-up
+    /// would read more than [`crate::MAX_LOOKUP_MOVEMENTS`] movements.
     CursorCompacted {
-        /// The oldest sequence that can be read.
+        /// The sequence number of the oldest ledger record that can be read.
         oldest: Seq,
     },
     /// The command refers to a sequence number that has not been committed yet.
@@ -183,26 +183,26 @@ pub enum Refusal {
     },
     /// The transfer does not exist, or it ended and its retention window has passed.
     UnknownTransfer {
-        /// The transfer.
+        /// The transfer that the command named.
         transfer: TransferId,
     },
     /// The transfer id is already used by a different request.
     TransferExists {
-        /// The transfer.
+        /// The transfer id that the command tried to reuse.
         transfer: TransferId,
         /// The existing transfer's status.
         state: TransferStatus,
     },
     /// The received quantity exceeds what is still in transit.
     OverReceipt {
-        /// The transfer.
+        /// The transfer that the command named.
         transfer: TransferId,
         /// The quantity that is still in transit.
         remaining: u64,
     },
     /// The action is no longer possible, because the transfer has ended or part of it has arrived.
     TransferConflict {
-        /// The transfer.
+        /// The transfer that the command named.
         transfer: TransferId,
         /// The transfer's current status.
         state: TransferStatus,
@@ -213,7 +213,7 @@ pub enum Refusal {
     SameStore,
     /// The row cannot be removed, because it still has stock, holds or goods in transit.
     NotEmpty {
-        /// The row.
+        /// The stock row that the command tried to remove.
         row: RowKey,
         /// The row's on-hand quantity.
         on_hand: i64,
@@ -228,93 +228,93 @@ pub enum Refusal {
     KeyReused,
     /// The idempotency key table has reached its size limit.
     KeyTableFull {
-        /// The limit in bytes.
+        /// The configured maximum size of the idempotency key table, in bytes.
         cap_bytes: u64,
     },
     /// The store has already used this event id for a different event.
     EventExists,
     /// The event is older than the deduplication window, so a retry of it could not be detected.
     EventTooOld {
-        /// The window in milliseconds.
+        /// How long the ids of store events are retained, in milliseconds.
         window_ms: u64,
     },
-    /// The event table has reached its size limit.
+    /// The table that deduplicates store events has reached its size limit.
     EventTableFull {
-        /// The limit in bytes.
+        /// The configured maximum size of the table of store events, in bytes.
         cap_bytes: u64,
     },
     /// The subscription does not exist.
     UnknownSubscription {
-        /// The subscription.
+        /// The subscription that the command named.
         subscription: SubscriptionId,
     },
     /// The subscription id is already used by a different subscription.
     SubscriptionExists {
-        /// The subscription.
+        /// The subscription id that the command tried to reuse.
         subscription: SubscriptionId,
     },
     /// The number of subscriptions has reached its limit.
     SubscriptionsFull {
-        /// The limit.
+        /// The configured maximum number of webhook subscriptions.
         limit: u64,
     },
     /// The dead letter does not exist.
     UnknownDeadLetter {
-        /// The dead letter.
+        /// The dead letter that the command named.
         letter: DeadLetterId,
     },
     /// The id is already used by a different dead letter.
     DeadLetterExists {
-        /// The dead letter.
+        /// The dead letter id that the command tried to reuse.
         letter: DeadLetterId,
     },
     /// The dead letter's body exceeds the size limit.
     DeadLetterTooLarge {
-        /// The limit in bytes.
+        /// The configured maximum size of a dead letter's body, in bytes.
         limit_bytes: u64,
     },
     /// The dead letters have reached their limit in number or in total size.
     DeadLettersFull {
         /// The maximum number of dead letters.
         limit: u64,
-        /// The maximum total size in bytes.
+        /// The configured maximum total size of all dead letters, in bytes.
         cap_bytes: u64,
     },
     /// A setting's new value is outside its allowed range.
     SettingOutOfRange {
-        /// The setting.
+        /// The setting that the command tried to change.
         setting: Setting,
-        /// The minimum value.
+        /// The smallest value that the setting allows.
         min: u64,
-        /// The maximum value.
+        /// The largest value that the setting allows.
         max: u64,
     },
-    /// The command needs a newer model version than the one in force, or it tries to set a version that is lower than the current
-    /// one or that this release does not support.
+    /// The command needs a newer model version than the one in force. Also returned for an attempt to lower the version, or to
+    /// raise it beyond what this release supports.
     ModelVersion {
-        /// The version in force.
+        /// The model version that the cluster currently runs.
         current: u32,
         /// The highest version that this release supports.
         supported: u32,
     },
     /// The API key does not exist.
     UnknownApiKey {
-        /// The requested name.
+        /// The name of the API key that the command tried to revoke.
         name: Actor,
     },
     /// Another API key already has this name or this secret.
     ApiKeyExists {
-        /// The requested name.
+        /// The name of the API key that the command tried to create.
         name: Actor,
     },
     /// The number of API keys has reached its limit.
     ApiKeysFull {
-        /// The limit.
+        /// The maximum number of API keys in a cluster.
         limit: u64,
     },
     /// The API key lists more stores than the limit allows.
     TooManyStores {
-        /// The limit.
+        /// The maximum number of stores that one API key can list.
         limit: u64,
     },
     /// The look-up attached to a count is missing or outdated. This refusal is never stored in the dedup table. The leader repeats

@@ -130,13 +130,13 @@ impl<'de> Deserialize<'de> for Secret {
 pub struct LetterBody(Arc<[u8]>);
 
 impl LetterBody {
-    /// Wraps `bytes`.
+    /// Creates a dead letter body from the message's raw bytes.
     #[must_use]
     pub fn new(bytes: impl Into<Arc<[u8]>>) -> Self {
         Self(bytes.into())
     }
 
-    /// The bytes.
+    /// The message's raw bytes, exactly as they were stored.
     #[must_use]
     pub fn as_bytes(&self) -> &[u8] {
         &self.0
@@ -185,7 +185,7 @@ pub enum Direction {
 /// The status of a dead letter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum LetterStatus {
-    /// The letter is waiting for an operator.
+    /// The dead letter is waiting for an operator to requeue or delete it.
     Dead,
     /// An operator has requested a retry.
     Requeued,
@@ -199,11 +199,11 @@ pub enum SubscriptionAction {
     Subscribe {
         /// The store whose movements are sent.
         store: StoreId,
-        /// The destination URL.
+        /// The URL that webhook messages are posted to.
         url: WebhookUrl,
-        /// The signing secret.
+        /// The secret with which webhook messages are signed.
         secret: Secret,
-        /// A human-readable description.
+        /// A human-readable description of the subscription.
         description: Option<Description>,
     },
     /// Deletes the subscription and its secrets.
@@ -218,7 +218,7 @@ pub enum LetterAction {
     Keep {
         /// The store that the message was sent to or came from.
         store: StoreId,
-        /// The direction of the message.
+        /// Whether the message was sent to the store or came from it.
         direction: Direction,
         /// The reason that delivery failed.
         reason: Reason,
@@ -234,28 +234,28 @@ pub enum LetterAction {
 /// The current state of a webhook subscription.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SubscriptionView {
-    /// The subscription's id.
+    /// The id that identifies the subscription in commands and reads.
     pub subscription: SubscriptionId,
     /// The store whose movements are sent.
     pub store: StoreId,
-    /// The destination URL.
+    /// The URL that webhook messages are posted to.
     pub url: WebhookUrl,
     /// The signing secrets: the current one, then the previous one if any.
     pub secrets: Vec<Secret>,
-    /// A human-readable description.
+    /// A human-readable description of the subscription.
     pub description: Option<Description>,
 }
 
 /// The current state of a dead letter.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct DeadLetterView {
-    /// The letter's id.
+    /// The id that identifies the dead letter in commands and reads.
     pub letter: DeadLetterId,
     /// The store that the message was sent to or came from.
     pub store: StoreId,
-    /// The direction of the message.
+    /// Whether the message was sent to the store or came from it.
     pub direction: Direction,
-    /// The letter's status.
+    /// Whether the dead letter is waiting for an operator or has been requeued.
     pub status: LetterStatus,
     /// The reason for the most recent failure.
     pub reason: Reason,
@@ -263,7 +263,7 @@ pub struct DeadLetterView {
     pub body: LetterBody,
     /// When the letter was first stored, in cluster time.
     pub at: ClusterTime,
-    /// The same time in UTC, for display.
+    /// When the letter was first stored, in UTC, for display.
     pub at_utc: UtcMillis,
 }
 

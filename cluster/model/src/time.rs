@@ -44,7 +44,8 @@ impl ClusterTime {
     }
 }
 
-/// Milliseconds since 1970-01-01T00:00:00Z. UTC orders facts against counts and gives a store event its age; it never ends a hold.
+/// Milliseconds since 1970-01-01T00:00:00Z. The model uses UTC to order sales and receipts relative to stock counts, and to compute
+/// the age of a store event. Hold deadlines never depend on it.
 #[derive(
     Debug,
     Clone,

@@ -13,18 +13,18 @@ use crate::{
     Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, BorrowDecode, Serialize, Deserialize,
 )]
 pub struct RowKey {
-    /// The store.
+    /// The store that keeps the stock.
     pub store: StoreId,
-    /// The item.
+    /// The item whose stock the row tracks.
     pub item: ItemId,
 }
 
 /// The current state of a stock row.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct RowView {
-    /// The row's key.
+    /// The store and item that identify the row.
     pub row: RowKey,
-    /// On hand − reserved.
+    /// The on-hand quantity minus the reserved quantity.
     pub available: i64,
     /// The quantity that holds reserve.
     pub reserved: u64,
@@ -38,7 +38,7 @@ pub struct RowView {
     pub retired: bool,
     /// The on-hand quantity when the row was created.
     pub opening: u64,
-    /// The total received from outside the chain.
+    /// The total received through supplier deliveries and customer returns.
     pub received: u64,
     /// The sum of all adjustments.
     pub adjusted: i64,
@@ -92,10 +92,10 @@ pub enum HoldStatus {
     Expired,
 }
 
-/// One line of a hold. reserved + confirmed + released + expired = granted.
+/// One line of a hold. Its reserved, confirmed, released and expired quantities add up to `granted`.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct HoldLineView {
-    /// The row's key.
+    /// The stock row on which the line reserves units.
     pub row: RowKey,
     /// The requested quantity.
     pub requested: u64,
@@ -114,9 +114,9 @@ pub struct HoldLineView {
 /// The current state of a hold.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct HoldView {
-    /// The hold's id.
+    /// The id that identifies the hold in commands and reads.
     pub hold: HoldId,
-    /// The hold's status.
+    /// Whether the hold still reserves stock, or how it ended.
     pub status: HoldStatus,
     /// The deadline in cluster time, or `None` if the hold never expires.
     pub expires_at: Option<ClusterTime>,
@@ -135,9 +135,9 @@ pub struct HoldView {
 /// The current state of an order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderView {
-    /// The order's id.
+    /// The id that identifies the order in commands and reads.
     pub order: OrderId,
-    /// The order's status.
+    /// Whether the order awaits payment, or how it ended.
     pub status: OrderStatus,
     /// An external reference, such as a customer number.
     pub reference: Option<Reference>,
@@ -166,14 +166,14 @@ pub enum TransferStatus {
     Cancelled,
 }
 
-/// The current state of a transfer. received + shortfall + returned + in transit = qty.
+/// The current state of a transfer. Its received, shortfall, returned and in-transit quantities add up to `qty`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TransferView {
-    /// The transfer's id.
+    /// The id that identifies the transfer in commands and reads.
     pub transfer: TransferId,
-    /// The transfer's status.
+    /// Whether goods are still in transit, or how the transfer ended.
     pub status: TransferStatus,
-    /// The item.
+    /// The item that is being transferred.
     pub item: ItemId,
     /// The source store.
     pub from: StoreId,
@@ -202,19 +202,19 @@ impl TransferView {
 /// Members that have applied the same log index have the same digest.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest {
-    /// Stock rows.
+    /// The checksum of all stock rows.
     pub stock: u128,
-    /// Holds.
+    /// The checksum of all open and retained holds.
     pub holds: u128,
-    /// Transfers.
+    /// The checksum of all open and retained transfers.
     pub transfers: u128,
-    /// Orders.
+    /// The checksum of all open and retained orders.
     pub orders: u128,
-    /// Subscriptions, dead letters and API keys.
+    /// The checksum of the subscriptions, dead letters and API keys.
     pub registry: u128,
-    /// Idempotency keys, store events, and the times of counts and stated changes.
+    /// The checksum of the idempotency keys, the store events, and the recorded times of counts, sales and receipts.
     pub keys: u128,
-    /// The clock, the ledger's bounds, the settings and the model version.
+    /// The checksum of the clock, the ledger's bounds, the settings and the model version.
     pub config: u128,
 }
 

@@ -17,7 +17,7 @@ pub struct Interner<T> {
 #[derive(Clone)]
 struct Name<T> {
     text: T,
-    /// Represents the text in digests, which must not depend on interned numbers.
+    /// The hash that represents the text in digests, which must not depend on interned numbers.
     hash: u128,
 }
 

@@ -4,9 +4,9 @@
 
 use std::sync::Arc;
 
-/// The number of pages in a group. A snapshot blocks `apply` while it increments the reference count of each group; the counts of a
-/// group's pages are incremented on the first write to the group. With millions of rows, the former takes a fraction of a
-/// millisecond and the latter microseconds.
+/// The number of pages in a group. A snapshot blocks `apply` only to increment each group's reference count, which takes a fraction
+/// of a millisecond with millions of rows. The first write to a group then increments the counts of its pages, which takes
+/// microseconds.
 const GROUP: usize = 32;
 
 type Page<T, const PAGE: usize> = Arc<[T; PAGE]>;

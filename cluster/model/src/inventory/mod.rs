@@ -32,8 +32,8 @@ use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
-/// Once an entry has this many pending records, they are offered to the caller. It is small enough that they are still in the CPU
-/// cache.
+/// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still
+/// in the CPU cache.
 const DRAIN_THRESHOLD: usize = 128;
 
 impl Inventory {

@@ -59,7 +59,7 @@ pub(super) struct ReplayedRow {
 pub(super) enum OpenQuantity {
     /// The exact quantity.
     Exactly(u64),
-    /// The quantity is unknown, but this much smaller than at the start of the ledger.
+    /// The exact quantity is unknown, but it has decreased by this many units since the start of the ledger.
     Less(u64),
 }
 

@@ -148,7 +148,8 @@ impl Inventory {
     }
 }
 
-/// A stored reply refers to a hold only by id, so ended holds must be retained at least as long as idempotency keys.
+/// Refuses settings that retain ended holds for less time than idempotency keys, because a stored reply refers to a hold only by
+/// id.
 fn check_windows(config: &Config, changes: &[ConfigChange]) -> Result<(), Refusal> {
     if config.ended_window_ms >= config.key_window_ms {
         return Ok(());

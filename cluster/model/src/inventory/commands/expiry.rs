@@ -164,7 +164,8 @@ impl Inventory {
         }
     }
 
-    /// A stored reply refers to a hold, transfer or order only by id, so that record must outlive every key that may refer to it.
+    /// Whether a hold, transfer or order whose retention window started at `at` may be evicted. A stored reply refers to it only by
+    /// id, so it must outlive every idempotency key that may refer to it.
     fn may_evict_ended(&self, at: ClusterTime) -> bool {
         let key_remains = self.keys.oldest().is_some_and(|key| key.at <= at);
         self.is_past_window(at, self.config.ended_window_ms) && !key_remains

@@ -24,7 +24,7 @@ const ALREADY_COUNTED: &str = "the previous movement occurred before the latest 
 enum Placement {
     /// The count occurs now, after every change that is booked.
     Now,
-    /// The count is the row's latest, and these net units changed after it.
+    /// The count is the row's latest. `changed_after` is the net stock change that occurred after it.
     Latest { time: CountTime, changed_after: i128 },
     /// The row has a later count.
     Superseded,

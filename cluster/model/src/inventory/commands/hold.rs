@@ -160,7 +160,8 @@ impl Inventory {
         }
     }
 
-    /// Handles a confirm or release of an ended hold. A whole one is replayed as a retry; a partial one exceeds what is reserved.
+    /// Handles a confirm or release of an ended hold. Without `lines` it is replayed as a retry; with `lines` it is refused for
+    /// exceeding what is reserved.
     fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
         if lines.is_some() {
             self.parts(ix, lines, |line| line.reserved)?;
@@ -290,7 +291,7 @@ impl Inventory {
         if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 
-    /// Reacquiring makes a new reservation, which a retired row refuses. Model versions 1 and 2 allowed it.
+    /// Refuses to reacquire stock on a retired row, because that makes a new reservation. Model versions 1 and 2 allowed it.
     fn check_not_retired(&self, parts: &[LinePart]) -> Result<(), Refusal> {
         if self.clock.model_version < TIMED_FACTS_VERSION {
             return Ok(());

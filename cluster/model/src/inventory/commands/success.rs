@@ -10,7 +10,7 @@ pub type Decision = Result<Success, Refusal>;
 /// The result of a command that was not refused.
 pub struct Success {
     pub what: OutcomeRef,
-    /// Set if the command was a retry. It is the last ledger record of the original command.
+    /// If the command was a retry, the sequence number of the last ledger record that the original command wrote.
     pub repeats: Option<Seq>,
 }
 

@@ -37,7 +37,7 @@ pub struct Frozen {
     pub(crate) orders: Paged<Option<Order>>,
     pub(crate) subscriptions: Paged<Option<Subscription>>,
     pub(crate) letters: Paged<Option<DeadLetter>>,
-    /// Copied in full, because there are few keys.
+    /// The API keys. They are copied in full, because there are few of them.
     pub(crate) api_keys: Vec<ApiKey>,
     pub(crate) keys: DedupTable,
     pub(crate) events: DedupTable,
@@ -61,7 +61,8 @@ pub(super) enum Chunk {
     DeadLetters(Vec<DeadLetter>),
     Keys(Vec<DedupRecord>),
     Events(Vec<DedupRecord>),
-    /// The header's format predates this variant and those below, so it does not count them. The digest detects a missing one.
+    /// A batch of API keys. The header's format predates this variant and those below, so the header does not count their records;
+    /// the digest detects a missing chunk instead.
     ApiKeys(Vec<ApiKey>),
     RowTimes(Vec<(u32, RowTimes)>),
     StatedChanges(Vec<StatedChange>),

@@ -14,7 +14,7 @@ use crate::{
 /// [`crate::Refusal::CursorCompacted`]. The limit keeps a look-up well within the default request timeout.
 pub const MAX_LOOKUP_MOVEMENTS: u64 = 50_000;
 
-/// A count and the state of its row at one sequence, ready to be looked up in the ledger.
+/// A late stock count and a copy of its row's state, which together are the input of the leader's ledger look-up.
 #[derive(Debug, Clone)]
 pub struct CountQuery {
     stated: Option<UtcMillis>,
@@ -98,7 +98,7 @@ impl CountQuery {
         Ok(CountLookup::Past(PastCount { time, read_at: self.read_at, row_number, history }))
     }
 
-    /// When record `seq` was committed. For a trimmed record, the latest time at which it can have been.
+    /// The commit time of record `seq`. For a trimmed record, this is the latest time at which it can have been committed.
     fn commit_time<E>(
         &self,
         seq: Seq,

@@ -28,7 +28,8 @@ use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 /// reactivates rows, and stops an expired hold from being reacquired on a retired row.
 pub const MODEL_VERSION: u32 = 3;
 
-/// Entries that were logged before this version replay under the older rules, so that their digests still verify.
+/// The first model version that orders facts by when they occurred. Entries that were logged before it replay under the older
+/// rules, so that their digests still verify.
 pub const TIMED_FACTS_VERSION: u32 = 3;
 
 /// The replicated state, which is the same on every member that has applied the same entries.

@@ -31,35 +31,35 @@ pub struct Page<T> {
 /// The number of records of each kind in the state.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Stats {
-    /// Stock rows.
+    /// The number of stock rows.
     pub rows: u64,
-    /// Holds that still reserve stock.
+    /// The number of holds that still reserve stock.
     pub holds_open: u64,
-    /// Ended holds that are still retained.
+    /// The number of ended holds that are still retained.
     pub holds_ended: u64,
-    /// Retained ended holds of which at least one unit was sold.
+    /// The number of retained ended holds of which at least one unit was sold.
     pub holds_confirmed: u64,
-    /// Retained ended holds that were released.
+    /// The number of retained ended holds that were released.
     pub holds_released: u64,
-    /// Retained ended holds that expired.
+    /// The number of retained ended holds that expired.
     pub holds_expired: u64,
-    /// Open holds that are overdue but that no entry has expired yet.
+    /// The number of open holds that are overdue but that no entry has expired yet.
     pub holds_due: u64,
-    /// Transfers with goods in transit.
+    /// The number of transfers with goods in transit.
     pub transfers_open: u64,
-    /// Orders that await payment.
+    /// The number of orders that await payment.
     pub orders_placed: u64,
-    /// Ended orders that are still retained.
+    /// The number of ended orders that are still retained.
     pub orders_ended: u64,
-    /// Orders with a refund due.
+    /// The number of orders with a refund due.
     pub refunds_due: u64,
-    /// Webhook subscriptions.
+    /// The number of webhook subscriptions.
     pub subscriptions: u64,
-    /// Dead letters.
+    /// The number of stored dead letters.
     pub dead_letters: u64,
-    /// Retained idempotency keys.
+    /// The number of retained idempotency keys.
     pub keys: u64,
-    /// Retained store events.
+    /// The number of store events that are retained for deduplication.
     pub events: u64,
 }
 

@@ -9,8 +9,8 @@ use std::hint::black_box;
 use crate::ClusterTime;
 use crate::collections::sorted::SortedSet;
 
-/// The number of buckets that the rows share. A bucket's overhead is five lines, so one bucket per row would use more memory than
-/// the holds when they are spread over many rows. With this many, a bucket stays short enough for cheap inserts in the middle.
+/// The number of buckets that the rows share. A bucket's overhead equals five lines, so with holds spread over many rows, one
+/// bucket per row would use more memory than the holds. This many buckets keep each one short enough for cheap inserts.
 const BUCKETS: usize = 1 << 14;
 
 /// The number of lines that a bucket allocates at a time: 1 KiB.

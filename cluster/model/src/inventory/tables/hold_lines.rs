@@ -30,7 +30,7 @@ impl HoldLine {
     }
 }
 
-/// The state that all units of an undivided line share.
+/// The state of a line whose units are all in the same state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LineState {
     Reserved,

@@ -22,7 +22,7 @@ pub enum EndedBy {
     Confirm = 1,
     Release,
     Expiry,
-    /// Its order's lines were replaced, and another hold reserves the new ones.
+    /// The lines of the hold's order were replaced, and another hold reserves the new ones.
     Replacement,
 }
 
@@ -81,12 +81,13 @@ pub struct Hold {
     pub owner: Option<Owner>,
     /// The order that the hold belongs to. Only that order can confirm or release it.
     pub order: Option<OrderId>,
-    /// The last movement of the hold's creation. It is unique, so it breaks ties between equal deadlines or end times.
+    /// The sequence number of the last movement that created the hold. It is unique, so it breaks ties between equal deadlines or
+    /// end times.
     pub made_seq: u64,
-    /// The hold's most recent movement.
+    /// The sequence number of the hold's most recent movement.
     pub last_seq: u64,
     pub deadline: Deadline,
-    /// `None` while the hold is open.
+    /// The action that ended the hold, or `None` while it is open.
     pub ended_by: Option<EndedBy>,
     /// The start of the hold's retention window, or 0 while it is open.
     pub ended_at: ClusterTime,
@@ -158,19 +159,20 @@ impl Hold {
 /// The maximum number of newly overdue holds that one entry counts. Counting a million would block `apply` for 25 ms.
 const MAX_COUNTED_PER_ENTRY: usize = 4096;
 
-/// Up to this many holds may become overdue without being indexed by row, because the first command that lacks stock can index them
-/// cheaply. More are a *burst*, which is indexed in advance: indexing a million at once takes as long as an election timeout.
+/// The number of holds that may become overdue without being indexed by row; the first command that lacks stock indexes that many
+/// cheaply. A larger group is a *burst* and is indexed in advance, because indexing a million holds at once takes as long as an
+/// election timeout.
 const BURST_THRESHOLD: usize = 512;
 
 /// The number of lines of a burst that are indexed per millisecond, in addition to as many as the previous entry added. The budget
 /// depends on elapsed time, so that a node that applies many entries does not spend more on indexing.
 const INDEXED_LINES_PER_MS: usize = 60;
 
-/// Indexing of a burst starts one millisecond earlier for each this many open lines, which is 20 s for a million. That is a fifth
-/// longer than indexing all of them takes.
+/// Sets how early the indexing of a burst starts: one millisecond of lead time per this many open lines. A million lines get 20 s,
+/// which is a fifth more than indexing them takes.
 const LINES_PER_LEAD_MS: usize = 50;
 
-/// The tick interval while a burst is being indexed, and the most elapsed time whose indexing one entry catches up on.
+/// The tick interval while a burst is being indexed. It also caps the elapsed time that counts towards one entry's indexing budget.
 const INDEXING_TICK_MS: u64 = 10;
 const MAX_STEP_MS: u64 = 50;
 

@@ -28,7 +28,7 @@ pub struct Subscription {
     pub id: SubscriptionId,
     pub store: StoreId,
     pub url: WebhookUrl,
-    /// The current secret comes first.
+    /// The valid signing secrets, with the current one first.
     pub secrets: Vec<Secret>,
     pub description: Option<Description>,
     pub number: u64,

@@ -40,7 +40,7 @@ pub struct Row {
 
 const _: () = assert!(size_of::<Row>() == 112);
 
-/// Rows in pages of 2 KiB. With 4 KiB pages, writes during a snapshot of millions of rows cost half as much again, because the
+/// Stock rows, stored in pages of 2 KiB. With 4 KiB pages, writes during a snapshot of millions of rows cost 50 % more, because the
 /// copied pages need fresh memory from the kernel.
 pub type RowPages = Paged<Row, 18>;
 

@@ -17,13 +17,14 @@ use crate::collections::index::Index;
 use crate::collections::paged::Paged;
 use crate::{CountTime, Seq, UtcMillis, codec};
 
-/// The number of recent changes that are kept: more than three full batches, in 1 MiB. A look-up that is older is repeated.
+/// The number of recent changes that the window keeps: more than three full batches, in 1 MiB. The leader repeats a look-up that is
+/// older than the window.
 pub const WINDOW_CHANGES: usize = 1 << 15;
 
-/// Enough for the encoding of any record in this module.
+/// A buffer size, in bytes, that fits the encoding of any record in this module.
 const RECORD_BYTES: usize = 128;
 
-/// The times that one row remembers. Only rows with a count or a stated change have a record.
+/// The times of a row's latest count and latest stated change. Only rows that have had either get a record.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowTimes {
     pub latest_count: Option<CountTime>,
@@ -58,7 +59,7 @@ impl StatedChange {
     }
 }
 
-/// What has left the window and the ledger.
+/// Marks how much history has been dropped from the window of changes and trimmed from the ledger.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Horizon {
     evicted_changes: u64,
@@ -89,12 +90,12 @@ fn replace(sum: &mut u128, old: u128, new: u128) {
     *sum = sum.wrapping_sub(old).wrapping_add(new);
 }
 
-/// A look-up is older than the window.
+/// The error for a look-up that is older than the window of recent changes.
 pub struct BeyondWindow;
 
 #[derive(Clone, Default)]
 pub struct Timeline {
-    /// Each record with the index of its row.
+    /// The recorded times of each row, paired with the row's slot.
     rows: Paged<(u32, RowTimes)>,
     index: Index,
     window: VecDeque<StatedChange>,
@@ -193,7 +194,7 @@ impl Timeline {
     }
 }
 
-/// Snapshots.
+/// Freezing, digesting and restoring the timeline for snapshots.
 impl Timeline {
     /// A copy without the index.
     pub fn frozen(&self) -> Self {
@@ -245,7 +246,7 @@ impl Timeline {
 }
 
 impl CountTime {
-    /// The time as it was recorded.
+    /// The count's UTC time as it was recorded, without any correction for a wall clock that was ahead.
     pub(crate) const fn recorded_utc(self) -> UtcMillis {
         match self {
             Self::Stated(time) | Self::Committed { at_utc: time, .. } => time,

@@ -27,9 +27,9 @@ pub struct Transfer {
     pub received: u64,
     pub shortfall: u64,
     pub returned: u64,
-    /// The last movement of the transfer's creation. It is unique, so it breaks ties between equal end times.
+    /// The sequence number of the last movement that created the transfer. It is unique, so it breaks ties between equal end times.
     pub made_seq: u64,
-    /// The transfer's most recent movement.
+    /// The sequence number of the transfer's most recent movement.
     pub last_seq: u64,
     /// The start of the transfer's retention window, or `None` while goods are in transit.
     pub ended_at: Option<ClusterTime>,
