@@ -38,7 +38,7 @@ struct Subscriber {
 pub enum TakeResult {
     /// The next block to send. The subscriber skips any records that it has already sent, and then calls `take` again.
     Block(Arc<Block>),
-    /// The subscriber has caught up, and will be notified when a matching block is published.
+    /// The subscriber has caught up, and will be notified when new records that pass its filter are published.
     Nothing {
         /// The last sequence number that the subscriber has consumed or that its filter excludes.
         upto: Seq,

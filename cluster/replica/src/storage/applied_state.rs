@@ -208,7 +208,7 @@ impl State {
         self.applied_index.load(Ordering::Acquire)
     }
 
-    /// Returns the combined state digest after entry `index`. Returns `None` if the entry is too old or this member did not
+    /// Returns the digest of the whole state after entry `index`. Returns `None` if the entry is too old or this member did not
     /// apply it itself.
     pub fn digest_at(&self, index: u64) -> Option<u128> {
         self.digests.lock().at(index)

@@ -13,8 +13,8 @@ use parking_lot::Mutex;
 use crate::host::network::Channel;
 use crate::types::NodeId;
 
-/// The most stock rows whose rejection counts survive pruning, which runs when twice this many are tracked. That is enough to find
-/// the rows that are rejected most often.
+/// How many stock rows keep their rejection counts when the map is pruned. Pruning runs at twice this size, which is enough to
+/// find the rows that are rejected most often.
 const REFUSED_ROWS: usize = 1024;
 
 /// The counters and histograms of one member.

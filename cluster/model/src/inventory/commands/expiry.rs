@@ -25,7 +25,7 @@ impl Inventory {
         }
     }
 
-    /// The quantity that overdue holds still reserve on a row. It counts as free, so it must never cause a refusal.
+    /// The units of a row that are reserved by holds past their deadline. Expiry will free them, so they must never cause a refusal.
     pub(super) fn due_on(&mut self, row: u32) -> u64 {
         self.holds.due_on(row)
     }

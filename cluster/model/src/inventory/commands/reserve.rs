@@ -166,7 +166,8 @@ impl Inventory {
         short
     }
 
-    /// The sellable quantity of a row. If that is less than `wanted`, the result includes the stock that overdue holds reserve.
+    /// The quantity of a row that a command may take. Stock held by overdue holds counts too, but finding it is costly, so it is
+    /// added only when the row would otherwise have less than `wanted`.
     pub(super) fn sellable_for(&mut self, row: u32, wanted: u64) -> i64 {
         let sellable = self.rows.get(row).sellable();
         #[cfg(feature = "planted-bugs")]
