@@ -20,7 +20,7 @@ use crate::attempt::Call;
 use crate::client::{parse, payload};
 use crate::{Client, Error, fast_path};
 
-/// What makes a write safe to retry.
+/// The source of a write's idempotency, which decides whether the client may retry it.
 enum Idempotency {
     /// The write is idempotent by itself: it identifies a hold, a transfer, an order or a store event, or it sets an absolute
     /// value.

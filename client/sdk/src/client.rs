@@ -360,7 +360,7 @@ pub(crate) enum FinalResponse {
     Refused(Box<Problem>, Answer),
 }
 
-/// What the failed attempts of a call have returned so far.
+/// The errors that the earlier attempts of a call returned.
 #[derive(Default)]
 struct AttemptHistory {
     /// A description of the latest failure.

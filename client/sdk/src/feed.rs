@@ -162,7 +162,7 @@ struct OpenStream {
     is_greeted: bool,
 }
 
-/// What to do with a line of the feed.
+/// The result of processing one line of the feed.
 enum LineOutcome {
     Event(FeedEvent),
     /// The line has already been delivered.

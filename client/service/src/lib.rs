@@ -1,4 +1,4 @@
-//! What the order and sync services share as clients of a cluster: authenticating callers through it, converting its
+//! Shared code of the order and sync services as clients of a cluster: authenticating callers through it, converting its
 //! errors, and their common settings. Code that the node uses too is in `holdfast-http` and `holdfast-process`.
 
 mod callers;

@@ -221,7 +221,7 @@ pub struct EventResult {
     pub problem: Option<Problem>,
 }
 
-/// What happened to a store event.
+/// The outcome of processing a store event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum EventStatus {

@@ -88,7 +88,7 @@ pub struct PastCount {
     pub read_at: Seq,
     /// The row's creation number, which changes when a row is removed and created again. None if there was no row.
     pub row_number: Option<u64>,
-    /// What the look-up found in the row's movements up to `read_at`.
+    /// The result of the look-up in the row's movements up to `read_at`.
     pub history: RowHistory,
 }
 
