@@ -1,4 +1,4 @@
-# Rule tests of alerts.yml: that nothing fires while all is well, near its limit, and that each alert fires.
+# Rule tests for alerts.yml: no alert fires on a healthy cluster with values near the thresholds, and each alert fires when it should.
 rule_files:
   - alerts.yml
 evaluation_interval: 30s
@@ -139,7 +139,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "Node n1 does not answer."
+              summary: "Node n1 is down: Prometheus cannot scrape it."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastNoLeader
     interval: 1m
@@ -155,7 +155,7 @@ tests:
           - exp_labels:
               severity: page
             exp_annotations:
-              summary: "No node leads: nothing can be changed, and up-to-date reads fail."
+              summary: "The cluster has no leader: writes and linearizable reads fail."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRestarted
     interval: 1m
@@ -171,7 +171,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "Node n1 ended and was started again."
+              summary: "Node n1 restarted."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastStorageLow
     interval: 1m
@@ -187,7 +187,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "Node n1 has too little room: while it leads, nothing new is sold."
+              summary: "Node n1 is low on disk space: while it is the leader, reservations and orders are rejected."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOutcomeUnknown
     interval: 1m
@@ -201,7 +201,7 @@ tests:
           - exp_labels:
               severity: ticket
             exp_annotations:
-              summary: "The fate of some commands was not known: their callers repeat them."
+              summary: "Some proposals ended with an unknown outcome: clients must retry them."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastLeaderChanges
     interval: 1m
@@ -215,7 +215,7 @@ tests:
           - exp_labels:
               severity: ticket
             exp_annotations:
-              summary: "Leadership moves again and again."
+              summary: "The leader changed more than 4 times in 15 minutes."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastMemberBehind
     interval: 1m
@@ -232,7 +232,7 @@ tests:
               instance: n1
               peer: "2"
             exp_annotations:
-              summary: "Member 2 is 20000 entries behind: one failure more may cost the majority."
+              summary: "Member 2 lags by 20000 log entries: one more failure may cause quorum loss."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastFsyncSlow
     interval: 1m
@@ -251,7 +251,7 @@ tests:
               severity: ticket
               instance: n1
             exp_annotations:
-              summary: "The disk of n1 takes long to make the log durable."
+              summary: "The p99 log fsync latency on n1 is above 100 ms."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastPeerSlow
     interval: 1m
@@ -271,7 +271,7 @@ tests:
               instance: n1
               peer: "2"
             exp_annotations:
-              summary: "Heartbeats from n1 to member 2 take long: leadership may move."
+              summary: "The p99 heartbeat RTT from n1 to member 2 exceeds 100 ms: elections may follow."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastQueueLong
     interval: 1m
@@ -287,7 +287,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "9000 commands wait on n1: soon new ones are refused."
+              summary: "9000 commands are queued on n1: new commands are rejected when the queue is full."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOverloaded
     interval: 1m
@@ -302,7 +302,7 @@ tests:
               severity: ticket
               instance: n1
             exp_annotations:
-              summary: "n1 turns requests away."
+              summary: "n1 is overloaded and is shedding requests."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastTableFull
     interval: 1m
@@ -331,7 +331,7 @@ tests:
           - exp_labels:
               severity: ticket
             exp_annotations:
-              summary: "5000 holds are over and have not been ended yet."
+              summary: "5000 holds are past their deadline and have not been expired yet."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastLogNotCut
     interval: 1m
@@ -349,7 +349,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "The log of n1 has outgrown its snapshots and is not cut."
+              summary: "The Raft log on n1 is much larger than its snapshot and is not being compacted."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDescriptorsShort
     interval: 1m
@@ -367,7 +367,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "n1 has nearly as many files and connections open as it may."
+              summary: "n1 is using more than 80% of its file descriptor limit."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastFeedBehind
     interval: 1m
@@ -383,7 +383,7 @@ tests:
               job: holdfast-node
               instance: n1
             exp_annotations:
-              summary: "A subscriber of n1 is 300000 records behind."
+              summary: "A change feed subscriber on n1 lags by 300000 records."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSyncBehind
     interval: 1m
@@ -399,7 +399,7 @@ tests:
               job: holdfast-sync
               instance: s1
             exp_annotations:
-              summary: "The view of s1 is 30 s behind the cluster."
+              summary: "The sync service's view on s1 lags the cluster by 30 s."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastServiceNotReady
     interval: 1m
@@ -431,7 +431,7 @@ tests:
               job: holdfast-sync
               instance: s1
             exp_annotations:
-              summary: "s1 does not answer."
+              summary: "Service s1 is down: Prometheus cannot scrape it."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastWebhooksFailing
     interval: 1m
@@ -447,7 +447,7 @@ tests:
               job: holdfast-sync
               instance: s1
             exp_annotations:
-              summary: "2 receivers of webhooks do not take messages."
+              summary: "Webhook delivery is failing for 2 subscriptions."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDeliveryBehind
     interval: 1m
@@ -463,7 +463,7 @@ tests:
               job: holdfast-sync
               instance: s1
             exp_annotations:
-              summary: "A receiver of webhooks is 200000 records behind."
+              summary: "The slowest webhook receiver lags by 200000 records."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSinkFailing
     interval: 1m
@@ -480,7 +480,7 @@ tests:
               instance: s1
               sink: nats://n1:4222/holdfast
             exp_annotations:
-              summary: "nats://n1:4222/holdfast does not take the feed."
+              summary: "Publishing the change feed to sink nats://n1:4222/holdfast is failing."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastSinkBehind
     interval: 1m
@@ -497,7 +497,7 @@ tests:
               instance: s1
               sink: nats://n1:4222/holdfast
             exp_annotations:
-              summary: "nats://n1:4222/holdfast lacks 200000 records."
+              summary: "Sink nats://n1:4222/holdfast lags by 200000 records."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDeadLetters
     interval: 1m
@@ -511,7 +511,7 @@ tests:
           - exp_labels:
               severity: ticket
             exp_annotations:
-              summary: "3 dead letters wait for a person."
+              summary: "3 dead letters need to be replayed or deleted by an operator."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOrdersFailing
     interval: 1m
@@ -527,7 +527,7 @@ tests:
           - exp_labels:
               severity: page
             exp_annotations:
-              summary: "More than one order request in twenty fails."
+              summary: "More than 5% of order requests are failing."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRefundsFailing
     interval: 1m
@@ -543,7 +543,7 @@ tests:
               job: holdfast-order
               instance: o1
             exp_annotations:
-              summary: "1 refunds are not taken by their receiver."
+              summary: "Delivery to the refund receiver is failing for 1 refunds."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastRefundsDue
     interval: 1m
@@ -557,5 +557,5 @@ tests:
           - exp_labels:
               severity: ticket
             exp_annotations:
-              summary: "Money is owed for 4 orders."
+              summary: "Refunds are outstanding for 4 orders."
               runbook: docs/operating/monitoring.md#alerts

@@ -1,5 +1,5 @@
-# Alerts for Prometheus. The jobs are called holdfast-node, holdfast-order and holdfast-sync; what to do about each alert is in
-# docs/operating/monitoring.md under Alerts, by its name. "page" wakes somebody, "ticket" is for the next working day.
+# Alerts for Prometheus. The rules expect the job names holdfast-node, holdfast-order and holdfast-sync. The runbook is under Alerts in
+# docs/operating/monitoring.md. Severity "page" pages the on-call engineer; "ticket" can wait until the next working day.
 groups:
   - name: holdfast
     rules:
@@ -9,7 +9,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.instance }} does not answer."
+          summary: "Node {{ $labels.instance }} is down: Prometheus cannot scrape it."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastNoLeader
         expr: sum(holdfast_leader) == 0
@@ -17,14 +17,14 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "No node leads: nothing can be changed, and up-to-date reads fail."
+          summary: "The cluster has no leader: writes and linearizable reads fail."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastRestarted
         expr: resets(process_cpu_seconds_total{job="holdfast-node"}[10m]) > 0
         labels:
           severity: ticket
         annotations:
-          summary: "Node {{ $labels.instance }} ended and was started again."
+          summary: "Node {{ $labels.instance }} restarted."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastStorageLow
         expr: holdfast_storage_low == 1
@@ -32,21 +32,21 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "Node {{ $labels.instance }} has too little room: while it leads, nothing new is sold."
+          summary: "Node {{ $labels.instance }} is low on disk space: while it is the leader, reservations and orders are rejected."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastOutcomeUnknown
         expr: sum(increase(holdfast_proposals_total{outcome="unknown"}[10m])) > 0
         labels:
           severity: ticket
         annotations:
-          summary: "The fate of some commands was not known: their callers repeat them."
+          summary: "Some proposals ended with an unknown outcome: clients must retry them."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastLeaderChanges
         expr: max(increase(holdfast_leader_changes_total[15m])) > 4
         labels:
           severity: ticket
         annotations:
-          summary: "Leadership moves again and again."
+          summary: "The leader changed more than 4 times in 15 minutes."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastMemberBehind
         expr: holdfast_peer_lag_entries > 10000
@@ -54,7 +54,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Member {{ $labels.peer }} is {{ $value }} entries behind: one failure more may cost the majority."
+          summary: "Member {{ $labels.peer }} lags by {{ $value }} log entries: one more failure may cause quorum loss."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastFsyncSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(holdfast_fsync_seconds_bucket[5m]))) > 0.1
@@ -62,7 +62,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes long to make the log durable."
+          summary: "The p99 log fsync latency on {{ $labels.instance }} is above 100 ms."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastPeerSlow
         expr: histogram_quantile(0.99, sum by (instance, peer, le) (rate(holdfast_peer_round_trip_seconds_bucket{channel="control"}[5m]))) > 0.1
@@ -70,7 +70,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Heartbeats from {{ $labels.instance }} to member {{ $labels.peer }} take long: leadership may move."
+          summary: "The p99 heartbeat RTT from {{ $labels.instance }} to member {{ $labels.peer }} exceeds 100 ms: elections may follow."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastQueueLong
         expr: holdfast_commands_queued > 5000
@@ -78,14 +78,14 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} commands wait on {{ $labels.instance }}: soon new ones are refused."
+          summary: "{{ $value }} commands are queued on {{ $labels.instance }}: new commands are rejected when the queue is full."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastOverloaded
         expr: sum by (instance) (increase(holdfast_problems_total{code="overloaded"}[5m])) > 0
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} turns requests away."
+          summary: "{{ $labels.instance }} is overloaded and is shedding requests."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastTableFull
         expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full"}[10m])) > 0
@@ -100,7 +100,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} holds are over and have not been ended yet."
+          summary: "{{ $value }} holds are past their deadline and have not been expired yet."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastLogNotCut
         expr: holdfast_log_size_bytes > 1073741824 + 4 * holdfast_snapshot_size_bytes
@@ -108,7 +108,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "The log of {{ $labels.instance }} has outgrown its snapshots and is not cut."
+          summary: "The Raft log on {{ $labels.instance }} is much larger than its snapshot and is not being compacted."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDescriptorsShort
         expr: process_open_fds{job=~"holdfast-.*"} / process_max_fds > 0.8
@@ -116,7 +116,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} has nearly as many files and connections open as it may."
+          summary: "{{ $labels.instance }} is using more than 80% of its file descriptor limit."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastFeedBehind
         expr: holdfast_feed_lag_records > 100000
@@ -124,7 +124,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "A subscriber of {{ $labels.instance }} is {{ $value }} records behind."
+          summary: "A change feed subscriber on {{ $labels.instance }} lags by {{ $value }} records."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastSyncBehind
         expr: holdfast_sync_lag_seconds > 5
@@ -132,7 +132,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The view of {{ $labels.instance }} is {{ $value }} s behind the cluster."
+          summary: "The sync service's view on {{ $labels.instance }} lags the cluster by {{ $value }} s."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastServiceNotReady
         expr: holdfast_sync_ready == 0 or holdfast_order_ready == 0
@@ -148,7 +148,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "Service {{ $labels.instance }} is down: Prometheus cannot scrape it."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastWebhooksFailing
         expr: holdfast_sync_circuits_open > 0
@@ -156,7 +156,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} receivers of webhooks do not take messages."
+          summary: "Webhook delivery is failing for {{ $value }} subscriptions."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDeliveryBehind
         expr: holdfast_sync_delivery_lag_records > 100000
@@ -164,7 +164,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "A receiver of webhooks is {{ $value }} records behind."
+          summary: "The slowest webhook receiver lags by {{ $value }} records."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastSinkFailing
         expr: increase(holdfast_sync_sink_failures_total[10m]) > 3
@@ -172,7 +172,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.sink }} does not take the feed."
+          summary: "Publishing the change feed to sink {{ $labels.sink }} is failing."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastSinkBehind
         expr: holdfast_sync_sink_lag_records > 100000
@@ -180,7 +180,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.sink }} lacks {{ $value }} records."
+          summary: "Sink {{ $labels.sink }} lags by {{ $value }} records."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDeadLetters
         expr: max(holdfast_dead_letters) > 0
@@ -188,7 +188,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} dead letters wait for a person."
+          summary: "{{ $value }} dead letters need to be replayed or deleted by an operator."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastOrdersFailing
         expr: sum(rate(holdfast_order_requests_failed_total[5m])) / sum(rate(holdfast_order_request_seconds_count[5m])) > 0.05
@@ -196,7 +196,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "More than one order request in twenty fails."
+          summary: "More than 5% of order requests are failing."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastRefundsFailing
         expr: holdfast_order_refunds_failing > 0
@@ -204,7 +204,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} refunds are not taken by their receiver."
+          summary: "Delivery to the refund receiver is failing for {{ $value }} refunds."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastRefundsDue
         expr: max(holdfast_refunds_due) > 0
@@ -212,5 +212,5 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Money is owed for {{ $value }} orders."
+          summary: "Refunds are outstanding for {{ $value }} orders."
           runbook: docs/operating/monitoring.md#alerts

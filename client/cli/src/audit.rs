@@ -1,5 +1,5 @@
-//! `holdfast audit`: checks the six invariants on every node and that the nodes have converged on the same state. `replay` and
-//! `cluster wait` reuse these checks.
+//! `holdfast audit`: has every node check the six data invariants listed in `INVARIANTS`, and checks that the nodes have converged
+//! on identical state. `replay` and `cluster wait` reuse these checks.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,5 @@
-//! `holdfast compare`: checks the sync service's view against a snapshot of the cluster, row by row.
+//! `holdfast compare`: checks the sync service's view (its local copy of the stock rows) against a snapshot of the cluster, row by
+//! row.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -45,7 +45,7 @@ pub struct InputLine<const N: usize> {
 }
 
 impl<const N: usize> InputReader<N> {
-    /// Opens a file to read the columns `names`. `bar` tracks the bytes read from the file.
+    /// Opens a file from which to read the columns listed in `names`. The progress bar `bar` tracks the bytes read from the file.
     ///
     /// # Errors
     /// Fails if the file is unreadable or empty, or if its CSV header lacks a column.

@@ -28,7 +28,7 @@ use crate::tables::{histogram, latency, millis, numbers, record, table};
 const BATCHES_PER_SECOND: u32 = 100;
 /// The number of rows that the load is spread over.
 const ROWS: u64 = 1000;
-/// How long to wait for a consumer's first message, and for it to catch up at the end.
+/// How long to wait for a consumer's first message, and for the consumer to catch up after the producer has finished.
 const CONSUMER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Arguments of `holdfast lag`.
@@ -45,7 +45,7 @@ pub struct Lag {
     sync: Option<String>,
 }
 
-/// Maps a sequence number to the time at which a consumer had received everything up to it.
+/// Maps a sequence number to the time at which a consumer had received all feed records up to that number.
 type ArrivalTimes = Arc<Mutex<BTreeMap<u64, Instant>>>;
 
 /// The sequence numbers of one batch's movements, and when the cluster acknowledged the batch.
@@ -194,7 +194,8 @@ fn unreachable(address: &str) -> impl Fn(std::io::Error) -> Failure {
     move |error| Failure::Check(format!("{address}: {error}"))
 }
 
-/// Starts a consumer of server-sent events, whose event IDs are cursors.
+/// Starts a task that reads the server-sent event stream at `path`, and returns the arrival times that the task records. Each
+/// event's ID is a feed cursor.
 async fn reader(address: &str, path: &str, readers: &mut JoinSet<()>) -> Result<ArrivalTimes, Failure> {
     let mut stream = TcpStream::connect(address).await.map_err(unreachable(address))?;
     let request = format!("GET {path} HTTP/1.1\r\nhost: {address}\r\naccept: text/event-stream\r\n\r\n");
@@ -269,7 +270,7 @@ async fn receive(stream: TcpStream, seen: &ArrivalTimes) -> std::io::Result<()> 
     }
 }
 
-/// Extracts the sequence number from a cursor.
+/// Extracts the sequence number from a feed cursor, in which it follows the last dot.
 fn seq_of(cursor: &str) -> Option<u64> {
     cursor.trim().rsplit_once('.')?.1.parse().ok()
 }

@@ -197,7 +197,7 @@ enum Command {
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// The result of a subcommand, or of a step of one that returns no value.
+/// The result of a subcommand or helper function that returns no value on success.
 type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {

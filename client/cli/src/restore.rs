@@ -50,7 +50,8 @@ impl Restore {
         run_node(args).await
     }
 
-    /// Fetches the chain of scheduled backups that covers the restore point.
+    /// Finds the chain (a full backup and its incremental backups) that covers the restore point, and makes its backups available
+    /// as local files.
     async fn find(&self, place: &Repository) -> Result<LocalFiles, Failure> {
         let at = self.time.as_deref().and_then(time::parse);
         let reaches = |end: &BackupHeader| {

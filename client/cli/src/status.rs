@@ -29,7 +29,7 @@ pub async fn fetch_statuses(client: &Client) -> Vec<NodeResponse<Status>> {
     join_all(client.endpoints().iter().map(ask)).await
 }
 
-/// Returns the status of the first node that knows the leader.
+/// Returns the status of the first node that reports a current leader.
 pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
     let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
     for (_, status) in fetch_statuses(client).await {

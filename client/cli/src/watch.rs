@@ -55,7 +55,7 @@ impl Watch {
     }
 }
 
-/// Formats an event as one line. Bookmarks are printed only in JSON format.
+/// Formats a feed event as one line. Bookmarks, which carry only a cursor to report progress, are printed only in JSON format.
 fn text(event: FeedEvent, is_json: bool) -> String {
     match event {
         event if is_json => {

@@ -93,7 +93,7 @@ impl Backup {
     }
 }
 
-/// Verifies the given files, or the chains of a repository one after another.
+/// Verifies the given backup files. If `files` names a repository of scheduled backups, verifies each of its chains in turn.
 async fn verify(files: Vec<PathBuf>, out: &Output) -> CliResult {
     let options = if out.is_json() { &["--json"][..] } else { &[] };
     let Some(place) = Repository::from_paths(&files)? else {
@@ -146,8 +146,8 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if nodes.is_empty() { client.endpoints().to_vec() } else { nodes }
 }
 
-/// Downloads to a temporary name, fsyncs and renames, so that a file at `path` is always complete and durable. Returns its size
-/// in bytes.
+/// Writes `download` to a temporary file, fsyncs it and renames it to `path`, so that a file at `path` is always complete and
+/// durable. Returns the backup's size in bytes.
 async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64, Failure> {
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = path.with_file_name(match path.file_name() {

@@ -36,8 +36,8 @@ pub struct Repository {
     dir: Option<PathBuf>,
     /// The backup that the user selected, if any. Later backups are ignored.
     last: Option<BackupName>,
-    /// Whether a one-shot command uses the repository. Such commands do not handle signals themselves, so they need a handler
-    /// that removes temporary copies.
+    /// Whether the repository was opened by `backup verify` or `restore`. Unlike the scheduler, these commands do not handle
+    /// signals themselves, so they need a signal handler that removes the temporary copies of downloaded backups.
     is_for_once: bool,
 }
 
@@ -118,7 +118,8 @@ impl Repository {
         Ok(BackupHeader::of(&start.map_err(|error| self.failed(&error))?))
     }
 
-    /// Selects the chain to restore from: the oldest one whose last backup's header satisfies `reaches`, or else the newest.
+    /// Selects the chain to restore from. `reaches` returns whether the backup with a given header extends to the restore point.
+    /// The result is the oldest chain whose last backup satisfies `reaches`, or the newest chain if none does.
     ///
     /// Fails if the repository holds backups of several clusters and the user has not selected a backup. Also fails if the newest
     /// chain does not satisfy `reaches` and a missing backup makes later ones unusable.
@@ -256,7 +257,8 @@ impl Repository {
         Ok(LocalFiles { paths, _copies: Some(copies) })
     }
 
-    /// Reads a small auxiliary object, such as the lease. Returns `None` if it does not exist.
+    /// Reads a small object that is not a backup, such as the writer's lease (see `writer_lock`). Returns `None` if it does not
+    /// exist.
     pub async fn read_object(&self, name: &str) -> Result<Option<Bytes>, Failure> {
         let read = async { self.store.get(&name.into()).await?.bytes().await };
         match read.await {
@@ -266,7 +268,7 @@ impl Repository {
         }
     }
 
-    /// Writes a small auxiliary object, or deletes it if `text` is `None`.
+    /// Writes a small object that is not a backup, or deletes the object if `text` is `None`.
     pub async fn set_object(&self, name: &str, text: Option<String>) -> CliResult {
         let done = match text {
             Some(text) => self.store.put(&name.into(), text.into()).await.map(drop),

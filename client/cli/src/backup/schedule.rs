@@ -157,8 +157,9 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    /// Takes an incremental backup, then a full one if it is due or the chain cannot be continued. The incremental backup is
-    /// taken even when a full one is due, so that every point in time between two chains stays restorable.
+    /// Takes an incremental backup, then a full backup if one is due or the chain cannot be continued. The incremental backup is
+    /// taken even when a full one is due, so that every point in time between two chains stays restorable. Finally deletes the
+    /// backups that are past retention, and returns the time until the next backup is due.
     async fn make(&self) -> Result<Duration, Failure> {
         let names = self.place.names().await?;
         // Another writer may have taken the backup just before this one got the lock.
@@ -202,8 +203,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Writes a backup, then reads it back and verifies it. A full backup gets every check; an incremental backup is checked only
-    /// for integrity.
+    /// Writes a backup, then reads it back and verifies it. The backup is incremental if `since` holds its predecessor's header. A
+    /// full backup gets all checks of `holdfast backup verify`; an incremental backup is checked only for file integrity.
     async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
@@ -228,7 +229,8 @@ impl Writer<'_> {
         Ok(name)
     }
 
-    /// Reads backups back, verifies them and reports any problem. Returns false if they are too corrupt to restore.
+    /// Reads backups back from the repository, verifies them and prints any problem. Returns false only if a file is corrupt; an
+    /// intact backup whose state fails a check is reported but still returns true.
     async fn check(&self, names: &[BackupName], options: &[&str]) -> Result<bool, Failure> {
         let files = self.place.files(names).await?;
         let (code, said) = run_node_captured(verify_args(&files.paths, options)).await?;

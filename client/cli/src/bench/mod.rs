@@ -1,5 +1,5 @@
-//! `holdfast bench`: a load generator that measures the throughput and latency of one workload. `lag` reuses its rows and
-//! commands.
+//! `holdfast bench`: a load generator that measures the throughput and latency of one workload. `holdfast lag` reuses this module's
+//! functions for creating stock rows and building reservation commands.
 
 mod raw_http;
 mod schedule;
@@ -193,7 +193,8 @@ impl Run {
         row(fastrand::u64(0..self.rows))
     }
 
-    /// Sends one request over a raw connection. Failures of the same kind return the same text, so that they can be counted.
+    /// Sends one request over a raw HTTP connection, bypassing the SDK. The error string depends only on the kind of failure, so
+    /// that failures can be counted by kind.
     async fn send_raw(&self, wire: &mut RawConnection) -> Result<(), String> {
         let (store, item) = self.any_row();
         let path = format!("/inventory/{store}/items/{item}");

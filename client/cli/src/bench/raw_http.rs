@@ -1,5 +1,5 @@
-//! A minimal HTTP/1.1 client for the benchmark, so that the load generator takes little CPU from the nodes that it measures.
-//! `--sdk` measures what applications get instead: the SDK with its retries.
+//! A minimal HTTP/1.1 client for the benchmark, so that the load generator takes little CPU from the nodes that it measures. With
+//! `--sdk`, the benchmark uses the SDK and its retries instead, to measure the performance that applications see.
 
 use std::sync::Arc;
 
@@ -11,7 +11,8 @@ const MAX_RESPONSE_BYTES: usize = 1 << 20;
 /// The initial size of the read buffer. A response usually fits and arrives in one read.
 const READ_BUFFER_BYTES: usize = 4096;
 
-/// A keep-alive connection. It starts with the first node and moves to the next after each connection error.
+/// A keep-alive HTTP connection. It connects to the first address in `nodes` and fails over to the next after each connection
+/// error.
 pub struct RawConnection {
     nodes: Arc<[String]>,
     at: usize,

@@ -1,4 +1,5 @@
-//! Schedules the benchmark's requests in an open or closed loop and records their latencies.
+//! Schedules the benchmark's requests and records their latencies. An open loop starts requests at a fixed rate; in a closed loop,
+//! each connection sends its next request when the previous response arrives.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -16,8 +16,8 @@ use super::{Column, Kind};
 use crate::CliResult;
 use crate::failure::Failure;
 
-/// The number of lines per row group. A group of the widest lines takes some tens of megabytes. Readers can skip whole groups
-/// using their statistics.
+/// The number of exported lines per Parquet row group. Buffering a group takes some tens of megabytes for the export with the
+/// widest lines. Readers can skip whole groups using the groups' statistics.
 const GROUP_LINES: usize = 1 << 16;
 
 /// A Parquet file that is being written. It is not valid until `finish` writes the footer.

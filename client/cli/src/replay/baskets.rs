@@ -1,4 +1,5 @@
-//! Reads the baskets for a replay and derives each row's opening stock as a share of the demand, so that some items can run out.
+//! Reads the shopping baskets for a replay and sets each row's opening stock to a fraction of the baskets' total demand for that
+//! row, so that some items can sell out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

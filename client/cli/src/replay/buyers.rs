@@ -1,4 +1,5 @@
-//! The concurrent buyers of a replay. Each repeatedly takes the next basket, reserves it, and then confirms or releases it.
+//! The buyers of a replay: concurrent tasks that simulate customers. Each buyer repeatedly takes the next basket, reserves its
+//! stock, and then confirms or releases the reservation.
 
 use std::process::Stdio;
 use std::sync::Arc;
@@ -22,7 +23,8 @@ use crate::failure::Failure;
 
 /// The TTL of a basket's hold. It is longer than any outage that a buyer retries through.
 const TTL_SECONDS: u64 = 600;
-/// How long a buyer keeps retrying a request. Retries reuse the same ID, so they are idempotent.
+/// How long a buyer keeps retrying a request. Retries reuse the original request's hold, order or payment ID, so they are
+/// idempotent.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
 /// The delay between a failed call and its retry.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
@@ -39,7 +41,7 @@ pub struct Workload {
     pub seed: u64,
     /// A shell command to run once half of the baskets have been played.
     pub at_half: Option<String>,
-    /// The client that connects to the order service, or `None` if baskets are played as holds.
+    /// The client for the order service, or `None` if each basket is reserved directly on the cluster as a hold.
     pub orders: Option<Client>,
     /// The progress bar, which counts played baskets.
     pub bar: ProgressBar,
@@ -48,7 +50,7 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Creates a workload that plays baskets as holds and confirms all of them.
+    /// Creates a workload with the default settings: each basket is reserved as a hold, and every hold is confirmed.
     pub fn new(client: Client, baskets: Vec<Basket>, bar: ProgressBar) -> Self {
         let (next, played) = (AtomicUsize::new(0), AtomicUsize::new(0));
         Self {
@@ -64,7 +66,7 @@ impl Workload {
         }
     }
 
-    /// Returns whether baskets are played as holds or as orders.
+    /// Returns whether baskets are submitted as holds or as orders.
     pub fn trade(&self) -> BasketKind {
         if self.orders.is_some() { BasketKind::Orders } else { BasketKind::Holds }
     }

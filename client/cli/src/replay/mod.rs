@@ -1,5 +1,5 @@
-//! `holdfast replay`: plays recorded shopping baskets against the cluster and verifies that every unit is accounted for, even if
-//! nodes fail during the run.
+//! `holdfast replay`: replays recorded shopping baskets against the cluster and verifies that every unit of stock is accounted for,
+//! even if nodes fail during the run. To play a basket is to reserve its stock and then confirm or release the reservation.
 
 mod baskets;
 mod buyers;

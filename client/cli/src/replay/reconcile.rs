@@ -15,7 +15,7 @@ use crate::CliResult;
 use crate::failure::Failure;
 use crate::tables::one_row;
 
-/// The maximum number of unbalanced rows listed in the error message.
+/// The maximum number of rows that failed reconciliation to list in the error message.
 const MAX_LISTED_ROWS: usize = 20;
 
 /// The result of comparing the cluster's rows with the buyers' own counts.
@@ -102,7 +102,7 @@ impl Reconciliation {
         one_row(&header, cells)
     }
 
-    /// Fails if any row does not balance.
+    /// Fails if any row is missing, or if its quantities do not match its opening stock and the sales that the buyers confirmed.
     pub fn check(&self) -> CliResult {
         if self.wrong.is_empty() {
             return Ok(());

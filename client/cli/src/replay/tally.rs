@@ -64,7 +64,7 @@ pub struct Tally {
     pub units: u64,
     /// The units sold, by row.
     pub sold: BTreeMap<RowKey, u64>,
-    /// The units that refused baskets were short of, by item.
+    /// The stock shortfall of refused baskets (units requested minus units available), summed by item.
     missed: BTreeMap<ItemId, u64>,
     /// The latencies of each operation in microseconds, including retries.
     micros: [Histogram<u64>; 3],
@@ -168,7 +168,7 @@ pub struct Report {
     pub baskets_rejected: u64,
     /// The wall-clock time from the start of the first buyer to the end of the last.
     pub elapsed: Duration,
-    /// Whether baskets were played as holds or as orders.
+    /// Whether baskets were submitted as holds or as orders.
     pub trade: BasketKind,
 }
 

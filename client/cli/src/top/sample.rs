@@ -13,7 +13,7 @@ use crate::status::{NodeResponse, fetch_statuses};
 /// The timeout for fetching each list.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The number of entries requested for each list, which is more than a screen shows.
+/// The number of entries requested for each list (holds, refusals, dead letters and movements). It is more than a screen shows.
 const LIST_LIMIT: u64 = 50;
 
 /// The cluster's state at one refresh. A part that could not be fetched is `None` or empty.

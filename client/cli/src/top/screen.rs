@@ -67,7 +67,7 @@ pub struct Renderer {
     pub rate: Option<f64>,
 }
 
-/// The maximum number of lines in each list above the movements.
+/// The maximum number of entries shown in each list, except for the list of movements, which fills the rest of the screen.
 const MAX_LIST_LINES: usize = 6;
 
 impl Renderer {
@@ -125,13 +125,11 @@ fn health(seen: &ClusterSample) -> Line {
     let (all, answered) = (seen.nodes.len(), statuses(seen).count());
     let stopped = statuses(seen).find(|status| status.stopped.is_some());
     let judged = match (leader(seen), stopped) {
-        (None, _) if answered == 0 => (Style::Bad, "no node answers".to_owned()),
-        (None, _) => (Style::Bad, "no leader: nothing can be changed".to_owned()),
-        (Some(_), Some(stopped)) => {
-            (Style::Warning, format!("node {} has stopped by itself", stopped.node_id))
-        }
-        (Some(_), None) if answered < all => (Style::Warning, format!("{answered} of {all} nodes answer")),
-        (Some(leader), None) => (Style::Good, format!("all well, node {} leads", leader.node_id)),
+        (None, _) if answered == 0 => (Style::Bad, "all nodes unreachable".to_owned()),
+        (None, _) => (Style::Bad, "no leader: writes are unavailable".to_owned()),
+        (Some(_), Some(stopped)) => (Style::Warning, format!("node {} has stopped", stopped.node_id)),
+        (Some(_), None) if answered < all => (Style::Warning, format!("{answered} of {all} nodes reachable")),
+        (Some(leader), None) => (Style::Good, format!("healthy, leader is node {}", leader.node_id)),
     };
     let epoch = statuses(seen).map(|status| status.epoch.as_str()).find(|epoch| !epoch.is_empty());
     vec![(Style::Title, format!("holdfast {}  ", epoch.unwrap_or_default())), judged]
@@ -148,7 +146,7 @@ fn figures(seen: &ClusterSample, rate: Option<f64>) -> Line {
         status.orders_placed
     ));
     for (name, count) in [
-        ("due", status.holds_due),
+        ("overdue holds", status.holds_due),
         ("refunds due", status.refunds_due),
         ("dead letters", status.dead_letters),
     ] {
@@ -161,12 +159,12 @@ fn nodes(seen: &ClusterSample) -> Vec<Line> {
     let end = statuses(seen).map(|status| status.last_log_index).max().unwrap_or_default();
     let head = format!(
         "{:<5}{:<22}{:<11}{:>6}{:>12}{:>9}{:>8}{:>11}{:>11}{:>11}  digest",
-        "node", "address", "role", "term", "applied", "behind", "queue", "log", "snapshot", "ledger"
+        "node", "address", "role", "term", "applied", "lag", "queue", "log", "snapshot", "ledger"
     );
     let mut lines = vec![vec![(Style::Title, head)]];
     for (endpoint, status) in &seen.nodes {
         let Ok(status) = status else {
-            lines.push(vec![(Style::Bad, format!("{:<5}{endpoint:<22}does not answer", "?"))]);
+            lines.push(vec![(Style::Bad, format!("{:<5}{endpoint:<22}unreachable", "?"))]);
             continue;
         };
         let tone = match status.role.as_str() {
@@ -199,7 +197,7 @@ fn nodes(seen: &ClusterSample) -> Vec<Line> {
 
 /// Renders a titled list, with a placeholder if it is empty or could not be fetched.
 fn list(name: &str, lines: Option<Vec<Line>>) -> Vec<Line> {
-    let lines = lines.unwrap_or_else(|| vec![vec![(Style::Dim, "  cannot be had now".to_owned())]]);
+    let lines = lines.unwrap_or_else(|| vec![vec![(Style::Dim, "  unavailable".to_owned())]]);
     let nothing = || vec![vec![(Style::Dim, "  none".to_owned())]];
     let lines = if lines.is_empty() { nothing() } else { lines };
     std::iter::once(title(name)).chain(lines.into_iter().take(MAX_LIST_LINES)).collect()
@@ -213,7 +211,7 @@ fn due(seen: &ClusterSample) -> Vec<Line> {
             let row = hold.lines.iter().find(|line| line.reserved > 0);
             let row = row.map(|line| format!("{} of {}/{}", line.reserved, line.store_id, line.item_id));
             let more = hold.lines.len().saturating_sub(1);
-            let more = if more > 0 { format!(" and {more} lines more") } else { String::new() };
+            let more = if more > 0 { format!(" and {more} more lines") } else { String::new() };
             vec![
                 (tone, format!("{seconds:>8} s  ")),
                 (Style::Plain, format!("{}{more}  ", row.unwrap_or_default())),
@@ -233,7 +231,7 @@ fn refused(seen: &ClusterSample) -> Vec<Line> {
             .map(|row| plain(format!("{:>8}    {}/{}", row.count, row.store_id, row.item_id)))
             .collect()
     });
-    list("most refused for stock", lines)
+    list("rows with the most insufficient-stock refusals", lines)
 }
 
 fn stores(seen: &ClusterSample) -> Vec<Line> {
@@ -246,16 +244,14 @@ fn stores(seen: &ClusterSample) -> Vec<Line> {
     let line = |store: &&Value| {
         let name = store["storeId"].as_str().unwrap_or_default();
         let (tone, state) = match (number(store, "failing"), store["behind"].as_u64()) {
-            (1.., _) => {
-                (Style::Bad, store["lastError"].as_str().unwrap_or("does not take messages").to_owned())
-            }
-            (0, None) => (Style::Warning, "gets a reset".to_owned()),
-            (0, Some(0)) => (Style::Good, "has everything".to_owned()),
+            (1.., _) => (Style::Bad, store["lastError"].as_str().unwrap_or("delivery failing").to_owned()),
+            (0, None) => (Style::Warning, "reset pending".to_owned()),
+            (0, Some(0)) => (Style::Good, "up to date".to_owned()),
             (0, Some(behind)) => (Style::Warning, format!("{behind} records behind")),
         };
         vec![(Style::Plain, format!("  {name:<24}")), (tone, state)]
     };
-    list("stores with webhooks", Some(worst.iter().map(line).collect()))
+    list("webhook delivery by store", Some(worst.iter().map(line).collect()))
 }
 
 fn letters(seen: &ClusterSample) -> Vec<Line> {
@@ -316,7 +312,7 @@ mod tests {
     fn what_cannot_be_had_is_said_and_what_can_be_is_shown() {
         let look = Renderer { size: Size::default(), has_colours: false, rate: None };
         let text = look.text(&seen());
-        for part in ["no node answers", "does not answer", "cannot be had now", "       7    S1/A\n"] {
+        for part in ["all nodes unreachable", "  unreachable", "  unavailable", "       7    S1/A\n"] {
             assert!(text.contains(part), "{part}: {text}");
         }
         assert!(!text.contains('\u{1b}'));

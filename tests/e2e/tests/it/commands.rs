@@ -310,7 +310,7 @@ async fn top_looks_once_when_the_output_is_no_terminal() {
     let shown = text(&output);
     assert!(output.status.success(), "{shown}");
     for part in
-        ["all well, node 1 leads", "s  1 of S1/A  H-", "       1    S1/A\n", "RESERVED            1  S1/A"]
+        ["healthy, leader is node 1", "s  1 of S1/A  H-", "       1    S1/A\n", "RESERVED            1  S1/A"]
     {
         assert!(shown.contains(part), "{part}: {shown}");
     }
