@@ -1,5 +1,5 @@
-//! Moves disk reads and long computations off the threads that serve requests. Route handlers, count look-ups and the feed
-//! call it.
+//! Moves disk reads and long computations off the threads that serve requests. Route handlers, the ledger look-ups for stock
+//! counts and the change feed call it.
 
 use holdfast_api::{ErrorCode, Problem};
 

@@ -49,7 +49,7 @@ struct DiskUsage {
 pub struct Storage(Arc<AtomicBool>);
 
 impl Storage {
-    /// Whether disk space is too low to accept writes that create something.
+    /// Whether disk space is so low that the leader rejects writes that create something, such as a new hold.
     #[must_use]
     pub fn is_low(&self) -> bool {
         self.0.load(Ordering::Relaxed)

@@ -28,7 +28,7 @@ pub struct Shared {
     pub config: Config,
     /// The SDK client through which requests are forwarded to the cluster.
     pub client: Client,
-    /// Records order traces.
+    /// Records the spans of each order's distributed trace.
     pub tracer: Tracer,
     /// The request and refund counters that `/metrics` exports.
     pub counters: Arc<Counters>,

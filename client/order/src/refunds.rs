@@ -1,5 +1,5 @@
-//! The background task that processes due refunds. It announces each one to the refund receiver and, once the receiver accepts
-//! it, settles it in the cluster.
+//! The background task that processes due refunds. It posts each one to the refund receiver, an external HTTP endpoint, and, once
+//! the receiver accepts it, marks it as refunded in the cluster.
 //!
 //! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
@@ -96,7 +96,8 @@ impl Refunds {
         }
     }
 
-    /// Attempts every due refund that is not in backoff. Returns when to scan again if the feed stays silent.
+    /// Attempts every due refund that is not in backoff. Returns when to scan again if the change feed triggers no scan before
+    /// then, or `None` if nothing needs a retry.
     async fn scan(&mut self) -> Option<Instant> {
         let (client, http, settings) = (&self.client, &self.http, &self.settings);
         let (counters, failing) = (&self.counters, &self.failing);
@@ -129,7 +130,8 @@ impl Refunds {
         self.note(seen, is_whole)
     }
 
-    /// Schedules retries of failed refunds. After a complete scan, also forgets refunds that are no longer due.
+    /// Schedules retries of the refunds in `seen` that failed, and returns when to scan again. If the scan listed every due
+    /// refund (`is_whole`), also drops the retry state of refunds that are no longer due.
     fn note(&mut self, seen: Vec<(Due, Option<Result<(), String>>)>, is_whole: bool) -> Option<Instant> {
         let mut failing = if is_whole { HashMap::new() } else { std::mem::take(&mut self.failing) };
         for (due, done) in seen {
@@ -163,7 +165,7 @@ impl Refunds {
     }
 }
 
-/// Streams every due refund with the request body for the receiver. The stream ends if listing fails.
+/// Streams every due refund, each with the JSON body to post to the refund receiver. The stream ends if listing them fails.
 fn due(client: &Client) -> impl Stream<Item = Result<(Due, Value), String>> + use<> {
     let orders = client.orders(Some(payment_state_name(PaymentState::RefundDue)));
     orders.flat_map(|order| {
@@ -196,8 +198,8 @@ fn announcement(order: &Order, payment: &Payment) -> Result<(Due, Value), String
     Ok((due, body))
 }
 
-/// Announces a refund and settles it once the receiver accepts it. A crash between the two steps leaves it due, so it is
-/// announced again with the same idempotency key.
+/// Posts a refund to the refund receiver and, once the receiver accepts it, marks it as refunded in the cluster. A crash between
+/// the two steps leaves the refund due, so it is posted again with the same idempotency key.
 async fn finish(
     client: &Client,
     http: &reqwest::Client,
@@ -226,7 +228,7 @@ async fn finish(
 struct RefundWatcher {
     client: Client,
     feed: BoxStream<'static, Result<FeedEvent, FeedError>>,
-    /// Whether the current subscription has reported its starting position.
+    /// Whether the current change feed subscription has reported its starting position.
     has_begun: bool,
 }
 
@@ -241,7 +243,8 @@ impl RefundWatcher {
         client.subscribe(None, &filter).boxed()
     }
 
-    /// Returns when a subscription starts or a refund becomes due. Events that are already waiting are coalesced.
+    /// Waits until a change feed subscription starts or a refund becomes due. Feed events that are already queued are consumed
+    /// too, so that they cause only one wake-up.
     async fn wait(&mut self) {
         loop {
             let event = self.feed.next().await;

@@ -30,7 +30,7 @@ pub struct BufferedRequest {
     headers: HeaderMap,
     extensions: Extensions,
     body: Bytes,
-    /// The body's share of the memory budget.
+    /// The permit that counts the body against the memory budget until this request is dropped.
     _held: MemoryPermit,
 }
 
@@ -63,7 +63,8 @@ impl BufferedRequest {
         self.headers.contains_key(header::IDEMPOTENCY_KEY)
     }
 
-    /// Forwards a write with its idempotency key. `order` is the affected order, if known before the response.
+    /// Forwards a write to the cluster with the request's idempotency key. `order` is the order that the write affects, if its ID
+    /// is known before the response arrives.
     ///
     /// # Errors
     /// If a header is invalid, no node accepted the request, or its outcome is unknown.
@@ -163,7 +164,8 @@ pub async fn forward_read(
     Ok(response(client.relay(&relay).await.map_err(of_cluster)?))
 }
 
-/// Converts the cluster's response for the client. The leader header is omitted, because it is not an address of this service.
+/// Converts the cluster's response into this service's response. The header with the leader's address is omitted, because that is
+/// the address of a node and not of this service.
 fn response(answer: Answer) -> Response {
     let content_type = if answer.status < 400 { "application/json" } else { PROBLEM_JSON };
     let mut response = with_body(answer.status, content_type, answer.body.into());

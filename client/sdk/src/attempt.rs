@@ -46,9 +46,9 @@ pub struct Answer {
     pub status: u16,
     /// The JSON body. It is a problem document unless the status is 2xx.
     pub body: Bytes,
-    /// Whether this is the stored response to an earlier request, so that this request changed nothing.
+    /// Whether the request was a duplicate: the node returned the stored response to the original request and changed nothing.
     pub is_replayed: bool,
-    /// The sequence number of the last movement that the node had applied.
+    /// The ledger sequence number of the last stock movement that the responding node had applied.
     pub applied_seq: Option<u64>,
     /// The caller's remaining quota, if it is rate limited.
     pub rate_limit: Option<RateLimit>,
@@ -72,7 +72,7 @@ pub enum Attempt {
     Refused { problem: Box<Problem>, answer: Answer },
     /// The request was not applied, and must be sent to the leader at this address.
     Redirect(String),
-    /// The request was not applied and may be retried, after `wait` if the node requested a delay.
+    /// The request was not applied and may be retried. `wait` is the delay that the node requested before a retry, if any.
     NotAccepted { detail: String, problem: Option<Box<Problem>>, wait: Option<Duration> },
     /// The request was sent and may or may not have been applied.
     Unknown(String),
@@ -128,8 +128,8 @@ fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, Str
     headers
 }
 
-/// Sends a small JSON write through the coalescer. Returns `None` if the request must be sent directly: it is not eligible,
-/// coalescing is off, or the node does not support it.
+/// Sends a small JSON write through the coalescer, which combines concurrent writes into one HTTP request. Returns `None` if the
+/// write must be sent directly: it is not eligible, coalescing is off, or the node does not support coalescing.
 async fn send_coalesced(
     transport: &Transport,
     node: &str,

@@ -32,8 +32,8 @@ enum Idempotency {
 }
 
 impl Idempotency {
-    /// Returns `Inherent` for a write to a whole hold or transfer, because its ID identifies that write. Returns `Keyed` for a
-    /// partial write, which the ID alone does not identify.
+    /// Returns `Inherent` for a write to a whole hold or transfer, because the hold or transfer ID is enough to deduplicate it.
+    /// Returns `Keyed` for a write to only part of one, which needs an idempotency key.
     const fn keyed_unless(is_whole: bool) -> Self {
         if is_whole { Self::Inherent } else { Self::Keyed }
     }
@@ -58,7 +58,8 @@ impl Client {
         self.get(&row_path(store, item, "")).await
     }
 
-    /// Returns a row's balances, version and sequence number as they were right after the movement `seq`.
+    /// Returns a stock row's quantities, version and sequence number as they were right after the ledger record with sequence
+    /// number `seq`.
     pub async fn row_at(&self, store: &StoreId, item: &ItemId, seq: u64) -> Result<Value, Error> {
         self.get(&row_path(store, item, &format!("?atSeq={seq}"))).await
     }
@@ -86,12 +87,12 @@ impl Client {
         self.change(Method::POST, &row_path(store, item, "/receive"), repeat, body).await
     }
 
-    /// Sets a row's policy, which determines how much of it is sellable.
+    /// Sets a stock row's policy, such as its safety stock and backorder limit, which determines how many units are sellable.
     pub async fn set_policy(&self, store: &StoreId, item: &ItemId, body: &Policy) -> Result<Row, Error> {
         self.change(Method::PUT, &row_path(store, item, "/policy"), Idempotency::Keyed, body).await
     }
 
-    /// Retires a row, so that it accepts no new holds.
+    /// Retires a stock row, so that it accepts no new holds (reservations).
     pub async fn retire(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
         self.change(Method::POST, &row_path(store, item, "/retire"), Idempotency::Keyed, &Retire {}).await
     }
@@ -101,7 +102,7 @@ impl Client {
         self.change(Method::POST, &row_path(store, item, "/reactivate"), Idempotency::Keyed, &Retire {}).await
     }
 
-    /// Removes an empty row.
+    /// Removes an empty stock row, which is the record of one item in one store.
     pub async fn remove_sku(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
         self.change(Method::DELETE, &row_path(store, item, ""), Idempotency::Keyed, &Retire {}).await
     }
@@ -112,26 +113,27 @@ impl Client {
 /// # Errors
 /// Every method returns an [`Error`] on failure.
 impl Client {
-    /// Creates a hold on one row. Generates a hold ID if the body has none.
+    /// Reserves units of one item in one store by creating a hold. Generates a hold ID if the body has none.
     pub async fn reserve(&self, store: &StoreId, item: &ItemId, mut body: Reserve) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         let command = || body.clone().into_command(store.clone(), item.clone());
         self.change_hold(&row_path(store, item, "/reserve"), &body, command).await
     }
 
-    /// Confirms all or part of a single-line hold, which sells its units.
+    /// Confirms all or part of a hold (a reservation) on one item in one store. The confirmed units are sold.
     pub async fn confirm_line(&self, store: &StoreId, item: &ItemId, body: &Confirm) -> Result<Hold, Error> {
         let repeat = Idempotency::keyed_unless(body.qty.is_none());
         self.change(Method::POST, &row_path(store, item, "/confirm"), repeat, body).await
     }
 
-    /// Releases all or part of a single-line hold.
+    /// Releases all or part of a hold (a reservation) on one item in one store, without selling the units.
     pub async fn release_line(&self, store: &StoreId, item: &ItemId, body: &Release) -> Result<Hold, Error> {
         let repeat = Idempotency::keyed_unless(body.qty.is_none());
         self.change(Method::POST, &row_path(store, item, "/release"), repeat, body).await
     }
 
-    /// Creates a hold with one or more lines. Generates a hold ID if the body has none.
+    /// Creates a hold: a reservation with one or more lines, each for one item in one store. Generates a hold ID if the body has
+    /// none.
     pub async fn hold(&self, mut body: NewHold) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         if body.lines.len() > fast_path::MAX_LINES {
@@ -140,12 +142,12 @@ impl Client {
         self.change_hold("/holds", &body, || body.clone().into_command()).await
     }
 
-    /// Returns a hold.
+    /// Fetches the hold (stock reservation) with this ID.
     pub async fn get_hold(&self, hold: HoldId) -> Result<Hold, Error> {
         self.get(&format!("/holds/{hold}")).await
     }
 
-    /// Confirms a whole hold or the given lines, which sells their units.
+    /// Confirms a whole hold (a reservation), or only the lines given in `body`. The confirmed units are sold.
     pub async fn confirm(&self, hold: HoldId, body: &ConfirmHold) -> Result<Hold, Error> {
         let path = format!("/holds/{hold}/confirm");
         if body.lines.is_some() {
@@ -155,7 +157,7 @@ impl Client {
         self.change_hold(&path, body, command).await
     }
 
-    /// Releases a whole hold or the given lines.
+    /// Releases a whole hold (a reservation), or only the lines given in `body`, without selling the units.
     pub async fn release(&self, hold: HoldId, body: &ReleaseHold) -> Result<Hold, Error> {
         let path = format!("/holds/{hold}/release");
         if body.lines.is_some() {
@@ -183,7 +185,7 @@ impl Client {
         self.change(Method::POST, "/transfers", Idempotency::Inherent, &body).await
     }
 
-    /// Returns a transfer.
+    /// Fetches the stock transfer between stores that has this ID.
     pub async fn get_transfer(&self, transfer: TransferId) -> Result<Transfer, Error> {
         self.get(&format!("/transfers/{transfer}")).await
     }
@@ -203,7 +205,7 @@ impl Client {
         self.change(Method::POST, &format!("/transfers/{transfer}/close"), Idempotency::Inherent, body).await
     }
 
-    /// Cancels a transfer.
+    /// Cancels a stock transfer between stores.
     pub async fn cancel_transfer(&self, transfer: TransferId, body: &Cancel) -> Result<Transfer, Error> {
         self.change(Method::POST, &format!("/transfers/{transfer}/cancel"), Idempotency::Inherent, body).await
     }
@@ -226,7 +228,7 @@ impl Client {
         self.get(&format!("/orders/{order}")).await
     }
 
-    /// Replaces an order's lines. Generates an ID for the new hold if the body has none.
+    /// Replaces an order's lines. A new hold reserves the stock for them, and its ID is generated if the body has none.
     pub async fn replace_order_lines(
         &self,
         order: OrderId,
@@ -282,7 +284,8 @@ impl Client {
         self.change(Method::DELETE, &path, Idempotency::Keyed, &Retire {}).await
     }
 
-    /// Stores a dead letter and returns its ID. Generates the ID if the body has none.
+    /// Stores a dead letter (an undeliverable webhook message or a store event that could not be applied) and returns its ID.
+    /// Generates the ID if the body has none.
     pub async fn keep_dead_letter(&self, mut body: NewDeadLetter) -> Result<DeadLetterId, Error> {
         let id = *body.dead_letter_id.get_or_insert_with(new_dead_letter_id);
         let _: Value = self.change(Method::POST, "/dead-letters", Idempotency::Inherent, &body).await?;
@@ -294,7 +297,7 @@ impl Client {
         self.get(&format!("/dead-letters/{letter}")).await
     }
 
-    /// Marks a dead letter to be retried.
+    /// Marks a dead letter for replay by the sync service.
     pub async fn requeue_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
         let path = format!("/dead-letters/{letter}/requeue");
         self.change(Method::POST, &path, Idempotency::Inherent, &Retire {}).await
@@ -353,7 +356,8 @@ impl Client {
         self.call_once(endpoint, &Call::get("/cluster")).await
     }
 
-    /// Checks the invariants on one node, without retries.
+    /// Makes the node at `endpoint` check its state against the inventory invariants, and returns its report. The request is not
+    /// retried.
     pub async fn audit_of(&self, endpoint: &str) -> Result<Audit, Error> {
         self.call_once(endpoint, &Call::get("/audit")).await
     }
@@ -394,7 +398,8 @@ impl Client {
         self.change(Method::POST, "/cluster/leader", Idempotency::Never, &TransferLeadership { to }).await
     }
 
-    /// Raises the model version to `to`, or to the highest version that the leader supports.
+    /// Raises the cluster's model version (the version of the state machine's rules) to `to`. If `to` is `None`, raises it to the
+    /// highest version that the leader supports.
     pub async fn raise_model_version(&self, to: Option<u32>) -> Result<Status, Error> {
         self.change(Method::POST, "/cluster/model-version", Idempotency::Inherent, &RaiseModelVersion { to })
             .await

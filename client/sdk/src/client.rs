@@ -243,8 +243,9 @@ impl Client {
         }
     }
 
-    /// Creates, confirms or releases a whole hold, which its ID makes idempotent. Tries the fast path first if it is enabled, and
-    /// falls back to the ordinary route if that gives no final result.
+    /// Creates, confirms or releases a whole hold. The hold ID makes the request idempotent. If the fast path (coalesced binary
+    /// batches) is enabled, tries `command` on it first, and falls back to sending `body` to `path` if that gives no final
+    /// result.
     pub(crate) async fn change_hold<B: Serialize>(
         &self,
         path: &str,
@@ -366,7 +367,7 @@ struct AttemptHistory {
     /// A description of the latest failure.
     detail: String,
     problem: Option<Box<Problem>>,
-    /// Set once an attempt may have been applied. Later failures never clear it.
+    /// The error of an attempt that may have been applied, if there was one. Later failures never clear it.
     unknown: Option<String>,
     /// The delay that the node requested with `Retry-After`.
     asked_wait: Option<Duration>,

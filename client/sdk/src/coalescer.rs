@@ -15,8 +15,8 @@ use crate::attempt::{RawResponse, TransportError, send};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::transport::Transport;
 
-/// The largest body that is coalesced. A larger write is sent directly: it would delay the others, and a node accepts an average
-/// of only 4 KiB per embedded request, including headers.
+/// The largest body of a write that may be coalesced with others, in bytes. A larger write is sent directly: it would delay the
+/// others, and a node accepts an average of only 4 KiB per embedded request, including headers.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
 /// Queues writes, each with its deadline, while the previous coalesced request is in flight.
@@ -46,7 +46,7 @@ impl RequestCoalescer {
         }
     }
 
-    /// Sends the writes queued in a lane until it is empty.
+    /// Sends the writes queued for `lane` (one node and credential) in coalesced requests, until that queue is empty.
     async fn drain(&self, transport: &Transport, lane: &Lane) {
         while let Some((waiting, callers)) = self.0.next(lane).await {
             let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().map(with_time_left).unzip();

@@ -13,7 +13,8 @@ use tokio::sync::oneshot;
 /// The key of one queue: a node's address and a credential. Items with different credentials cannot share a request.
 pub type Lane = (String, Option<HeaderValue>);
 
-/// Queues items of type `T` by lane. Each item receives a response of type `A`.
+/// Queues items of type `T` to be sent in batches, with one queue per node and credential. Each item receives a response of type
+/// `A`.
 #[derive(Debug)]
 pub struct CoalescingQueue<T, A>(Mutex<HashMap<Lane, Vec<QueuedRequest<T, A>>>>);
 
@@ -30,8 +31,8 @@ impl<T, A> Default for CoalescingQueue<T, A> {
 }
 
 impl<T, A> CoalescingQueue<T, A> {
-    /// Queues an item and returns the receiver for its response. The flag is true if no task is draining the lane, in which case
-    /// the caller must start one.
+    /// Adds an item to the queue for `lane` (one node and credential) and returns the receiver for its response. The returned
+    /// flag is true if no task is draining that queue, in which case the caller must start one.
     pub fn queue(&self, lane: &Lane, what: T) -> (oneshot::Receiver<A>, bool) {
         let (answer, answered) = oneshot::channel();
         let mut lanes = self.0.lock();
@@ -40,8 +41,9 @@ impl<T, A> CoalescingQueue<T, A> {
         (answered, is_first)
     }
 
-    /// Takes the next batch and its response senders, skipping callers that have given up. Removes the lane and returns `None` if
-    /// it is empty. It yields first, so that callers that just got a response can add their next item to this batch.
+    /// Takes the next batch of items queued for `lane`, with their response senders, skipping callers that have given up. If the
+    /// queue is empty, removes it and returns `None`. Yields to the scheduler first, so that callers that just got a response can
+    /// add their next item to this batch.
     pub async fn next(&self, lane: &Lane) -> Option<(Vec<T>, Vec<oneshot::Sender<A>>)> {
         tokio::task::yield_now().await;
         let mut lanes = self.0.lock();
@@ -57,7 +59,8 @@ impl<T, A> CoalescingQueue<T, A> {
     }
 }
 
-/// Returns the decoded responses, and the error message for any caller that is left without one.
+/// Unpacks the result of decoding a coalesced response. Returns the individual responses (none if decoding failed), and the error
+/// message to give any caller whose response is missing.
 pub fn decoded_responses<T>(read: Result<Vec<T>, CodecError>) -> (Vec<T>, String) {
     match read {
         Ok(answers) => (answers, "the coalesced response has no entry for this request".to_owned()),

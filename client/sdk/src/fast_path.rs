@@ -16,7 +16,8 @@ use crate::attempt::{Attempt, Call, Payload, attempt};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::{Client, Error};
 
-/// The most lines that a hold on the fast path may have. A larger hold would delay the batch, so it takes the ordinary route.
+/// The maximum number of lines in a hold that is sent on the fast path (coalesced binary batches). A larger hold would delay the
+/// batch, so it is sent as an ordinary JSON request.
 pub const MAX_LINES: usize = 100;
 
 /// Queues commands, each with its deadline, while the previous batch is in flight.
@@ -56,7 +57,7 @@ impl FastPath {
         }
     }
 
-    /// Sends the commands queued in a lane until it is empty.
+    /// Sends the commands queued for `lane` (one node and credential) in batches, until that queue is empty.
     async fn drain(&self, client: &Client, lane: &Lane) {
         while let Some((commands, callers)) = self.0.next(lane).await {
             // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
@@ -95,8 +96,8 @@ impl FastPath {
     }
 }
 
-/// Converts a reply into the result that the ordinary route would give. Returns `None` if the caller must use that route, because
-/// the refusal is retryable or only the node can fill in its details.
+/// Converts the reply to a batched hold command into the result that the equivalent JSON request would give. Returns `None` if
+/// the caller must send that JSON request, because the refusal is retryable or only the node can fill in its details.
 pub fn hold_result(reply: Reply) -> Option<Result<Hold, Error>> {
     match reply.result {
         Ok(Outcome::Hold(hold)) => Some(Ok(Hold::from(&hold))),

@@ -14,11 +14,11 @@ use crate::{Client, Error};
 /// Selects feed records. An empty list matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct FeedFilter {
-    /// Only records of these stores.
+    /// The stores whose records are selected. An empty list matches every record.
     pub stores: Vec<StoreId>,
-    /// Only records of these items.
+    /// The items whose records are selected. An empty list matches every record.
     pub items: Vec<ItemId>,
-    /// Only records of these kinds, such as `SOLD`.
+    /// The kinds of record that are selected, such as `SOLD`. An empty list matches every record.
     pub kinds: Vec<String>,
 }
 
@@ -65,11 +65,11 @@ pub enum FeedError {
         /// The ledger's last sequence number.
         last: u64,
     },
-    /// The cursor's epoch is not the cluster's, so its sequence number refers to a different history. The stream ends; start
-    /// again from a snapshot.
+    /// The cursor is from another epoch (another history of the ledger, such as the one before a restore from backup), so its
+    /// sequence number does not apply to this cluster. The stream ends; start again from a snapshot.
     #[error("the cursor is from another epoch: the cluster's epoch is {epoch}")]
     OtherEpoch {
-        /// The cluster's current epoch.
+        /// The cluster's current epoch, which identifies the history of the ledger that its sequence numbers belong to.
         epoch: String,
     },
     /// No node has served the feed within the call timeout, or a node refused the subscription ([`Error::Refused`]). A refusal
@@ -107,8 +107,9 @@ pub(crate) const fn is_permanent(code: ErrorCode) -> bool {
 }
 
 impl Client {
-    /// Streams the feed after the cursor `after`, or from now if it is `None`. Each record is delivered once and in order, even
-    /// when nodes fail. Bookmarks report progress while no record matches the filter.
+    /// Streams the change feed after the cursor `after`, or from now if it is `None`. Each record is delivered once and in order,
+    /// even when nodes fail. While no record matches the filter, the stream reports progress with bookmarks: cursors without a
+    /// record.
     ///
     /// To resume after a restart, store the cursor of the last event that was processed and pass it as `after`.
     pub fn subscribe(
@@ -157,8 +158,8 @@ struct Subscription {
 
 struct OpenStream {
     lines: LineStream,
-    /// Whether the opening bookmark has arrived. That line does not reset the backoff, because a node that fails right after it
-    /// is not serving the feed.
+    /// Whether the stream's first line, a bookmark with the starting cursor, has arrived. That line does not reset the reconnect
+    /// backoff, because a node that fails right after sending it is not serving the feed.
     is_greeted: bool,
 }
 

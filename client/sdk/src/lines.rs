@@ -12,16 +12,17 @@ use tokio::time::timeout;
 use crate::attempt::cause;
 use crate::transport::Transport;
 
-/// The maximum length of a line. It is generous, since a record holds only a few short strings.
+/// The maximum length of one JSON line, in bytes. The limit is generous, since a record holds only a few short strings.
 const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// A node sends a bookmark after three idle seconds, so a node that sends nothing for this long is considered dead.
+/// A node that sends nothing for this long is considered dead. A healthy node sends a heartbeat (a bookmark) after three idle
+/// seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The result of opening a stream.
 pub enum OpenResult {
     Open(LineStream),
-    /// The node responded with a problem.
+    /// The node returned an error response, with this problem document.
     Refused(Box<Problem>),
     /// The request failed for the given reason.
     Failed(String),

@@ -82,7 +82,8 @@ impl Snapshot {
         )
     }
 
-    /// Streams the records that `of_line` extracts, and checks their number against the count in the end line.
+    /// Streams the records that `of_line` extracts from the snapshot's JSON lines, and checks their number against the count in
+    /// the snapshot's last line.
     fn into_lines<T: Send + 'static>(
         self,
         of_line: fn(SnapshotLine) -> Result<T, SnapshotLine>,

@@ -24,7 +24,7 @@ pub struct Transport {
     is_on_behalf: bool,
     /// The value of the `traceparent` header.
     traceparent: Option<HeaderValue>,
-    /// Set if small writes are coalesced.
+    /// The queue that combines small concurrent writes into one request, or `None` if coalescing is off.
     coalescer: Option<Arc<RequestCoalescer>>,
 }
 

@@ -10,7 +10,7 @@ use crate::{Client, Error};
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ViewRow {
-    /// The item that this row counts.
+    /// The ID of the item whose stock this row tracks.
     pub item_id: String,
     /// The units on hand minus the units reserved.
     pub available: i64,

@@ -1,4 +1,4 @@
-//! Converts an SDK error into the problem that a service's handler returns to its own client.
+//! Converts an SDK error into the error response (a problem document) that the order or sync service returns to its own client.
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::malformed;

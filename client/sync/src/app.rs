@@ -35,23 +35,23 @@ pub struct Shared {
     pub client: Client,
     /// The handle to the view, which is the service's local copy of the stock rows.
     pub views: Views,
-    /// Wakes a store's consumers when it has new movements.
+    /// Wakes a store's webhook workers and event streams when the store has new stock movements.
     pub wakers: Wakers,
-    /// Tracks the view's lag behind the cluster.
+    /// Tracks how far the local copy of the stock lags behind the cluster.
     pub progress: Arc<Progress>,
     /// The delivery progress of each subscription.
     pub delivered: Arc<Delivered>,
     /// Reads and writes the subscriptions and dead letters that are stored in the cluster.
     pub registry: Registry,
-    /// Notified when this instance changes a subscription.
+    /// Notified when this process changes a webhook subscription, so that the delivery workers are updated before the next poll.
     pub changed: Arc<Notify>,
     /// Sends webhook messages.
     pub sender: Sender,
-    /// Records order traces.
+    /// Records the spans of each order's distributed trace.
     pub tracer: Tracer,
     /// The counters exported as metrics.
     pub counters: Arc<Counters>,
-    /// The status of each broker sink.
+    /// The publishing progress of each sink: a message broker to which the change feed is published.
     pub sinks: Vec<Arc<SinkStatus>>,
     /// Limits the number of open feed streams.
     pub streams: Arc<Semaphore>,
@@ -77,7 +77,7 @@ impl App {
         Self(Arc::new(shared))
     }
 
-    /// Returns the current generation of the view.
+    /// Returns the current view: the service's local copy of the stock rows, which a rebuild replaces with a new generation.
     ///
     /// # Errors
     /// If no view has been built yet.
@@ -86,7 +86,8 @@ impl App {
         self.views.current().ok_or_else(missing)
     }
 
-    /// Reports a failed read of the view, which triggers a rebuild, and returns the problem for the client.
+    /// Reports a failed read of the local stock view, which triggers a rebuild if the view is corrupt. Returns the error response
+    /// for the client.
     pub fn unreadable(&self, view: &Generation, error: &ViewError) -> Problem {
         self.views.report(view, error);
         Problem::new(ErrorCode::ViewRebuilding, error.to_string())
@@ -106,7 +107,7 @@ impl App {
         !self.is_draining.load(Ordering::Acquire) && self.is_near()
     }
 
-    /// Whether a view exists and its lag is within the readiness limit.
+    /// Whether the local stock view has been built and lags the cluster by no more than the readiness check allows.
     pub fn is_near(&self) -> bool {
         self.views.current().is_some() && self.progress.lag_ms() <= self.config.ready_lag_ms
     }

@@ -142,7 +142,7 @@ pub async fn apply(
 /// The status and movement sequence number of an applied event, or the problem that prevented it.
 type Outcome = Result<(EventStatus, u64), Problem>;
 
-/// Returns the dead letter for an event that failed permanently.
+/// Builds the dead letter for a store event that failed permanently. Returns `None` for any other outcome.
 fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter> {
     let problem = outcome.as_ref().err().filter(|problem| !problem.retryable)?;
     let reason = format!("{}: {}", problem.code.as_str(), problem.detail);

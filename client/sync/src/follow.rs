@@ -1,5 +1,5 @@
-//! The task that maintains the view. It builds the view from a snapshot when needed, then applies the feed to it. `run` spawns
-//! it.
+//! The task that maintains the view, which is the service's local copy of the stock. It builds the view from a snapshot when
+//! needed, then applies the cluster's change feed to it. `run` spawns the task.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,10 +23,12 @@ const LOAD_ROWS: usize = 2000;
 /// The initial backoff after a failure to read from the cluster. It doubles with each failure that made no progress.
 const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
-/// The time limit for checking whether the view has caught up. The check is repeated at the next bookmark.
+/// The timeout for asking the cluster whether the local view has caught up. The check is repeated at the feed's next heartbeat
+/// (bookmark).
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The task that applies the cluster's feed to the view. It is the only writer of the view's rows and outboxes.
+/// The task that applies the cluster's change feed to the local stock view. It is the only writer of the view's rows and of its
+/// outboxes, which hold each store's recent movements.
 pub struct Follower {
     /// The SDK client that reads the cluster's feed and snapshots.
     pub client: Client,
@@ -34,7 +36,8 @@ pub struct Follower {
     pub views: Views,
     /// Wakes a store's webhook workers and streams when the store has new movements.
     pub wakers: Wakers,
-    /// Delivery progress, which determines the outbox entries that may be trimmed.
+    /// The webhook delivery progress of each subscription, which determines the movements that may be trimmed from a store's
+    /// outbox.
     pub delivered: Arc<Delivered>,
     /// The estimate of the view's lag behind the cluster, which the follower keeps up to date.
     pub progress: Arc<Progress>,
@@ -42,7 +45,7 @@ pub struct Follower {
     pub counters: Arc<Counters>,
     /// The maximum number of feed records applied to the view in one transaction.
     pub batch: usize,
-    /// How many movements are retained per store.
+    /// The limits on how many movements each store's outbox retains for delivery.
     pub outbox: Outbox,
 }
 
@@ -168,8 +171,8 @@ impl Follower {
         end.map_or(Ok(()), |ended| Err(ended.into()))
     }
 
-    /// Asks the cluster whether the view has caught up. A bookmark alone does not prove that, because a node opens every stream
-    /// with one and may itself be lagging.
+    /// Asks the cluster whether the local view has applied every record. A feed heartbeat (bookmark) alone does not prove that,
+    /// because a node opens every stream with one and may itself be lagging.
     async fn check_caught_up(&self, view: &Generation) {
         let seq = view.seq();
         self.progress.feed_active();

@@ -29,7 +29,7 @@ counters! {
     events_refused = "holdfast_sync_events_refused_total";
 }
 
-/// The current metrics of one sink.
+/// The current metrics of one sink: a message broker to which the change feed is published.
 #[derive(Debug)]
 pub struct SinkMetrics {
     /// The sink's URL, without credentials.
@@ -38,7 +38,7 @@ pub struct SinkMetrics {
     pub records: u64,
     /// The number of failures to connect or publish since this process started.
     pub failures: u64,
-    /// How many records the sink is behind the view.
+    /// The number of feed records that the local view has applied but the broker has not yet acknowledged.
     pub lag: u64,
 }
 
@@ -53,7 +53,7 @@ pub struct Gauges {
     pub ready: bool,
     /// The number of stock rows in the view.
     pub rows: u64,
-    /// The size of the view on disk.
+    /// The size of the local stock view on disk, in bytes.
     pub view_size_bytes: u64,
     /// The number of open event streams to stores.
     pub streams: u64,

@@ -10,7 +10,8 @@ use parking_lot::Mutex;
 
 use crate::clock;
 
-/// The view counts as caught up if its last record was at most this old when it was applied.
+/// The local view counts as caught up with the cluster if its last record was at most this many milliseconds old when it was
+/// applied.
 const CURRENT_MS: u64 = 1000;
 /// The feed counts as stalled after this long without data. A healthy node sends something every 3 seconds.
 const FEED_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -25,9 +26,9 @@ struct LagState {
     heard: Option<Instant>,
     /// When the view was last known to be caught up.
     current: Option<Instant>,
-    /// The age of the last record when it was applied. It is `None` unless the view is caught up.
+    /// The age of the last feed record when it was applied, in milliseconds. It is `None` unless the view is caught up.
     delay_ms: Option<u64>,
-    /// The timestamp of the last record in the view.
+    /// The timestamp of the last feed record in the view, in milliseconds since the Unix epoch.
     at_ms: i64,
 }
 
@@ -54,13 +55,13 @@ impl Progress {
         }
     }
 
-    /// Notes that the feed is alive.
+    /// Records that the change feed has just delivered something, so that it does not count as stalled.
     pub fn feed_active(&self) {
         let mut known = self.0.lock();
         known.heard = Some(Instant::now());
     }
 
-    /// Notes that the cluster confirmed it has no records beyond the view.
+    /// Records that the cluster has confirmed that the local view includes its latest record.
     pub fn caught_up(&self) {
         let (mut known, now) = (self.0.lock(), Instant::now());
         (known.heard, known.current, known.delay_ms) = (Some(now), Some(now), Some(0));

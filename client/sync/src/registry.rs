@@ -18,9 +18,9 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::push::{Message, Secret};
 
-/// The maximum length of a dead letter's reason.
+/// The maximum length of the failure reason stored with a dead letter, in bytes.
 const MAX_REASON_BYTES: usize = 256;
-/// The approximate size limit for one batch of dead letters.
+/// The approximate size limit for one batch of dead letters sent to the cluster, in bytes.
 const MAX_BATCH_BYTES: usize = 2 << 20;
 
 /// A webhook subscription to one store's movements.
@@ -132,7 +132,7 @@ fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
     DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
 }
 
-/// Turns any text into a valid reason, by replacing control characters and truncating it.
+/// Turns any text into a valid failure reason for a dead letter, by replacing control characters and truncating it.
 fn reason(text: &str) -> Reason {
     let mut plain: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let end = (0..=plain.len().min(MAX_REASON_BYTES)).rev().find(|&end| plain.is_char_boundary(end));
@@ -144,7 +144,8 @@ fn reason(text: &str) -> Reason {
 #[derive(Clone)]
 pub struct Registry(Client);
 
-/// Every method is safe to retry, because whatever it creates has its own ID.
+/// Access to the cluster's subscriptions and dead letters. Every method is safe to retry, because each subscription and dead
+/// letter carries its own ID.
 ///
 /// # Errors
 /// Every request returns an [`Error`] on failure.

@@ -23,8 +23,8 @@ use crate::sinks::{self, SinkStatus};
 use crate::view::Views;
 use crate::wakers::Wakers;
 
-/// A connection whose client reads nothing is closed after this many stall timeouts. Its stream ends after the first, so a client
-/// that resumes reading before the close can still learn why the stream ended.
+/// A connection whose client reads nothing is closed after this multiple of the slow-consumer timeout. The event stream itself
+/// ends after one timeout, so a client that resumes reading before the close can still receive the error that ended it.
 const CLOSE_AFTER_STALLS: u32 = 3;
 
 /// How long shutdown waits for the last spans to reach the trace collector.

@@ -47,7 +47,7 @@ pub type SnapshotRow = (StoreId, ItemId, Row);
 
 /// A consistent snapshot of all stock rows.
 pub struct Snapshot<S> {
-    /// The epoch that `seq` belongs to.
+    /// The feed epoch, which identifies the history of the ledger that the snapshot's sequence number belongs to.
     pub epoch: Epoch,
     /// The sequence number of the last record that the snapshot includes.
     pub seq: u64,
@@ -70,7 +70,7 @@ pub fn follow(
     })
 }
 
-/// Whether the cluster has acknowledged no record after `seq`.
+/// Whether the cluster's ledger has no acknowledged record after the sequence number `seq`.
 ///
 /// # Errors
 /// Fails if the cluster cannot be queried.

@@ -17,7 +17,8 @@ use super::Principal;
 /// seconds.
 const SECRET_READ_LOG_INTERVAL: Duration = Duration::from_secs(3600);
 
-/// The maximum number of remembered reads. At the limit all are forgotten, so each is logged again when it next occurs.
+/// The maximum number of secret reads that are remembered in order to suppress duplicate audit lines. At the limit all are
+/// forgotten, so each read is logged again when it next occurs.
 const MAX_SECRET_READS: usize = 10_000;
 
 /// A response extension that marks the leader's response to a forwarded request. The leader has written the audit line.

@@ -13,7 +13,7 @@ use holdfast_replica::Replica;
 use super::Caller;
 use crate::errors::of_read_error;
 
-/// Checks that the caller may execute all of `requests`.
+/// Checks that the caller is authorized to execute every command in `requests`.
 ///
 /// # Errors
 /// Fails if the caller lacks a required role or store, or if the linearizable read that finds the stores does not complete
@@ -59,7 +59,7 @@ pub fn may_see<'a>(
     }
 }
 
-/// Whether the stores that `target` touches must be looked up in the replicated state, which requires a linearizable read.
+/// Whether finding the stores that a command's `target` touches requires a linearizable read of the replicated state.
 const fn needs_state(target: Target<'_>) -> bool {
     match target {
         Target::Hold(_) | Target::Transfer(_) | Target::Order(_) | Target::Subscription(_) => true,

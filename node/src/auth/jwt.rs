@@ -26,7 +26,7 @@ use super::{Caller, unauthenticated};
 /// The prefix of a JWT caller's actor name, which keeps it distinct from API keys and the administrator.
 const ACTOR_PREFIX: &str = "jwt:";
 
-/// Every JWT starts with this: the Base64 encoding of the start of its JSON header, `{"`.
+/// The prefix of every JWT: the Base64 encoding of `{"`, with which its JSON header starts.
 const JWT_PREFIX: &str = "eyJ";
 
 /// The minimum length of an HMAC secret, in bytes (RFC 7518, section 3.2).

@@ -53,8 +53,8 @@ impl Format {
         }
     }
 
-    /// Encodes the first chunk of a stream. It contains a bookmark at `at`, so that the client has a cursor even if no record
-    /// follows.
+    /// Encodes the first chunk of a feed stream. It carries the cursor for the sequence number `at`, so that the client can
+    /// resume even if no record follows.
     pub fn preamble(self, epoch: &Epoch, at: Seq) -> Bytes {
         let bookmark = self.bookmark(epoch, at);
         match self {

@@ -1,5 +1,5 @@
-//! The state that a node's subscribers share, and the task that publishes applied records to them. The task runs only while
-//! there are subscribers. Route handlers admit subscribers here, and `reader` takes their blocks.
+//! The state that a node's change feed subscribers share, and the task that publishes applied records to them. The task runs only
+//! while there are subscribers. Route handlers register subscribers here, and `reader` takes blocks of records for each one.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -63,7 +63,8 @@ struct Inner<H: Host> {
 #[derive(Default)]
 struct RingState {
     ring: Ring,
-    /// Whether the publisher task is running. While it is not, no subscriber is idle, because nothing would wake it.
+    /// Whether the publisher task is running. While it is not, no subscriber may wait for new records, because nothing would wake
+    /// it.
     is_publishing: bool,
 }
 
@@ -161,7 +162,8 @@ impl<H: Host> Feed<H> {
         SubscriberHandle { feed: self.clone(), key, notify }
     }
 
-    /// Runs `work` on the locked ring, first starting the publisher task if it is not running.
+    /// Runs `work` on the ring buffer of recent records while holding its lock. Starts the publisher task first if it is not
+    /// running.
     fn with_ring<T>(&self, work: impl FnOnce(&mut Ring) -> T) -> T {
         let mut state = self.0.ring.lock();
         if !state.is_publishing {
@@ -234,7 +236,7 @@ impl<H: Host> SubscriberHandle<H> {
         &self.feed
     }
 
-    /// Takes the subscriber's next block, or reports why there is none.
+    /// Takes the next block of feed records for this subscriber, or reports that it has caught up or must read the ledger.
     pub fn take(&self) -> TakeResult {
         self.feed.0.ring.lock().ring.take(self.key)
     }

@@ -1,5 +1,5 @@
-//! One subscriber's stream, which the `/feed` handler returns. It reads the ledger until it has caught up and then reads the
-//! ring. While no record matches, it sends bookmarks: cursors without a record.
+//! One subscriber's change feed stream, which the `/feed` handler returns. It reads the ledger until it has caught up, and then
+//! reads the in-memory ring buffer of recent records. While no record matches, it sends bookmarks: cursors without a record.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -21,12 +21,12 @@ use super::ring::TakeResult;
 use super::slow_consumer::SlowConsumerDetector;
 use crate::errors::of_ledger_error;
 
-/// A stream that has been idle for this long sends a bookmark.
+/// A feed stream that has been idle for this long sends a heartbeat, called a bookmark, that carries its current cursor.
 const BOOKMARK_AFTER: Duration = Duration::from_secs(3);
 
 /// The number of records in one ledger read.
 const READ_RECORDS: usize = 256;
-/// A catch-up batch ends when it has this many bytes for the subscriber.
+/// When a lagging subscriber reads from the ledger, a batch ends once its encoded output reaches this many bytes.
 const BATCH_BYTES: usize = 64 << 10;
 /// A catch-up batch ends once this many records have been scanned, even if few of them matched the filter.
 const BATCH_RECORDS: usize = 4096;
@@ -89,7 +89,8 @@ impl<H: Host> Reader<H> {
         }))
     }
 
-    /// Waits for matching records, or returns a bookmark if none arrive in time.
+    /// Waits for records that match the subscriber's filter and returns them encoded. If none arrive in time, returns a bookmark:
+    /// a heartbeat that carries the current cursor.
     async fn wait(&mut self) -> Result<Bytes, Problem> {
         let SubscribeOptions { format, epoch, filter } = &*self.wish;
         if !self.is_greeted {

@@ -15,16 +15,18 @@ use super::block::Block;
 use super::filter::Filter;
 use super::record;
 
-/// The number of records to retain, about 10 MB including their encodings. A subscriber that lags further reads the ledger.
+/// The number of recent feed records kept in memory, about 10 MB including their encodings. A subscriber that lags further behind
+/// reads the ledger instead.
 const MAX_RECORDS: usize = 8192;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Position {
     /// The subscriber has consumed every published record that matches its filter.
     Idle,
-    /// The subscriber has consumed everything up to `after`, and reads the block `number` next.
+    /// The subscriber has consumed every record up to the sequence number `after`, and next reads the block numbered `number`.
     From { number: u64, after: Seq },
-    /// The subscriber has consumed everything up to `after`, and the ring does not reach back that far.
+    /// The subscriber has consumed every record up to the sequence number `after`, and its next records are not in the ring
+    /// buffer.
     Behind { after: Seq },
 }
 
@@ -59,7 +61,7 @@ pub struct Ring {
     first_number: u64,
     records: usize,
     published: Seq,
-    /// Keyed in join order, so that the subscribers that one block wakes are woken in a deterministic order.
+    /// The subscribers, keyed in join order so that a new block wakes them in a deterministic order.
     subscribers: BTreeMap<u64, Subscriber>,
     next_key: u64,
     /// Subscriber keys indexed by the stores that they filter on. A subscriber without a store filter is in `by_item` instead, or

@@ -1,5 +1,5 @@
-//! Streams a snapshot of the stock rows or the open holds, for the `/snapshot` handler. The state is frozen once and then
-//! encoded in batches, so a slow client does not block the state machine.
+//! Streams a snapshot of the stock rows or the open holds, for the `/snapshot` handler. It takes one immutable copy of the state
+//! and encodes it in batches, so a slow client does not block the state machine.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -15,11 +15,13 @@ use super::hub::Feed;
 use super::slow_consumer::SlowConsumerDetector;
 use crate::blocking::blocking;
 
-/// The number of table slots scanned between checks of the batch size: one page of the state.
+/// The number of slots of the row or hold table that are scanned between checks of the batch size. It equals one page of the
+/// table.
 const STEP_SLOTS: u32 = 256;
-/// A batch ends when it has this many bytes.
+/// A batch of snapshot output ends once it reaches this many bytes.
 const BATCH_BYTES: usize = 64 << 10;
-/// A batch ends once this many table slots have been scanned, even if few of them produced output.
+/// A batch of snapshot output ends once this many slots of the row or hold table have been scanned, even if few of them produced
+/// output.
 const BATCH_SLOTS: u32 = 64 * STEP_SLOTS;
 
 /// Selects whether a snapshot stream contains stock rows or open holds.
@@ -46,14 +48,15 @@ pub struct SnapshotStream {
 
 enum Stage {
     Head,
-    /// Sending rows or holds; the value is the next table slot to scan.
+    /// The stream is sending rows or holds. The value is the next slot of their table to scan.
     Slots(u32),
     End,
     Finished,
 }
 
 impl SnapshotStream {
-    /// Creates a stream of the rows or holds in `frozen`, for one store or for all.
+    /// Creates a stream of the stock rows or open holds in `frozen`, an immutable copy of the state. It covers `store`, or all
+    /// stores if that is `None`.
     pub fn new(
         feed: Feed,
         frozen: Frozen,

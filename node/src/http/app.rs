@@ -151,7 +151,8 @@ impl App {
         &self.0.bodies
     }
 
-    /// Limits the threads and CPU time of ledger look-ups for late stock counts.
+    /// Limits the threads and CPU time spent reading the ledger for late stock counts, which are counts taken as of an earlier
+    /// time or sequence number.
     pub(crate) fn lookups(&self) -> &LookupLimiter {
         &self.0.lookups
     }

@@ -1,4 +1,5 @@
-//! Proposes requests that contain late counts: looks each count up in the ledger first, and again if `apply` finds the look-up stale.
+//! Proposes requests that contain late stock counts, which are counts taken as of an earlier time or sequence number. The leader
+//! first looks each count up in the ledger, and does so again if the state machine refuses the result as stale.
 //!
 //! Look-ups run on blocking threads, hold no lock on the state, and take turns on one core, so other writes do not wait for them.
 
@@ -20,10 +21,12 @@ use crate::errors::{of_ledger_error, of_read_error, of_submit_error};
 /// the pool stays available for disk I/O.
 const MAX_THREADS: usize = 8;
 
-/// A look-up yields the core after reading this many records, so that a long one does not delay short ones.
+/// A ledger look-up lets waiting look-ups run each time it has read this many records, so that a long one does not delay short
+/// ones.
 const RECORDS_PER_TURN: u64 = 256;
 
-/// Limits the processor time and threads that look-ups use.
+/// Limits the CPU time and threads spent reading the ledger for stock counts that were taken as of an earlier time or sequence
+/// number.
 #[derive(Clone)]
 pub struct LookupLimiter {
     threads: Arc<Semaphore>,
@@ -36,8 +39,8 @@ impl Default for LookupLimiter {
     }
 }
 
-/// Runs the ledger look-up for each late stock count in `requests`, proposes all the requests as one log entry, and returns one
-/// reply for each. Counts whose look-up turns out to be stale are retried.
+/// Proposes `requests` as one log entry and returns one reply for each. A stock count taken as of an earlier time or sequence
+/// number is first looked up in the ledger, and is retried if the state machine refuses that look-up as stale.
 pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
     let mut submitted = match attempt(app, requests.clone(), deadline).await {
         Attempt::Done(submitted) => submitted,
@@ -100,7 +103,7 @@ async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Re
     blocking(work).await?
 }
 
-/// One request's hold on the lock that lets only one look-up run at a time.
+/// A guard on the lock that lets only one ledger look-up run at a time, with the request's deadline and the work done so far.
 struct Turn<'a> {
     guard: MutexGuard<'a, ()>,
     steps: u64,
@@ -108,7 +111,8 @@ struct Turn<'a> {
 }
 
 impl Turn<'_> {
-    /// Counts one unit of work. At the end of a turn, lets waiting look-ups run and checks the deadline.
+    /// Counts one ledger read. After every `RECORDS_PER_TURN` reads, lets waiting look-ups take the lock and fails if the
+    /// deadline has passed.
     fn step(&mut self) -> Result<(), Problem> {
         self.steps += 1;
         if self.steps.is_multiple_of(RECORDS_PER_TURN) {
@@ -129,8 +133,8 @@ enum Interrupted {
     Failed(Problem),
 }
 
-/// Looks a late stock count up in the ledger and stores the result in `command`, in the form that the cluster's current model
-/// version requires.
+/// Reads the ledger for a stock count that was taken as of an earlier time or sequence number. Stores the result in `command`, in
+/// the form that the cluster's model version (the version of the state machine's rules) requires.
 fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Result<(), Problem> {
     let Some(query) = replica.read(|inventory| inventory.count_query(command, wall_clock())) else {
         if let Command::Count { store, item, as_of: Some(basis), .. } = command {
@@ -154,7 +158,8 @@ fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Resu
     Ok(())
 }
 
-/// Finds a row's on-hand quantity right after the record `seq`. Model versions 1 and 2 need it for a count with `asOfSeq`.
+/// Finds a row's on-hand quantity right after the ledger record `seq`. Versions 1 and 2 of the state machine's rules need it to
+/// apply a stock count with `asOfSeq`.
 fn version_2_basis(
     replica: &Replica,
     store: &StoreId,

@@ -158,7 +158,7 @@ impl Forwarder {
         timeout(QUERY_TIMEOUT, answer).await.unwrap_or_else(|_| Err("does not answer in time".to_owned()))
     }
 
-    /// Forwards a request to the leader, with `left` as its timeout.
+    /// Forwards a request to the leader. `left` is the time remaining until the request's deadline, and is used as the timeout.
     pub async fn forward(&self, leader: &Member, parts: &Parts, body: Bytes, left: Duration) -> Forwarded {
         let address = self.address_overrides.get(&leader.http).unwrap_or(&leader.http);
         let target = format!("{}://{address}{}", self.scheme(), path(&parts.uri));
@@ -182,7 +182,8 @@ impl Forwarder {
     }
 }
 
-/// Marks the response to a forwarded request that was not applied. The forwarding node may then retry with another leader.
+/// The header that marks the response to a forwarded request that was not applied. The forwarding node may then retry with
+/// another leader.
 const NOT_TAKEN: HeaderName = HeaderName::from_static("holdfast-not-taken");
 
 /// The response to a forwarded request that reached a node other than the leader.

@@ -35,7 +35,7 @@ const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
 /// The maximum body size of a request that carries a single command, in bytes.
 pub const MAX_BODY_BYTES: usize = 8 << 20;
 
-/// The model version that every release supports.
+/// The oldest model version (version of the state machine's rules), which every release supports.
 const FIRST_MODEL_VERSION: u32 = 1;
 
 /// The delay between two attempts to reach a leader.
@@ -49,7 +49,7 @@ pub struct BufferedRequest {
     pub body: Bytes,
     /// The times at which the headers and the body, respectively, finished arriving.
     read_at: (Instant, Instant),
-    /// The body's share of the memory budget.
+    /// The permit that counts the body against the memory budget until this request is dropped.
     _held: MemoryPermit,
 }
 
@@ -73,7 +73,7 @@ impl BufferedRequest {
         self.json_with(json_error_code::<T>)
     }
 
-    /// Like [`Self::json`], for a type that classifies its own decoding errors.
+    /// Decodes the body as JSON like [`Self::json`], but uses `classify` to choose the error code if decoding fails.
     pub fn json_with<T: DeserializeOwned>(&self, classify: Classifier) -> Result<T, Problem> {
         if self.body.is_empty() {
             return serde_json::from_slice(b"{}")
@@ -126,7 +126,8 @@ pub fn is_octets(headers: &HeaderMap) -> bool {
     has_content_type(headers, OCTET_STREAM)
 }
 
-/// Builds the model request for a command, with the `Idempotency-Key` header if there is one.
+/// Wraps a command in a request for the state machine, with the idempotency key from the `Idempotency-Key` header if there is
+/// one.
 ///
 /// # Errors
 /// If the idempotency key is invalid.
@@ -138,8 +139,8 @@ pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelReques
     request_for(command, route, text, Principal::of(parts))
 }
 
-/// Builds the model request for a caller's command and idempotency key. Keys are scoped to the caller, so two callers can use the
-/// same text without colliding.
+/// Wraps a caller's command and idempotency key in a request for the state machine. Keys are scoped to the caller, so two callers
+/// can use the same text without colliding.
 ///
 /// # Errors
 /// If the idempotency key is invalid.
@@ -249,7 +250,8 @@ async fn authorize_and_execute(
     }
 }
 
-/// Raises the cluster's model version to the one that the commands need. A member on an older release could not decode them.
+/// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version
+/// cannot be proposed before then, because a member on an older release could not decode them.
 ///
 /// # Errors
 /// If a member does not support that version or does not respond.
@@ -368,8 +370,9 @@ fn unknown() -> Response {
     problem(&of_submit_error(&SubmitError::OutcomeUnknown))
 }
 
-/// Chooses the response after the last attempt. If an earlier attempt may have been applied, a rejection of the last one does not
-/// prove that nothing was, so the outcome is reported as unknown.
+/// Chooses the response to a write after its last attempt, whose response is `answer`. If an earlier attempt may have been
+/// applied (`may_be_done`), a rejection of the last attempt does not prove that the write had no effect, so the outcome is
+/// reported as unknown.
 fn final_response(may_be_done: bool, answer: Response) -> Response {
     let is_not_taken = matches!(
         answer.status(),

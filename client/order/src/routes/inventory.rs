@@ -1,4 +1,4 @@
-//! The routes for single-line holds that belong to no order.
+//! The routes for holds (stock reservations) that cover one item in one store and belong to no order.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Method;

@@ -90,7 +90,8 @@ async fn replace_lines(State(app): State<App>, Path(order): Path<String>, reques
     on_order(&app, (Method::PUT, &order, "lines"), request, complete).await
 }
 
-/// Responds with success only after the cluster has committed the outcome, so an acknowledged payment is never lost.
+/// Records the outcome of an order's payment. Responds with success only after the cluster has committed the outcome, so an
+/// acknowledged payment is never lost.
 async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let policy = app.config.late_payments;
     let complete = |_: &BufferedRequest, body: Payment| body.under(policy);

@@ -7,7 +7,7 @@ use proptest::sample::select;
 use super::{MAX_EVENTS, Unreadable, command, read};
 use holdfast_sdk::model::StoreId;
 
-/// The memory allowed per byte of the body.
+/// The number of bytes that parsing may allocate per byte of the request body.
 const FACTOR: u64 = 8;
 
 const BODIES: &[&str] = &[

@@ -1,4 +1,5 @@
-//! A circuit breaker with exponential backoff. Each worker has its own, so that a dead store delays no other.
+//! A circuit breaker with exponential backoff for webhook delivery. Each subscription's worker has its own, so that one
+//! unreachable receiver does not delay the others.
 
 use std::time::Duration;
 

@@ -28,13 +28,15 @@ pub struct Delivered {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// Whether the list of subscriptions has been loaded. Until then, any outbox entry may still be needed.
+    /// Whether the list of subscriptions has been loaded from the cluster. Until then no movement counts as delivered, because a
+    /// subscription that is not yet known may still need it.
     is_known: bool,
     stores: BTreeMap<StoreId, BTreeMap<SubscriptionId, Standing>>,
 }
 
 impl Delivered {
-    /// Declares that every existing subscription has been registered, which allows delivered entries to be trimmed.
+    /// Records that every webhook subscription in the cluster has been registered here, which allows delivered movements to be
+    /// trimmed from the stores' outboxes.
     pub fn mark_loaded(&self) {
         self.inner.lock().is_known = true;
     }
@@ -62,8 +64,8 @@ impl Delivered {
         inner.stores.get(store).and_then(|of_store| of_store.get(&subscription)).cloned().unwrap_or_default()
     }
 
-    /// The sequence number up to which every subscription of the store has received its movements. A subscription that awaits a
-    /// reset needs no movements and is ignored.
+    /// The sequence number up to which every webhook subscription of the store has received its movements. A subscription that
+    /// awaits a reset (a full copy of the store's rows) needs no movements and is ignored.
     pub fn upto(&self, store: &StoreId) -> u64 {
         let inner = self.inner.lock();
         if !inner.is_known {

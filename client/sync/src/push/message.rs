@@ -1,4 +1,5 @@
-//! Builds the workers' webhook messages. A message holds either a store's next movements, in order, or one part of a reset.
+//! Builds the webhook messages that the delivery workers send. A message holds either a store's next stock movements, in order,
+//! or one part of a reset, which is a full copy of the store's rows.
 
 use axum::http::HeaderValue;
 use holdfast_api::Epoch;
@@ -18,7 +19,7 @@ pub struct Message {
     pub id: String,
     /// The JSON text that is signed and posted to the receiver.
     pub body: String,
-    /// The sequence number that the receiver has reached once it accepts this message.
+    /// The feed sequence number that becomes the subscription's delivery position once the receiver accepts this message.
     pub upto: u64,
     /// The number of movements in the message.
     pub movements: u64,
@@ -50,7 +51,7 @@ pub struct Recipient<'a> {
     pub subscription: SubscriptionId,
     /// The store whose movements or balances the message carries.
     pub store: &'a StoreId,
-    /// The epoch that the message's sequence numbers belong to.
+    /// The feed epoch, which identifies the history of the ledger that the message's sequence numbers belong to.
     pub epoch: &'a Epoch,
 }
 
@@ -77,7 +78,8 @@ pub fn movements(to: &Recipient<'_>, after: u64, entries: &[Entry]) -> serde_jso
     Ok(Message { id, body, upto, movements, traceparent: None })
 }
 
-/// Builds one part of a reset, from a page of balances read at or after `seq`.
+/// Builds the webhook message for one part of a reset (a full copy of a store's rows), from a page of rows that was read at or
+/// after the feed sequence number `seq`.
 ///
 /// # Errors
 /// Fails if the body cannot be serialized.

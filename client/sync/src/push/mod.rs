@@ -56,7 +56,8 @@ struct RunningWorker {
     task: JoinHandle<()>,
 }
 
-/// Polls the subscriptions and keeps one worker for each. At shutdown, waits for the deliveries in flight.
+/// Polls the cluster's webhook subscriptions at the interval `every`, or when `changed` is notified, and keeps one delivery
+/// worker running for each. At shutdown, waits for the deliveries in flight.
 pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, stop: watch::Receiver<bool>) {
     let mut running: BTreeMap<SubscriptionId, RunningWorker> = BTreeMap::new();
     let mut was_reached = true;

@@ -11,7 +11,8 @@ use super::signature::{Secret, signatures};
 use crate::clock;
 use crate::config::Webhooks;
 
-/// The maximum amount of a response body that is read. The content is ignored, but a truncated response is a failure.
+/// The maximum number of bytes read from a webhook receiver's response body. The content is ignored, but a truncated response
+/// counts as a failed delivery.
 const MAX_RESPONSE_BYTES: usize = 64 << 10;
 /// The time limit for connecting to a receiver.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);

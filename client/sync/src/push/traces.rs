@@ -1,4 +1,5 @@
-//! Creates the spans that add a worker's webhook delivery to the traces of the orders behind its movements.
+//! Creates the tracing spans for a webhook delivery. Each span joins the trace of an order that caused a stock movement in the
+//! message.
 
 use std::collections::BTreeSet;
 

@@ -16,11 +16,11 @@ use super::traces::spans;
 use crate::registry::{Letter, Subscription};
 use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
 
-/// The number of rows in one part of a reset.
+/// The number of stock rows per webhook message during a reset, which sends a full copy of a store's rows.
 const RESET_ROWS: usize = 500;
 /// The approximate size limit for the movements in one message, in bytes, so that the message fits in a dead letter.
 const MAX_MESSAGE_BYTES: usize = 48 << 10;
-/// The delay before retrying after an error from the view.
+/// The delay before the worker retries after failing to read or write the local stock view.
 const VIEW_WAIT: Duration = Duration::from_millis(500);
 
 /// Delivers the messages of one subscription.
@@ -73,7 +73,7 @@ impl Worker {
         }
     }
 
-    /// Waits for `what`, or until shutdown.
+    /// Waits until the future `what` completes or the service shuts down, whichever comes first.
     async fn wait_for<T>(&self, what: impl Future<Output = T>) {
         let mut stop = self.stop.clone();
         tokio::select! {
@@ -82,7 +82,8 @@ impl Worker {
         }
     }
 
-    /// Delivers the next message or reset, or waits out a pending backoff. Returns false if there is nothing to do.
+    /// Delivers the subscription's next webhook message or pending reset (a full copy of the store's rows), or waits out a
+    /// pending backoff. Returns false if there is nothing to do.
     pub(super) async fn step(&mut self, view: &Arc<Generation>) -> Result<bool, ViewError> {
         if let Some(pause) = self.pause.take() {
             self.wait_for(tokio::time::sleep(pause)).await;
@@ -112,8 +113,8 @@ impl Worker {
         Recipient { subscription: self.subscription.id, store: &self.subscription.store, epoch }
     }
 
-    /// Delivers a message with movements and updates the subscription's position. The order trace spans end when the delivery
-    /// does.
+    /// Delivers one webhook message of stock movements and updates the subscription's delivery position. The tracing spans for
+    /// the orders that caused the movements end when the delivery does.
     async fn movements(
         &mut self,
         view: &Generation,
@@ -181,8 +182,8 @@ impl Worker {
         self.shared.delivered.note(store, *id, |standing| standing.delivered_seq = seq);
     }
 
-    /// Retries a message until it is delivered or its attempts are exhausted. With `must_not_get_lost`, retries continue until
-    /// the message has been stored as a dead letter.
+    /// Sends a webhook message, retrying until it is delivered or its attempts are exhausted. If `must_not_get_lost` is set,
+    /// retries continue past that limit until the message is delivered or has been stored as a dead letter.
     async fn deliver(
         &mut self,
         view: &Generation,

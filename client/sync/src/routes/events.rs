@@ -13,7 +13,7 @@ use crate::app::App;
 use crate::body::{EventResults, EventStatus};
 use crate::events::{self, Unreadable};
 
-/// The maximum size of a request body.
+/// The maximum size of a request body, in bytes.
 const MAX_BODY_BYTES: usize = 8 << 20;
 /// The HTTP status (RFC 4918, section 11.1) for a request in which some events were not applied. The body gives each event's
 /// result.

@@ -25,13 +25,13 @@ use crate::view::{Entries, Generation, Mark, ResetReason, ViewError};
 
 /// How long a stream may be idle before a keep-alive comment is sent, so that both sides notice a dead connection.
 const KEEP_ALIVE: Duration = Duration::from_secs(5);
-/// The reconnection delay sent to the client.
+/// The delay that the server-sent events client is told to wait before it reconnects.
 const RECONNECT: Duration = Duration::from_secs(1);
 /// The maximum number of movements per read of the view.
 const CHUNK: usize = 200;
 /// The approximate byte limit per read, which bounds the memory that a stalled client uses.
 const CHUNK_BYTES: usize = 64 << 10;
-/// The number of rows in each part of a reset.
+/// The number of stock rows per event during a reset, which sends a full copy of a store's rows.
 const RESET_ROWS: usize = 500;
 
 pub async fn feed(
@@ -56,7 +56,8 @@ struct Reader {
     ready: VecDeque<Event>,
     news: watch::Receiver<u64>,
     views: watch::Receiver<u64>,
-    /// When the last event was yielded. The stream is polled again as soon as the connection can take more data.
+    /// When the stream last yielded an event. It is polled again as soon as the connection can take more data, so a long gap
+    /// means that the client is not reading.
     given_at: Option<Instant>,
     _permit: OwnedSemaphorePermit,
 }
@@ -70,10 +71,11 @@ enum StreamPosition {
     Over,
 }
 
-/// The progress of a reset.
+/// The progress of a reset, which sends a full copy of the store's rows to the client in parts.
 struct Reset {
     reason: ResetReason,
-    /// The view's generation number and position when the reset began. `None` before the first part.
+    /// The local view's generation number and feed position when sending the full copy of the rows began. `None` before the first
+    /// part.
     start: Option<(u64, Mark)>,
     part: u32,
     after: Option<ItemId>,

@@ -49,7 +49,8 @@ pub fn delivery_lag(app: &App, view: &Generation) -> u64 {
     all.values().filter_map(|(head, standings)| Some(behind(*head, delivered(standings)?))).max().unwrap_or(0)
 }
 
-/// Returns the lowest delivered sequence number, or `None` if there are no receivers or any of them awaits a reset.
+/// Returns the lowest sequence number delivered among these webhook subscriptions. Returns `None` if there are none, or if any of
+/// them awaits a reset (a full copy of the store's rows).
 fn delivered(standings: &[Standing]) -> Option<u64> {
     let each: Option<Vec<u64>> = standings.iter().map(|standing| standing.delivered_seq).collect();
     each?.into_iter().min()

@@ -20,7 +20,7 @@ use crate::body::{SubscriptionBody, Subscriptions};
 use crate::push::Secret;
 use crate::registry::{Registry, Subscription};
 
-/// The maximum size of a request body.
+/// The maximum size of a request body, in bytes.
 const MAX_BODY_BYTES: usize = 64 << 10;
 
 /// Returns this module's routes.

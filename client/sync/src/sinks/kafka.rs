@@ -28,7 +28,7 @@ const CURSOR: &str = "holdfast-cursor";
 const RETRY_DEADLINE: Duration = Duration::from_secs(10);
 /// The maximum number of records in one produce request. By default, a broker rejects a batch of more than 1 MB.
 const MAX_PRODUCE_RECORDS: usize = super::BATCH / 2;
-/// The size limit for fetching a partition's last message, which may arrive with earlier ones.
+/// The size limit, in bytes, for fetching a partition's last message, which the broker may return together with earlier ones.
 const MAX_FETCH_BYTES: i32 = 1 << 20;
 /// The maximum wait of a fetch request, in milliseconds.
 const FETCH_MS: i32 = 1000;

@@ -42,7 +42,8 @@ trait Sink: Sized + Send {
     /// Connects, and returns the cursor up to which the broker has every record, or `None` if it has none.
     fn open(to: &Target) -> impl Future<Output = Result<(Self, Option<Cursor>), String>> + Send;
 
-    /// Publishes the records that follow `after`, and waits until the broker has acknowledged them all.
+    /// Publishes a batch of feed records that directly follow the cursor `after`, and waits until the broker has acknowledged
+    /// them all.
     fn publish(
         &mut self,
         after: &Cursor,

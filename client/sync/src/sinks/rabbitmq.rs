@@ -148,7 +148,7 @@ async fn connect(to: &Target) -> Result<Connection, String> {
     Err(failed)
 }
 
-/// Reads the cursor and requeues its message, so that it stays in the queue.
+/// Reads the stored feed cursor from the exchange's cursor queue, and requeues the message that holds it so that it stays stored.
 async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, String> {
     let found = channel.basic_get(BasicGetArguments::new(&cursor_queue(exchange))).await;
     let Some((taken, _, text)) = found.map_err(|error| root_cause(&error))? else { return Ok(None) };

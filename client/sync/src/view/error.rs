@@ -13,7 +13,7 @@ pub enum ViewError {
     /// The view cannot be written, for example because the disk is full. A rebuild would not help.
     #[error("the view cannot be written: {0}")]
     Blocked(String),
-    /// A feed record does not follow from the view's state, so the view must be rebuilt.
+    /// A feed record is inconsistent with what the local view already holds, so the view must be rebuilt.
     #[error("the view is inconsistent with the feed: {0}")]
     Inconsistent(String),
 }

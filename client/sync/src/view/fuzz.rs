@@ -10,7 +10,7 @@ use super::record::{
     position_key, row_key, seq_of, store_of_head,
 };
 
-/// The memory allowed per byte of a record.
+/// The number of bytes that decoding may allocate per byte of a stored record.
 const FACTOR: u64 = 8;
 
 fn row() -> Row {

@@ -16,7 +16,7 @@ use parking_lot::{Mutex, RwLock};
 use super::error::{OpenError, ViewError};
 use super::record::{self, Entry, Head, MARK, Mark, Position, Row};
 
-/// The size of sled's page cache.
+/// The size of sled's page cache, in bytes.
 const CACHE_BYTES: u64 = 64 << 20;
 /// The interval at which sled flushes to disk. Writes lost in a crash are replayed from the feed.
 const FLUSH_EVERY_MS: u64 = 250;
@@ -26,7 +26,8 @@ const FLUSH_EVERY_MS: u64 = 250;
 const LOCK_TRIES: u32 = 200;
 const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
-/// One generation of the view. Once it has been replaced, dropping it deletes its directory.
+/// One build of the view, which is the service's local copy of the stock in a sled database. A rebuild creates a new generation.
+/// Dropping a generation that has been replaced deletes its directory.
 pub struct Generation {
     /// The generation number. A later generation has a higher number.
     pub number: u64,
@@ -39,17 +40,18 @@ pub struct Generation {
     is_replaced: AtomicBool,
 }
 
-/// An in-memory copy of the view's checkpoint and each store's outbox head, which saves reading them from the database.
+/// An in-memory copy of the view's checkpoint and of the summary (`Head`) of each store's outbox, which saves reading them from
+/// the database.
 pub(super) struct WriterState {
     pub mark: Mark,
     pub heads: BTreeMap<StoreId, Head>,
 }
 
-/// The result of reading a store's outbox after a sequence number.
+/// The result of reading a store's outbox (its retained stock movements) after a sequence number.
 pub enum Entries {
     /// The next entries, oldest first. The list is empty if there are none yet.
     Next(Vec<Entry>),
-    /// Some of the next entries are no longer retained, so the reader needs a reset.
+    /// Some of the requested movements are no longer retained, so the reader needs a reset: a full copy of the store's rows.
     Missed,
 }
 
@@ -75,7 +77,7 @@ impl Generation {
         Ok(view)
     }
 
-    /// Creates an empty database. It cannot be reopened as a view until `finish` has written the mark.
+    /// Creates an empty database for a new view. It cannot be reopened until `finish` has written the view's checkpoint (`Mark`).
     pub(super) fn create(dir: &Path, number: u64, mark: Mark) -> Result<Self, OpenError> {
         let db = open_database(dir)?;
         Ok(Self::new(db, dir, number, WriterState { mark, heads: BTreeMap::new() }))
@@ -127,7 +129,7 @@ impl Generation {
         self.state.lock().mark.seq
     }
 
-    /// The outbox head of each store that has movements, ordered by store ID.
+    /// Returns the outbox summary (last sequence number and entry count) of each store that has movements, ordered by store ID.
     pub fn heads(&self) -> Vec<(StoreId, Head)> {
         self.state.lock().heads.iter().map(|(store, head)| (store.clone(), *head)).collect()
     }
@@ -222,7 +224,7 @@ impl Generation {
         Ok(if found.is_empty() { Entries::Missed } else { Entries::Next(found) })
     }
 
-    /// Reads a subscription's delivery position, or `None` if this view has none.
+    /// Reads how far webhook delivery to a subscription has progressed, or `None` if this view stores no position for it.
     ///
     /// # Errors
     /// Fails if the database cannot be read or is corrupt.
@@ -259,7 +261,7 @@ impl Generation {
         Ok(())
     }
 
-    /// The size on disk, or 0 if it cannot be determined.
+    /// The size of the view's database on disk in bytes, or 0 if it cannot be determined.
     pub fn size_bytes(&self) -> u64 {
         self.db.as_ref().and_then(|db| db.size_on_disk().ok()).unwrap_or_default()
     }

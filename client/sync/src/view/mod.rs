@@ -109,7 +109,8 @@ impl Views {
         self.0.damaged.subscribe()
     }
 
-    /// Creates an empty generation beside the current one, to be loaded from a snapshot taken at `seq`. This call blocks.
+    /// Creates an empty database for a new view, beside the current one, to be loaded from a snapshot taken at the sequence
+    /// number `seq`. This call blocks.
     ///
     /// # Errors
     /// Fails if the database cannot be created.

@@ -18,15 +18,16 @@ use xxhash_rust::xxh3::xxh3_128;
 pub const MARK: &[u8] = b"c";
 /// The key prefix of rows.
 pub const ROWS: u8 = b'r';
-/// The key prefix of outbox entries.
+/// The database key prefix of outbox entries, which are the stock movements retained for delivery to each store.
 const ENTRIES: u8 = b'o';
-/// The key prefix of outbox heads.
+/// The database key prefix of the per-store outbox summaries (`Head`).
 pub const HEADS: u8 = b's';
-/// The key prefix of delivery positions.
+/// The database key prefix of the webhook subscriptions' delivery positions.
 const POSITIONS: u8 = b'p';
 /// Separates the parts of a key. No ID contains it.
 const NUL: u8 = 0;
-/// The format byte of an entry. Entries bypass the codec, so that their JSON is copied verbatim.
+/// The format byte that starts an encoded outbox entry. Entries bypass the codec of the other values, so that their JSON is
+/// copied verbatim.
 const ENTRY_FORMAT: u8 = 1;
 
 /// The view's checkpoint: its position in the feed and the checksum of its contents.
@@ -38,7 +39,8 @@ pub struct Mark {
     pub seq: u64,
     /// The timestamp of the last feed record applied, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// The sequence number of the snapshot that the view was built from. The outboxes hold only later movements.
+    /// The sequence number of the snapshot that the view was built from. The view retains only stock movements that came after
+    /// it.
     pub base: u64,
     /// The number of rows in the view.
     pub rows: u64,
@@ -65,13 +67,13 @@ pub struct Row {
     pub retired: bool,
 }
 
-/// A movement in a store's outbox.
+/// A stock movement in a store's outbox, where it is retained for delivery to that store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
     /// The movement's sequence number.
     pub seq: u64,
-    /// The sequence number of the store's previous movement or, for its first in this view, of the snapshot that the view was
-    /// built from. Readers use it to detect gaps.
+    /// The sequence number of the store's previous movement, which readers use to detect gaps. For the store's first movement in
+    /// this view, it is the sequence number of the snapshot that the view was built from.
     pub prev: u64,
     /// The movement as JSON.
     pub json: String,
@@ -91,12 +93,12 @@ pub struct Head {
 pub enum Position {
     /// Every movement up to this sequence number has been delivered.
     At(u64),
-    /// The receiver needs a reset before any further movements.
+    /// The webhook receiver needs a reset (a full copy of the store's rows) before any further movements.
     Reset(ResetReason),
 }
 
 impl Position {
-    /// The last sequence number delivered, or `None` while a reset is pending.
+    /// The last sequence number delivered, or `None` while the receiver awaits a reset (a full copy of the store's rows).
     pub const fn seq(self) -> Option<u64> {
         match self {
             Self::At(seq) => Some(seq),
@@ -131,7 +133,7 @@ impl ResetReason {
 }
 
 impl Entry {
-    /// Encodes the value: the format byte, `prev` in big-endian order, and the JSON.
+    /// Encodes this entry as a database value: the format byte, the previous sequence number in big-endian order, and the JSON.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(9 + self.json.len());
         bytes.push(ENTRY_FORMAT);
@@ -205,12 +207,12 @@ pub fn entries_of(store: &StoreId) -> Vec<u8> {
     of_store(ENTRIES, store)
 }
 
-/// Builds the database key of a store's outbox head.
+/// Builds the database key of the summary (`Head`) of a store's outbox.
 pub fn head_key(store: &StoreId) -> Vec<u8> {
     [&[HEADS], store.as_str().as_bytes()].concat()
 }
 
-/// Extracts the store ID from a head's key.
+/// Extracts the store ID from a database key that `head_key` built.
 pub fn store_of_head(key: &[u8]) -> Option<StoreId> {
     let text = std::str::from_utf8(key.get(1..)?).ok()?;
     StoreId::new(text).ok()

@@ -11,7 +11,8 @@ use super::generation::{Generation, WriterState, catch_sled_panic};
 use super::record::{self, Entry, Head, MARK, Mark, Row};
 use crate::config::Outbox;
 
-/// An outbox may exceed its retention by this many entries before it is trimmed, so that trimming is done in batches.
+/// A store's outbox of retained movements may exceed its retention limit by this many entries before it is trimmed, so that
+/// trimming is done in batches.
 const TRIM_SLACK: u64 = 256;
 
 /// A feed record, reduced to what the view needs.
@@ -100,8 +101,8 @@ impl Generation {
         Ok(())
     }
 
-    /// Trims a store's outbox, oldest first. Delivered entries are removed down to `keep` entries, and undelivered ones down to
-    /// `max`.
+    /// Trims a store's outbox of retained movements, oldest first. Entries up to the sequence number `delivered` are removed
+    /// until `outbox.keep` remain. Undelivered entries are removed only until `outbox.max` remain.
     fn trim(
         &self,
         batch: &mut sled::Batch,
@@ -133,7 +134,8 @@ impl Generation {
         Ok(())
     }
 
-    /// Writes the rows, entries, heads and new mark in one atomic batch, and updates the checksum.
+    /// Writes the changed stock rows, outbox entries, outbox summaries and the new checkpoint in one atomic batch, and updates
+    /// the view's checksum.
     fn commit(
         &self,
         mut batch: sled::Batch,

@@ -31,7 +31,7 @@ const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
 /// The longest idempotency key of a whole batch, in bytes.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
-/// The routes for batches of commands and for combined requests (`calls`).
+/// The routes for batches of commands and for combined requests, which embed many HTTP write requests in one.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         BatchRoute::Commands => endpoint(batch),
@@ -115,7 +115,8 @@ fn too_many_commands() -> Problem {
     Problem::new(ErrorCode::TooLarge, format!("a batch may have at most {MAX_BATCH_COMMANDS} commands"))
 }
 
-/// The batch's idempotency key. It must be short enough for a command's position to be appended.
+/// Returns the idempotency key of the whole batch, if any. The key must be short enough that each command's index in the batch
+/// can be appended to form that command's key.
 fn key_of(buffered: &BufferedRequest) -> Result<Option<&str>, Problem> {
     let Some(value) = buffered.parts.headers.get(header::IDEMPOTENCY_KEY) else { return Ok(None) };
     let text = value.to_str().ok().filter(|text| !text.is_empty() && text.len() <= MAX_BATCH_KEY_BYTES);

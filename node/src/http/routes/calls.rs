@@ -1,5 +1,6 @@
-//! Handles many write requests sent as one, which pays the HTTP overhead once. They run concurrently, so that their
-//! commands share a log entry, and each gets the response that it would have got on its own.
+//! Handles a combined request: one HTTP request that embeds many write requests, to pay the HTTP overhead once. The embedded
+//! requests run concurrently, so that their commands share a log entry, and each gets the response that it would have got on its
+//! own.
 
 use axum::extract::{Extension, Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
@@ -19,7 +20,7 @@ use crate::http::write_path::{BufferedRequest, is_octets};
 /// responses to all embedded requests are held in memory at once.
 const MAX_BYTES: usize = 4 << 20;
 
-/// A request extension that carries the router for the embedded requests.
+/// A request extension that carries the router with which the write requests embedded in a combined request are dispatched.
 #[derive(Clone)]
 pub struct CallRouter(pub Router);
 

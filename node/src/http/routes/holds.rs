@@ -1,4 +1,4 @@
-//! Handlers for `/holds`: holds with any number of lines.
+//! Handlers for `/holds`. A hold is a stock reservation with any number of lines, each for one item in one store.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;

@@ -149,7 +149,7 @@ async fn release(State(app): State<App>, path: RowPath, request: Request) -> Han
     on_part(&app, &path, request, "release", part, command).await
 }
 
-/// Builds and executes a confirm or release for the hold's line on the stock row that the URL path names.
+/// Builds and executes a command that confirms or releases a hold's units on the stock row that the URL path names.
 async fn on_part<B: DeserializeOwned>(
     app: &App,
     path: &RowPath,

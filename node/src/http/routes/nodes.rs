@@ -1,5 +1,5 @@
-//! Handlers that give an operator a view of the whole cluster from one node: every member's status, the refusals, and the
-//! stores' progress.
+//! Handlers that give an operator a view of the whole cluster from one node: every member's status, the counts of refused
+//! commands, and each store's webhook delivery progress.
 
 use axum::extract::State;
 use axum::http::header::AUTHORIZATION;
