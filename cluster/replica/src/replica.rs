@@ -77,12 +77,13 @@ impl<H: Host> Replica<H> {
         self.0.state.ledger.movement(seq)
     }
 
-    /// Waits until this member has applied the movement `seq`.
+    /// Waits until this member has applied the ledger record with sequence number `seq`.
     pub async fn wait_for(&self, seq: Seq) {
         self.0.state.wait_until(|state| state.applied_seq() >= seq).await;
     }
 
-    /// Returns up to `limit` movements of one row, newest first, starting at `from`, which must be a movement of that row.
+    /// Returns up to `limit` ledger movements (stock changes) of one stock row, newest first. `from` is the sequence number of the
+    /// first one to return, and selects the row.
     ///
     /// # Errors
     /// Fails if the ledger cannot be read.
@@ -93,8 +94,8 @@ impl<H: Host> Replica<H> {
         Ok(found)
     }
 
-    /// Returns a row's newest movement at or before `seq`, given its latest movement `last`. Returns `None` if the row was
-    /// created after `seq`.
+    /// Returns a stock row's newest movement (stock change) at or before sequence number `seq`. `last` is the sequence number of
+    /// the row's latest movement. Returns `None` if the row was created after `seq`.
     ///
     /// # Errors
     /// Fails if that part of the ledger has been trimmed or is still being fetched from peers.
@@ -114,7 +115,8 @@ impl<H: Host> Replica<H> {
         self.0.ledger_start()
     }
 
-    /// Rejects reads before the ledger's logical start. Trimming deletes whole blocks, so older records may still be on disk.
+    /// Fails if sequence number `first` is before the ledger's logical start. Trimming deletes whole blocks, so older records may
+    /// still be on disk, but they must not be served.
     fn check_kept(&self, first: Seq) -> Result<(), LedgerError> {
         let oldest = self.ledger_start();
         if first < oldest { Err(LedgerError::Compacted { oldest }) } else { Ok(()) }
@@ -135,7 +137,7 @@ impl<H: Host> Replica<H> {
         self.0.raft.is_leader()
     }
 
-    /// The sequence number of the last applied movement.
+    /// The sequence number of the last ledger record that this member has applied.
     pub fn applied_seq(&self) -> Seq {
         self.0.state.applied_seq()
     }
@@ -262,7 +264,8 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::transfer(&self.0, to)).await
     }
 
-    /// Raises the model version to `to`, or by default to the highest that this member supports. It can never be lowered.
+    /// Raises the cluster's model version (the version of the state machine's rules) to `to`, or by default to the highest that
+    /// this member supports. The version can never be lowered.
     ///
     /// # Errors
     /// See [`AdminError`]. [`AdminError::ModelVersion`] names the members that do not support the version or did not respond.

@@ -284,7 +284,8 @@ async fn watch_raft_exit<H: Host>(node: Arc<RaftNode<H>>) {
     }
 }
 
-/// Re-enables voting on a member with a corrupt log, once it has applied everything that was committed when it restarted.
+/// Re-enables voting on a member that lost log entries to corruption, once it has applied everything that was committed when it
+/// restarted.
 async fn clear_suspicion<H: Host>(node: Arc<RaftNode<H>>, suspect: Arc<AtomicBool>) {
     while node.stop.reason().is_none() {
         if node.read_barrier(Duration::from_secs(5)).await.is_err() {

@@ -13,7 +13,8 @@ impl<H: Host> Replica<H> {
         self.0.files.identity.cluster().map(ClusterId::epoch)
     }
 
-    /// Waits until a record after `after` has been applied and the ledger has no gap after `after`.
+    /// Waits until a ledger record with a sequence number above `after` has been applied, and no such record is still being fetched
+    /// from peers.
     pub async fn wait_for_more(&self, after: Seq) {
         let state = &self.0.state;
         let is_whole = || state.ledger.gap().is_none_or(|(_, upto)| after >= upto);
@@ -61,7 +62,8 @@ impl<H: Host> Replica<H> {
 
 #[cfg(feature = "planted-bugs")]
 impl<H: Host> Replica<H> {
-    /// Planted bug: returns the records of log entries that have not been applied, when `after` is the last applied movement.
+    /// A deliberate bug that the tests must detect: if `after` is the last applied sequence number, returns the ledger records of
+    /// log entries that have not been applied yet.
     fn not_committed(&self, after: Seq) -> Option<Vec<Record>> {
         use holdfast_model::{Inventory, codec, planted};
         if after != self.applied_seq() || !planted::is(planted::Bug::FeedBeyondCommitted) {
@@ -82,7 +84,7 @@ impl<H: Host> Replica<H> {
     }
 }
 
-/// Counts the leading items of `found` that run consecutively from `after + 1`, up to `upto`.
+/// Counts how many of the leading sequence numbers in `found` are consecutive from `after + 1` and at most `upto`.
 fn dense_len(found: impl Iterator<Item = Seq>, after: Seq, upto: Seq) -> usize {
     (after.0 + 1..=upto.0).zip(found).take_while(|(next, seq)| *next == seq.0).count()
 }

@@ -58,7 +58,7 @@ impl Workbench {
     }
 }
 
-/// Returns the output of a future that is ready on its first poll, as all are here because disk jobs run inline.
+/// Polls a future once and returns its output. Every future in this module is ready on its first poll, because disk jobs run inline.
 fn expect_ready<T>(future: impl Future<Output = T>) -> T {
     future.now_or_never().expect("the lane does every job at once")
 }

@@ -25,13 +25,14 @@ use crate::limits::{PAUSE_HEARTBEAT, PAUSE_THRESHOLD};
 pub struct Delayed(Duration);
 
 impl Delayed {
-    /// The delay of a request whose client closed the connection before it was read, and so has certainly stopped waiting.
+    /// The delay assigned to a request whose client closed the connection before the request was read. It exceeds every timeout,
+    /// because that client has certainly stopped waiting.
     const ABANDONED: Self = Self(Duration::MAX);
 
-    /// What is left of `timeout` for the request with these extensions.
+    /// Returns `timeout` minus the time that the request may have waited unread, as recorded in its `extensions`.
     ///
     /// # Errors
-    /// A retryable problem if nothing is left. The request must not be applied.
+    /// Returns a retryable error if no time is left. The request must then not be applied.
     pub fn remaining(extensions: &Extensions, timeout: Duration) -> Result<Duration, Problem> {
         match extensions.get::<Self>() {
             Some(&Self(delay)) if delay >= timeout => Err(Problem::new(
@@ -50,8 +51,8 @@ pub(crate) struct PauseDetector(Arc<Mutex<Heartbeats>>);
 
 struct Heartbeats {
     last: Instant,
-    /// The pauses that ended at the last two heartbeats. Two heartbeats later, every socket that became readable during a pause
-    /// has been polled.
+    /// The lengths of the process pauses detected at the last two heartbeat ticks, or zero where there was none. Two are enough: by
+    /// two ticks after a pause, every socket that became readable during it has been polled.
     pauses: [Duration; 2],
 }
 
@@ -60,7 +61,7 @@ fn pause_since(heartbeat: Instant) -> Duration {
 }
 
 impl PauseDetector {
-    /// Starts the heartbeat, which ends when the last clone is dropped.
+    /// Creates a detector and spawns its periodic heartbeat task, which ends when the last clone of the detector is dropped.
     pub(crate) fn start() -> Self {
         let heartbeats =
             Arc::new(Mutex::new(Heartbeats { last: Instant::now(), pauses: Default::default() }));

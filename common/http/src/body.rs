@@ -73,7 +73,7 @@ pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Res
 /// Chooses the error code for a body that failed to decode.
 pub type Classifier = fn(&[u8], &serde_json::Error) -> ErrorCode;
 
-/// Like [`json_object`], for a type that classifies its own decoding errors.
+/// Decodes a JSON object like [`json_object`], but calls `classify` to choose the error code if decoding fails.
 ///
 /// # Errors
 /// When the body is not a valid `T`.

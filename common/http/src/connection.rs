@@ -50,11 +50,11 @@ pub async fn serve_connection<S, F>(
     }
 }
 
-/// The state that the fast path passes to hyper.
+/// The connection state that the HTTP/1 fast path passes to hyper when hyper takes over the connection.
 struct Handover {
     /// The bytes received, starting at the first request whose response has not been sent.
     came: Bytes,
-    /// The response to that request, if its handler has already run.
+    /// The response to the first request in `came`, if the fast path already ran its handler but could not send the response.
     made: Option<Response>,
 }
 
@@ -124,7 +124,8 @@ async fn receive(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Bytes> {
     .await
 }
 
-/// Waits for the response, or returns `None` if the client disconnects first. Pipelined input is stored in `next`.
+/// Waits for the handler's response, or returns `None` if the client disconnects first. Bytes of pipelined requests that arrive
+/// meanwhile are stored in `next`.
 async fn unless_disconnected<T>(
     stream: &mut (impl AsyncRead + Unpin),
     next: &mut Bytes,

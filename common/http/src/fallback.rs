@@ -16,7 +16,7 @@ pub fn with_problems<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Rou
     with_fallbacks(router).layer(middleware::from_fn(problem_layer))
 }
 
-/// Responds to unknown paths and unsupported methods with problems.
+/// Makes the router respond to unknown paths and unsupported methods with problem documents (`application/problem+json`).
 pub fn with_fallbacks<S: Clone + Send + Sync + 'static>(router: Router<S>) -> Router<S> {
     router.fallback(unknown_route).method_not_allowed_fallback(method_not_allowed)
 }
@@ -33,7 +33,8 @@ async fn problem_layer(request: Request, next: Next) -> Response {
     as_problem(next.run(request).await)
 }
 
-/// Replaces a plain-text client error from axum, such as that for a path that is not UTF-8, with a problem.
+/// Replaces a plain-text 4xx response from axum, such as that for a path that is not UTF-8, with a problem document
+/// (`application/problem+json`).
 pub fn as_problem(response: Response) -> Response {
     let is_plain =
         response.headers().get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"text/plain"));

@@ -22,13 +22,14 @@ use httpdate::HttpDate;
 
 use crate::limits::SMALL_RESPONSE_BYTES;
 
-/// The most headers that the fast path accepts in a request. The services and the proxies in front of them send about a dozen.
+/// The most headers that the fast path accepts in a request. Holdfast's services and the proxies in front of them send about a dozen.
 const MAX_HEADERS: usize = 32;
 
 /// The buffer capacity reserved for a response's status line and headers, in bytes.
 const USUAL_HEAD_BYTES: usize = 384;
 
-/// Parses the request at the start of `came` and returns it with its length. Returns `None` if it is incomplete or needs hyper.
+/// Parses the HTTP request at the start of the received bytes, `came`, and returns it with its length in bytes. Returns `None` if
+/// the request is incomplete or the fast path does not support it.
 pub fn request(came: &Bytes) -> Option<(Request, usize)> {
     let mut headers = [EMPTY_HEADER; MAX_HEADERS];
     let mut head = httparse::Request::new(&mut headers);

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-/// The default connection limit. It exceeds the limit on feed subscribers. Even if every connection fills [`MAX_HEAD_BYTES`] and
-/// its buffers, they use less than 400 MiB together.
+/// The default limit on concurrent client connections, set higher than the limit on change feed subscribers. Even if every
+/// connection fills [`MAX_HEAD_BYTES`] and its buffers, they use less than 400 MiB together.
 pub const DEFAULT_CONNECTIONS: usize = 8192;
 
 /// The highest configurable connection limit. Each connection takes a file descriptor, and by default a process cannot open more
@@ -23,26 +23,26 @@ pub const PIECE_BYTES: usize = 8 << 10;
 /// The default write timeout: a connection is closed when its client has read nothing for this long.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The memory budget, in bytes, for request bodies in flight and for their decoded form where that can be much larger. It fits a
-/// few of the largest batches.
+/// The memory budget, in bytes, for request bodies in flight. A body's decoded form is charged too if it can be much larger than
+/// the body. The budget fits a few of the largest batch requests.
 pub const BODIES_BYTES: usize = 256 << 20;
 
-/// The memory budget, in bytes, for responses above 16 KiB that are being sent. It fits a few dozen of the largest pages, whose
-/// clients may be slow.
+/// The memory budget, in bytes, for responses above 16 KiB that are being sent. It fits a few dozen of the largest paginated
+/// responses, whose clients may be slow to read them.
 pub const RESPONSES_BYTES: usize = 128 << 20;
 
-/// Responses up to this size, in bytes, are exempt from the budget. A connection has at most one, and it fits in the buffers that
-/// the connection has anyway.
+/// Responses up to this size, in bytes, are exempt from the response memory budget. A connection sends one response at a time, and
+/// one this small fits in the buffers that the connection has anyway.
 pub const SMALL_RESPONSE_BYTES: u64 = 16 << 10;
 
-/// The longest lingering close. Input is drained after the last response, because unread data would reset the connection and
-/// could discard that response.
+/// The longest time that a closing connection keeps discarding input after its last response (a lingering close). Closing with
+/// unread data would reset the connection and could discard that response.
 pub const LINGER: Duration = Duration::from_secs(5);
 
-/// A lingering close ends when no input has arrived for this long.
+/// A closing connection stops discarding input (ends its lingering close) when none has arrived for this long.
 pub const LINGER_SILENCE: Duration = Duration::from_secs(1);
 
-/// The most bytes that a lingering close discards: the size of the largest body.
+/// The most input bytes that a closing connection discards during its lingering close. It equals the largest request body.
 pub const LINGER_BYTES: usize = 64 << 20;
 
 /// How many connections beyond the limit are sent a 503 concurrently. Further ones are closed without a response.
@@ -57,8 +57,8 @@ pub const REJECTION_LOG_INTERVAL: Duration = Duration::from_secs(10);
 /// The delay after a failed `accept`, which gives open connections time to end.
 pub const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// The most callers that the rate limiter tracks. A caller must be tracked for one second, and a process cannot serve this many
-/// callers in a second.
+/// The most callers for which the rate limiter keeps a token bucket. A bucket is needed for only one second after its last use, and
+/// a process cannot serve this many callers in a second.
 pub const MAX_CALLERS: usize = 100_000;
 
 /// The interval of the heartbeat that detects a pause of the process.

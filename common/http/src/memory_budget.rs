@@ -7,7 +7,7 @@ use axum::body::{Body, Bytes, HttpBody};
 use http_body_util::BodyExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// The unit of the budget, in bytes. Every charge is rounded up to it.
+/// The granularity of the memory budget, in bytes. Every reservation of memory is rounded up to a multiple of it.
 const PIECE_BYTES: usize = 1 << 10;
 
 /// The cap on a body buffer's initial capacity, in bytes, so that a declared length alone cannot allocate much memory.

@@ -26,7 +26,7 @@ pub struct QueryRules {
 }
 
 impl QueryRules {
-    /// The rules of the order and sync services.
+    /// The query parsing rules of the order service and the sync service.
     pub const SERVICES: Self =
         Self { rejects_duplicates: false, always_known: &[], reports_limit_as_number: false };
 }
@@ -49,7 +49,7 @@ impl Params {
     /// Parses the query of a URI whose route accepts the parameters in `known`.
     ///
     /// # Errors
-    /// When a parameter cannot be read, breaks `rules`, or is not known: a misspelt one must not be ignored silently.
+    /// Fails if a parameter cannot be decoded, breaks `rules`, or is unknown. Unknown ones are rejected so that a typo is not ignored.
     pub fn parse(uri: &Uri, known: &[&str], rules: QueryRules) -> Result<Self, Problem> {
         let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri)
             .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;

@@ -17,7 +17,8 @@ use crate::limits::MAX_CALLERS;
 const POLICY: HeaderName = HeaderName::from_static(header::RATE_LIMIT_POLICY);
 const LEFT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
 
-/// The time in which a bucket refills. A caller idle for this long is the same as a new one and can be evicted.
+/// The time in which an empty token bucket refills completely. A caller idle for this long has a full bucket, like a new caller, so
+/// its entry can be evicted.
 const WINDOW: Duration = Duration::from_secs(1);
 
 /// Limits the request rate of each caller.
@@ -28,7 +29,7 @@ pub struct RateLimiter {
 
 struct Callers {
     known: HashMap<Box<str>, Bucket>,
-    /// The bucket shared by all callers that do not fit in `known`.
+    /// The token bucket shared by all callers that get no entry in `known` because that table is full.
     others: Bucket,
     forgot_at: Instant,
 }
@@ -84,7 +85,8 @@ impl RateLimiter {
 }
 
 impl Callers {
-    /// Returns the caller's bucket. A new caller starts with `full`, or gets the shared bucket if the table is full.
+    /// Returns the caller's token bucket. A new caller gets the bucket `full`, or the shared overflow bucket if the table of
+    /// callers is at its size limit.
     fn bucket(&mut self, caller: &str, full: Bucket) -> &mut Bucket {
         if !self.known.contains_key(caller) {
             self.evict_idle(full.at);
@@ -95,7 +97,8 @@ impl Callers {
         self.known.get_mut(caller).unwrap_or(&mut self.others)
     }
 
-    /// Evicts idle callers if the table is full. It scans at most once per window, because more often would not help.
+    /// Evicts idle callers if the table of callers is full. It scans at most once per `WINDOW`, the time it takes a caller to
+    /// become idle.
     fn evict_idle(&mut self, now: Instant) {
         if self.known.len() >= MAX_CALLERS && now.duration_since(self.forgot_at) >= WINDOW {
             self.known.retain(|_, bucket| now.duration_since(bucket.at) < WINDOW);
@@ -105,7 +108,7 @@ impl Callers {
 }
 
 impl RateLimitStatus {
-    /// The problem for a request that exceeded the limit.
+    /// Builds the error (a problem document) for a request that exceeded the caller's rate limit.
     #[must_use]
     pub fn problem(self, caller: &str) -> Problem {
         let detail = format!("{caller} is limited to {} requests per second", self.per_second);

@@ -7,19 +7,20 @@ use axum::response::{IntoResponse, Response};
 use holdfast_api::{ErrorCode, PROBLEM_JSON, Problem};
 use serde::Serialize;
 
-/// The `Retry-After` value of retryable problems, in seconds. A leader election takes less.
+/// The `Retry-After` header value of retryable error responses, in seconds. A leader election normally finishes within this time.
 pub const RETRY_AFTER_SECONDS: u64 = 1;
 
 /// The content type of JSON.
 pub const JSON: &str = "application/json";
 
-/// Initial buffer size: enough for the JSON of one row, or of a hold with a few lines.
+/// The initial capacity of a JSON response buffer, in bytes: enough for one stock row, or for a hold (reservation) with a few lines.
 const USUAL_JSON_BYTES: usize = 512;
 
 /// What a fallible route handler returns. `?` converts a [`Problem`] into its error.
 pub type HandlerResult = Result<Response, ProblemResponse>;
 
-/// A [`Problem`] that axum can send. `holdfast-api` does not depend on axum, so `Problem` itself cannot implement the trait.
+/// A wrapper that implements axum's `IntoResponse` for a [`Problem`]. `holdfast-api` does not depend on axum, so `Problem` itself
+/// cannot implement that trait.
 pub struct ProblemResponse(Problem);
 
 impl From<Problem> for ProblemResponse {
@@ -54,7 +55,8 @@ pub fn with_body(status: u16, content_type: &'static str, body: Vec<u8>) -> Resp
     response
 }
 
-/// The response for a problem. It carries the [`ErrorCode`] as an extension, by which the node counts its error responses.
+/// Builds the HTTP error response for a problem document. The response carries the [`ErrorCode`] as an extension, which the node
+/// uses to count error responses by code.
 pub fn problem(problem: &Problem) -> Response {
     let bytes = serde_json::to_vec(problem).unwrap_or_default();
     let mut response = with_body(problem.status, PROBLEM_JSON, bytes);
@@ -72,7 +74,7 @@ pub fn problem(problem: &Problem) -> Response {
     response
 }
 
-/// The problem for a request that cannot be parsed.
+/// Builds the `malformed` error (a problem document) for a request that cannot be parsed.
 pub fn malformed(detail: impl Into<String>) -> Problem {
     Problem::new(ErrorCode::Malformed, detail)
 }

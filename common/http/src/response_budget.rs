@@ -28,7 +28,7 @@ pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Resp
     }
 }
 
-/// A body that stays charged until its bytes are written to the socket, not just until they are polled.
+/// A response body that counts against the memory budget until its bytes are written to the socket, not just until they are polled.
 struct ChargedBody {
     body: Body,
     held: Arc<MemoryPermit>,
@@ -57,7 +57,7 @@ impl HttpBody for ChargedBody {
     }
 }
 
-/// A chunk of a body that keeps the body's permit alive.
+/// A chunk of a response body. It keeps the body's share of the memory budget reserved until the chunk is dropped.
 struct ChargedChunk {
     bytes: Bytes,
     _held: Arc<MemoryPermit>,
@@ -69,7 +69,8 @@ impl AsRef<[u8]> for ChargedChunk {
     }
 }
 
-/// The replacement for a response that does not fit. A write may have been applied, so it gets `outcome_unknown`.
+/// Builds the error that replaces a response too large for the remaining memory budget. Its code is `overloaded` for a read-only
+/// request, and `outcome_unknown` for a write, which may already have been applied.
 fn over_budget(is_read_only: bool) -> Response {
     let code = if is_read_only { ErrorCode::Overloaded } else { ErrorCode::OutcomeUnknown };
     let problem = Problem::new(code, "too many large responses are being sent");

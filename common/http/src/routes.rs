@@ -1,4 +1,4 @@
-//! Builds an axum router from the families of the route table in `holdfast-api`. Servers supply only the handlers.
+//! Builds an axum router from the route enums (families of related routes) in `holdfast-api`. Servers supply only the handlers.
 
 use std::collections::BTreeSet;
 
@@ -28,8 +28,8 @@ pub struct Routes<S> {
 }
 
 impl<S: Clone + Send + Sync + 'static> Routes<S> {
-    /// Mounts every route of a family. `endpoint_for` should match without a wildcard, so that a route without a handler is a
-    /// compile error. A `GET` route also serves `HEAD`.
+    /// Builds a router with every route of the enum `R`. `endpoint_for` returns each route's handler. It should match without a
+    /// wildcard, so that a route without a handler is a compile error. A `GET` route also serves `HEAD`.
     ///
     /// # Panics
     /// When the route table has an invalid method or path, or defines a route twice.
@@ -55,7 +55,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
         Self { router: self.router.merge(other.router), mounted: [self.mounted, other.mounted].concat() }
     }
 
-    /// The method and path of every mounted route. Tests use it to find a family that was not merged.
+    /// The method and path of every mounted route. Tests use it to find routes that a server forgot to merge into its router.
     #[must_use]
     pub fn mounted(&self) -> BTreeSet<(String, String)> {
         self.mounted.iter().map(|route| (route.method.to_owned(), route.path.to_owned())).collect()

@@ -20,9 +20,9 @@ pub struct WriteTimeout<S> {
     limit: Duration,
     /// The timer that runs while a write is blocked, or while the lingering close waits for input.
     waits: Option<Pin<Box<Sleep>>>,
-    /// The deadline of the lingering close. `None` until shutdown.
+    /// The deadline for discarding unread input after shutdown (the lingering close). `None` until the stream is shut down.
     ends: Option<Instant>,
-    /// How many more bytes the lingering close may discard.
+    /// How many more bytes of unread input may be discarded after shutdown (during the lingering close).
     unwanted: usize,
 }
 

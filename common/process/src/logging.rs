@@ -20,9 +20,9 @@ pub struct LogOptions {
     pub level: String,
     /// The prefix of the file names. Defaults to the name of the program.
     pub file_prefix: Option<String>,
-    /// Filter directives placed before `level`, which overrides them only by naming their targets.
+    /// Log filter directives placed before `level`. `level` overrides one of them only if it names that directive's target.
     pub default_directives: Option<&'static str>,
-    /// Filter directives placed after `level`.
+    /// Log filter directives placed after `level`, so that they override it for the targets that they name.
     pub final_directives: Option<&'static str>,
 }
 

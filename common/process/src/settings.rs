@@ -78,11 +78,12 @@ pub fn millis(name: &str, value: u64, min: u64) -> Result<Duration, ConfigError>
     in_range(name, value, min, MAX_WAIT_MS).map(Duration::from_millis)
 }
 
-/// Parses the listen address in the setting `name`. An address that is not loopback is accepted only with `any`, which TLS or
-/// `--insecure-listen-any` sets.
+/// Parses `text`, the value of the setting `name`, as a listen address. A non-loopback address is accepted only if `any` is true,
+/// which is the case with TLS or `--insecure-listen-any`.
 ///
 /// # Errors
-/// When the address is invalid or not allowed. The message cites `example`, or the `tls_flags` that would allow it.
+/// Fails if the address is invalid or not allowed. The message suggests `example` as a valid address, or names the `tls_flags` that
+/// would allow this one.
 pub fn listen_address(
     name: &str,
     text: &str,
@@ -108,7 +109,7 @@ pub fn listen_address(
 /// Matches a command line against `command`. Exits the process for `--help` and `--version`.
 ///
 /// # Errors
-/// When the command line is invalid. What `hint` returns is appended to clap's message.
+/// Fails if the command line is invalid. The string that `hint` returns is appended to clap's message.
 pub fn matches(
     command: clap::Command,
     args: impl IntoIterator<Item = OsString>,
@@ -144,8 +145,8 @@ pub fn parse_with_manual<P: Parser>(
 
 /// Declares a program's settings once, and generates `Settings` (flags and environment variables) and `Table` (the TOML file).
 ///
-/// The input starts with the variable that names the file and the help texts of the two switches that every daemon has. The
-/// settings must include `worker_threads`, `log_dir` and `log_level`.
+/// The input starts with the environment variable that names the TOML file, then the help texts of `insecure_listen_any` and
+/// `stop_when_stdin_closes`. The settings that follow must include `worker_threads`, `log_dir` and `log_level`.
 #[macro_export]
 macro_rules! settings {
     (
@@ -181,7 +182,8 @@ macro_rules! settings {
         }
 
         impl Settings {
-            /// Fills in from the file, if one is named, what neither a flag nor the environment gave.
+            /// Reads the TOML settings file, if one is configured, and uses its values for the settings that no flag or environment
+            /// variable has set.
             pub(crate) fn with_file(
                 mut self,
                 matches: &clap::ArgMatches,
@@ -193,7 +195,8 @@ macro_rules! settings {
                 Ok(self)
             }
 
-            /// The settings of the process itself. `log_dir` is the default log directory.
+            /// Returns the settings that all daemons share: worker threads, logging and stopping when standard input closes.
+            /// `log_dir` is the default log directory.
             fn process(&self, log_dir: PathBuf) -> Result<$crate::Process, $crate::settings::ConfigError> {
                 let threads = self.worker_threads.unwrap_or(1);
                 Ok($crate::Process {

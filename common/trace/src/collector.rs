@@ -15,7 +15,7 @@ use opentelemetry_sdk::trace::{SpanData, SpanExporter as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-/// The capacity of the export queue, which amounts to a few megabytes.
+/// The capacity of the export queue, in spans. A full queue takes a few megabytes.
 pub const MAX_QUEUED_SPANS: usize = 10_000;
 
 /// The maximum number of spans in one export request.
@@ -31,7 +31,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 pub enum Item {
     /// A finished span.
     Span(Box<SpanData>),
-    /// Exports all earlier spans now. The sender is dropped afterwards to signal completion.
+    /// Asks the export task to export all earlier spans now. The task then drops the enclosed sender to signal completion.
     Flush(oneshot::Sender<()>),
 }
 

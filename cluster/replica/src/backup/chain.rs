@@ -16,7 +16,8 @@ use crate::types::LedgerError;
 pub(super) struct BackupFile {
     pub path: PathBuf,
     pub head: Head,
-    /// The metadata of the file's snapshot, or `None` if its log continues from its base.
+    /// The metadata of the snapshot in this backup file, or `None` if the file has no snapshot and its log continues from the
+    /// previous backup.
     pub state: Option<StateHead>,
 }
 
@@ -90,8 +91,8 @@ impl Chain {
         self.files[0].head.ledger_start
     }
 
-    /// Returns the ranges to which the chain can be restored. There are several if the log was compacted past the end of one
-    /// backup before the next was taken.
+    /// Returns the ranges of ledger sequence numbers to which the backup chain can be restored. There are several if the Raft log
+    /// was compacted past the end of one backup before the next was taken.
     #[must_use]
     pub fn reach(&self) -> Vec<RestorableRange> {
         let mut runs: Vec<RestorableRange> = Vec::new();
@@ -132,7 +133,8 @@ fn damaged(name: &str, error: &LedgerError) -> io::Error {
     invalid_backup(name, error)
 }
 
-/// Reads one backup file completely and checks its contents against its header. Its base is not needed.
+/// Reads one backup file completely and checks its contents against its header. An incremental backup is checked on its own,
+/// without the backup that it is based on.
 ///
 /// # Errors
 /// Fails with a one-line message if the file is unreadable, corrupt or truncated.

@@ -13,7 +13,7 @@ use crate::tests::fuzz::{join, split};
 use crate::tests::{entry, inventory};
 use crate::types::ClusterId;
 
-/// The memory limit for reading a chain, in bytes. It needs a buffer per file and a few small states.
+/// The most memory, in bytes, that reading a backup chain may use in these tests: a buffer per file and a few small inventories.
 const MEMORY_BYTES: u64 = 16 << 20;
 
 /// The index of the last entry in the full backup's snapshot.
@@ -24,8 +24,8 @@ fn pair() -> [Vec<u8>; 2] {
     [backup(None, Seq(1), 8), backup(Some(8), Seq(1), 12)]
 }
 
-/// Builds a backup that ends at entry `end` and is based on the one that ends at `base`. Its ledger is trimmed to
-/// `ledger_start`.
+/// Builds a backup that ends at log index `end` and is based on the backup that ends at index `base`. Its ledger starts at sequence
+/// number `ledger_start`.
 pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> {
     let point = |index: u64| {
         let state = inventory(index).0;
@@ -101,7 +101,8 @@ proptest! {
         }
     }
 
-    /// Valid checksums are not enough, because the writer may have been buggy or malicious.
+    /// A backup with an altered record must be rejected or yield the original state, even if its checksums are valid: its writer
+    /// may have been buggy or malicious.
     #[test]
     fn a_backup_that_says_something_else_is_refused_whatever_its_checksums(
         edits in edits(),

@@ -25,7 +25,7 @@ pub struct Point {
     pub index: u64,
     /// The sequence number of the last ledger record included.
     pub seq: Seq,
-    /// The combined digest of the state.
+    /// The digest (hash) of the whole inventory state at this position.
     pub digest: u128,
 }
 
@@ -40,7 +40,7 @@ pub struct Head {
     pub at: UtcMillis,
     /// The position at which the previous (base) backup ends, or `None` for a full backup.
     pub base: Option<Point>,
-    /// Whether the backup has its own snapshot. Otherwise its log continues where its base ends.
+    /// Whether the backup contains a snapshot. If not, its log entries continue from the end of the previous (base) backup.
     pub has_state: bool,
     /// The sequence number at which the member's ledger starts. A full backup contains the ledger from that record on.
     pub ledger_start: Seq,

@@ -85,7 +85,7 @@ pub fn restore(
     Ok(Restored { cluster, seq: frozen.last_seq(), at: at_utc(&state.inventory), dirs })
 }
 
-/// Creates the ledger for `state` in `dir` from the chain's blocks.
+/// Creates a ledger database in `dir` and fills it with the backup chain's ledger records, up to the restored `state`.
 fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     let upto = state.last_seq();
     // The ledger must include the new cluster's next record, even if the backups' ledger was trimmed beyond the target.

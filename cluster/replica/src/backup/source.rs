@@ -231,7 +231,7 @@ impl<H: Host> Backup<H> {
         Stage::Blocks(self.after())
     }
 
-    /// Returns the sequence number after which this backup's ledger records start.
+    /// Returns the sequence number just before the first ledger record that this backup must contain.
     fn after(&self) -> Seq {
         self.head.base.map_or(Seq(self.head.ledger_start.0.saturating_sub(1)), |base| base.seq)
     }
@@ -259,7 +259,7 @@ impl<H: Host> Backup<H> {
         Ok(Stage::Blocks(reached))
     }
 
-    /// Fails if the ledger has a gap after `after`.
+    /// Fails if this member's ledger is missing any record with a sequence number above `after`.
     fn check_ledger(&self, after: Seq) -> Result<(), LedgerError> {
         match self.ledger.gap() {
             Some((missing, upto)) if upto > after => Err(LedgerError::Rebuilding { after: missing, upto }),
@@ -269,7 +269,7 @@ impl<H: Host> Backup<H> {
 }
 
 impl StateHead {
-    /// Returns the metadata of the empty state before the first entry.
+    /// Returns the snapshot metadata of the empty inventory that precedes the first log entry.
     fn empty() -> Self {
         let digest = holdfast_model::Inventory::new().digest();
         Self { index: None, seq: Seq(0), digest }

@@ -30,7 +30,7 @@ pub struct Checked {
     pub end: Point,
     /// The UTC time of the final state.
     pub at: UtcMillis,
-    /// The ranges to which the chain can be restored.
+    /// The ranges of ledger sequence numbers to which the backup chain can be restored.
     pub reach: Vec<RestorableRange>,
     /// The number of stock rows in the final state.
     pub rows: u64,
@@ -47,7 +47,7 @@ pub struct Checked {
 /// An inventory rebuilt from a snapshot and the log.
 pub(super) struct RebuiltState {
     pub inventory: Inventory,
-    /// The index of the last applied entry, which may have been applied only in part.
+    /// The index of the last applied log entry. If the restore target lies inside that entry, only some of its commands were applied.
     pub index: u64,
     /// A checksum of the replayed ledger records after `checksum_after`. It is compared with the ledger stored in the backups.
     checksum: crc32fast::Hasher,
@@ -98,7 +98,7 @@ impl Chain {
         }
     }
 
-    /// Loads the last snapshot at or before the target, and returns it with the index of its file.
+    /// Loads the last snapshot at or before the restore target. Returns the position of its file in the chain, and the loaded state.
     fn begin(&self, target: Target) -> io::Result<(usize, RebuiltState)> {
         let starts = self.files.iter().enumerate().rev().filter(|(_, file)| file.state.is_some());
         for (start, file) in starts {
@@ -143,12 +143,12 @@ impl Chain {
         )))
     }
 
-    /// Returns whether no file after the one at index `start` has its own snapshot.
+    /// Returns whether the backup file at position `start` holds the chain's last snapshot, that is, no later file contains one.
     fn is_last(&self, start: usize) -> bool {
         self.files[start + 1..].iter().all(|file| file.state.is_none())
     }
 
-    /// Loads the snapshot of a file and checks its digest.
+    /// Loads the snapshot from the backup file at position `file` in the chain, and checks its digest.
     fn load(&self, file: usize) -> io::Result<RebuiltState> {
         let file = &self.files[file];
         let head =
@@ -168,9 +168,9 @@ impl Chain {
         Ok(RebuiltState { inventory, index, checksum: crc32fast::Hasher::new(), checksum_after })
     }
 
-    /// Replays the log entries that follow the snapshot in file `start`. The replay ends before index `end`, or at the next file
-    /// with its own snapshot. It stops early before an entry for which `is_late` is true, or after one that makes `is_over` true,
-    /// and then returns that entry.
+    /// Replays the log entries that follow the snapshot in the chain's file number `start`. The replay ends before log index `end`,
+    /// or at the next file that has a snapshot. It stops early before an entry for which `is_late` is true, or after one that makes
+    /// `is_over` true, and then returns that entry.
     fn replay_log(
         &self,
         start: usize,
@@ -281,10 +281,10 @@ impl Chain {
     }
 }
 
-/// Returns true if the next entry lies beyond the target, so that the replay must stop before it.
+/// A predicate that is true if the next log entry lies beyond the restore target, so that the replay must stop before it.
 type StopBefore<'a> = &'a dyn Fn(&Inventory, &Entry) -> bool;
 
-/// Returns true if the entry just applied took the state beyond the target.
+/// A predicate that is true if the log entry just applied took the inventory beyond the restore target.
 type StopAfter<'a> = &'a dyn Fn(&Inventory) -> bool;
 
 /// Returns the UTC time at which `entry` takes effect on `inventory`.
@@ -327,8 +327,8 @@ impl RebuiltState {
         }
     }
 
-    /// Applies the longest prefix of an entry's commands that produces no record after `seq`, found by binary search. Expiries
-    /// that run before the commands may already pass `seq`, and then nothing is applied.
+    /// Applies the longest prefix of a log entry's commands that produces no ledger record after `seq`, found by binary search. The
+    /// hold expiries that run before the commands may themselves produce records after `seq`, in which case nothing is applied.
     fn apply_part(&mut self, index: u64, entry: Entry, seq: Seq) {
         let before = self.inventory.freeze();
         let with = |count: usize| {

@@ -6,7 +6,7 @@
 use std::future::Future;
 use std::io;
 
-/// Blocking work that runs off the async executor, in order with the other jobs of its lane.
+/// A blocking closure that runs off the async executor, in order with the other jobs in its serial queue ([`Lane`]).
 pub type Job = Box<dyn FnOnce() + Send>;
 
 /// The files of one directory, and ways to run blocking work on them.

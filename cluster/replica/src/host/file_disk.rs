@@ -126,7 +126,8 @@ impl Disk for FileDisk {
         }
     }
 
-    /// Uses a new thread, because an unprivileged process cannot raise a thread's priority again after lowering it.
+    /// Runs `work` at idle priority on a new thread. A pooled thread is not used, because an unprivileged process cannot raise a
+    /// thread's priority again after lowering it.
     async fn run_in_background<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
         let (jobs, handed) = channel::<Job>();
         let aside = move || {

@@ -31,7 +31,7 @@ pub trait Host:
     type Network: network::Network;
 }
 
-/// A function that reads the wall clock. Wall-clock time is used to timestamp movements, never to expire holds.
+/// A function that reads the wall clock. Wall-clock time is used to timestamp stock movements, never to expire holds (reservations).
 pub type WallClock = Arc<dyn Fn() -> UtcMillis + Send + Sync>;
 
 /// Generates random 128-bit IDs for clusters and data directories.

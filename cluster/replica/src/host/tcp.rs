@@ -39,8 +39,8 @@ const READ_STEP_BYTES: usize = 1 << 20;
 /// The size of a connection's read buffer in bytes, enough for an entry of a few hundred commands.
 const SHORT_FRAME_BYTES: usize = 16 << 10;
 
-/// How long a new connection may take to send its preamble, and then again to start its first request. A peer connects only
-/// when it has a request to send.
+/// How long a new inbound connection may take to send its protocol preamble. The wait for its first request has the same timeout,
+/// because a peer connects only when it has a request to send.
 const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The timeout for reading each `READ_STEP_BYTES` of a frame, once the frame's length has arrived.
@@ -49,16 +49,16 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 /// The most concurrent inbound connections. Each peer needs one per channel, and sometimes another that is about to close.
 pub const MAX_CONNECTIONS: usize = 128;
 
-/// How long a connection beyond the limit waits for another one to close. Peers keep reconnecting while a member starts, and
-/// all of the connections that they abandoned are then accepted at once.
+/// How long an inbound connection beyond `MAX_CONNECTIONS` waits for another one to close. The wait absorbs a burst at start-up:
+/// peers keep reconnecting while a member starts, and all of the connections that they abandoned are then accepted at once.
 const SLOT_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The minimum interval between warnings about failed TLS handshakes, which peers retry continuously.
 const TLS_WARNING_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The memory budget that all connections share for requests that exceed a connection's own allowance, in units of
-/// `READ_STEP_BYTES`. It fits two frames of the maximum size. A request holds its share until its response is written, and fails if
-/// it waits too long for the budget.
+/// The memory budget that all inbound connections share for large requests, in units of `READ_STEP_BYTES`. It fits two frames of
+/// the maximum size. Small requests are exempt: each connection may buffer one unit outside the budget. A request holds its share
+/// until its response is written, and fails if it waits too long for the budget.
 const SHARED_STEPS: usize = 2 * MAX_FRAME_BYTES / READ_STEP_BYTES;
 
 type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
@@ -69,8 +69,8 @@ type Writer = Box<dyn AsyncWrite + Send + Unpin>;
 /// An outbound connection. Responses arrive in request order, so each call passes the read half on to the next call.
 struct PeerConnection {
     writer: Writer,
-    /// Yields the read half once the latest call has its response. If that call was cancelled, the read half is dropped and the
-    /// connection is unusable.
+    /// Yields the socket's read half once the most recent RPC has read its response. If that RPC was cancelled, the read half is
+    /// dropped and the connection is unusable.
     reader: oneshot::Receiver<Reader>,
     /// The TLS configuration used to connect. When the certificates change, the connection is replaced.
     secure: Option<Arc<ClientConfig>>,
@@ -348,7 +348,7 @@ async fn read_prefix(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option
     Ok(Some(length))
 }
 
-/// Reads the body of a frame, taking one permit from `budget`, if given, for each step.
+/// Reads the body of a frame. If `budget` is given, takes one permit from it for every `READ_STEP_BYTES` read.
 async fn read_rest(
     stream: &mut (impl AsyncRead + Unpin),
     length: usize,

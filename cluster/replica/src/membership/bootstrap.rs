@@ -34,8 +34,9 @@ enum ProbeOutcome {
     Fatal(String),
 }
 
-/// Probes the initial members until none belongs to a cluster, and returns them if this member is first in the list. Returns `None`
-/// once `taken` reports that this member has been added to a cluster.
+/// Probes the configured initial members until all report that they have no cluster. Only the first member in `founders` bootstraps
+/// the cluster, so only it gets the members back. The others keep waiting, and return `None` once `taken` reports that they have
+/// been added to a cluster.
 ///
 /// # Errors
 /// Returns the reason if bootstrap can never succeed.

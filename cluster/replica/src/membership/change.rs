@@ -18,8 +18,8 @@ use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
 /// How often to check whether a membership or leadership change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// How many lease periods a leadership transfer may take. Voters wait out one lease, and then at most one more before each
-/// election, so a transfer that takes longer is not going to succeed.
+/// The timeout for a leadership transfer, as a multiple of the leader lease. Voters wait out one lease, and then at most one more
+/// before each election, so a transfer that takes longer is not going to succeed.
 const TRANSFER_LEASES: u32 = 4;
 
 /// Adds the member that is listening at `member.peer`, which must not belong to a cluster yet.
@@ -92,8 +92,8 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
     change(node, ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
 }
 
-/// Fails if another member has a ledger gap that the leaving member might be needed to fill. An unreachable member cannot fill a
-/// gap, so it may always be removed.
+/// Checks that the member `leaving` can be removed without losing ledger records. Fails if another member is missing records that
+/// `leaving` might be needed to supply. An unreachable member cannot supply any, so it may always be removed.
 async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(), AdminError> {
     let (peers, ledger) = (&node.peers, &node.state.ledger);
     let me = peers.me().member.id;
@@ -175,7 +175,8 @@ fn has_recent_quorum<H: Host>(node: &RaftNode<H>, lease: Duration) -> bool {
     answered.is_none_or(|at| at.elapsed() <= lease)
 }
 
-/// Raises the model version to `to`, or by default to the highest that this member supports, if every member supports it.
+/// Raises the cluster's model version (the version of the state machine's rules) to `to`, or by default to the highest that this
+/// member supports. Fails unless every member supports that version.
 pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -> Result<(), AdminError> {
     let to = to.unwrap_or(MODEL_VERSION);
     loop {
@@ -202,7 +203,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
     }
 }
 
-/// Checks that every member supports model version `version`. One that does not would diverge or stop.
+/// Checks that every member supports version `version` of the state machine's rules. A member that does not would diverge or stop.
 async fn check_all_support<H: Host>(node: &RaftNode<H>, version: u32) -> Result<(), AdminError> {
     let peers = &node.peers;
     let knows = |known: u32| format!("supports model versions up to {known}");

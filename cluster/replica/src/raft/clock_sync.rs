@@ -1,7 +1,7 @@
 //! Recovers cluster time after a restart, from peers that kept running.
 //!
-//! A restarted member replays the last stamp in its log as if it had just been made, so its clock is behind by the time since
-//! then. If it became leader like that, every open hold would get that time back.
+//! A restarted member resumes its clock from the last timestamp in its log, so the clock is behind by the time since that entry was
+//! written. If the member became leader with that clock, every open hold (reservation) would expire late by that amount.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,8 +15,9 @@ use crate::raft::RaftNode;
 /// How long one peer may take to respond, and the longest wait between rounds.
 const ROUND_TIMEOUT: Duration = Duration::from_millis(250);
 
-/// The most rounds of asking peers for their cluster time. On a busy cluster, peers have rarely applied the same latest timestamp,
-/// so every round may fail. That is harmless, because each new entry sets the clock.
+/// The most rounds in which a restarted member asks its peers for their cluster time. A reading is usable only if both members have
+/// applied the same latest entry timestamp, which is rare on a busy cluster, so every round may fail. That is harmless, because
+/// each new entry sets the clock.
 const MAX_ROUNDS: usize = 20;
 
 /// Catches this member's cluster clock up with its peers' clocks, once at start-up. Ends when a peer that has applied the same

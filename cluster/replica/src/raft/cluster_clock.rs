@@ -23,8 +23,8 @@ struct ClockState<I> {
     at: I,
     /// The latest entry timestamp that this member has applied, whichever member issued it.
     latest_stamp: ClusterTime,
-    /// Whether this clock has timestamped an entry since it last followed another leader. If so, it must not jump forward, because
-    /// holds would expire early.
+    /// Whether this member has timestamped a log entry as leader since it last applied another leader's timestamp. If so, the clock
+    /// must not jump forward, because holds (reservations) would expire early.
     has_stamped: bool,
 }
 
@@ -68,8 +68,8 @@ impl<I: Instant> Clock<I> {
         is_comparable
     }
 
-    /// Updates the clock from an applied stamp. `is_own` means that this clock issued it. A stamp that is older than one applied
-    /// before has no effect.
+    /// Updates the clock from the timestamp of an applied log entry. `is_own` means that this member issued the timestamp as
+    /// leader. A timestamp older than one applied before has no effect.
     pub fn observe(&self, stamp: ClusterTime, is_own: bool) {
         let mut state = self.state.lock();
         if (!is_own && stamp >= state.latest_stamp) || stamp > reading(&state) {

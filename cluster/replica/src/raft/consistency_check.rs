@@ -29,7 +29,8 @@ enum Verdict {
     NoMajority,
 }
 
-/// Compares `mine` with the other voters' digests. `mine` counts towards a majority only if this member is a voter.
+/// Compares this member's state digest, `mine`, with the other voters' digests. `mine` counts towards a majority only if this
+/// member is a voter.
 fn classify(mine: u128, is_voter: bool, others: &[Option<u128>]) -> Verdict {
     let voters = others.len() + usize::from(is_voter);
     let known = || others.iter().copied().flatten().chain(is_voter.then_some(mine));

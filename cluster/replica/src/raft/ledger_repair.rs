@@ -21,8 +21,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 enum FetchOutcome {
     /// At least part of the gap was filled.
     Filled,
-    /// Every peer responded and none has the next movement. Contains the sequence number of the first later movement that a peer
-    /// has, if any.
+    /// Every peer responded, and none has the first missing ledger record. Contains the sequence number of the earliest later
+    /// record that a peer has, if any.
     NoPeerHasIt(Option<Seq>),
     /// A peer that may have the movements could not supply them. Holds the errors.
     RetryLater(String),
@@ -54,8 +54,8 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>) {
     }
 }
 
-/// Fetches the start of the gap from the first peer that has it. An unreachable peer may hold the only copy, so nothing is
-/// declared lost until every peer has responded.
+/// Fetches the first of the missing ledger records (those after `after`, up to `upto`) from the first peer that has them. An
+/// unreachable peer may hold the only copy, so nothing is declared lost until every peer has responded.
 async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) -> FetchOutcome {
     let (mut next, mut open) = (None::<Seq>, Vec::new());
     for peer in node.peers.others() {
@@ -81,7 +81,8 @@ async fn fetch_from_peers<H: Host>(node: &RaftNode<H>, after: Seq, upto: Seq) ->
     if open.is_empty() { FetchOutcome::NoPeerHasIt(next) } else { FetchOutcome::RetryLater(open.join("; ")) }
 }
 
-/// Declares the movements before `next` lost, or the whole gap if `next` is `None`. Returns the error message on failure.
+/// Declares the missing ledger records before sequence number `next` permanently lost, or all missing records if `next` is `None`.
+/// Returns the error message on failure.
 async fn abandon_gap<H: Host>(node: &RaftNode<H>, next: Option<Seq>) -> Option<String> {
     let ledger = node.state.ledger.clone();
     match node.files.disk.run(move || ledger.abandon_gap(next)).await {

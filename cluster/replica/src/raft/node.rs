@@ -1,4 +1,4 @@
-//! The running parts of one member, and the operations that the facade and the background tasks share.
+//! The running components of one member, and the operations that [`crate::Replica`] and the background tasks share.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -140,8 +140,8 @@ impl<H: Host> Service<H> {
         }
     }
 
-    /// Checks the member ids, incarnations and cluster id of a request. A member without a cluster adopts the cluster of the
-    /// first peer that addresses it by both its id and its incarnation.
+    /// Checks the member IDs, incarnation IDs (random IDs of the data directories) and cluster ID of a request. If this member has
+    /// no cluster yet, it adopts the cluster of the first peer that addresses it by both its member ID and its incarnation ID.
     async fn validate_envelope(&self, envelope: &Envelope) -> Result<(), Refused> {
         let inner = &self.0;
         let me = &inner.me;
@@ -264,7 +264,7 @@ impl<H: Host> Service<H> {
         Ok(PeerResponse::Installed(VoteRecord::of::<H>(&response.vote)))
     }
 
-    /// Takes the partially received snapshot if it satisfies `is_meant`.
+    /// Removes and returns the partially received snapshot, if there is one and the predicate `is_meant` accepts it.
     fn take_incoming(
         &self,
         is_meant: impl FnOnce(&IncomingSnapshot<H>) -> bool,

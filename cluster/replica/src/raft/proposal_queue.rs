@@ -44,12 +44,14 @@ pub struct QueuedCommands {
 }
 
 impl QueuedCommands {
-    /// Claims the commands for the log. Returns false if the caller has already cancelled.
+    /// Marks the commands as handed to the Raft log, after which the caller can no longer cancel them. Returns false if the caller
+    /// has already cancelled.
     pub fn hand_over(&self) -> bool {
         self.stage.compare_exchange(WAITING, HANDED, Ordering::AcqRel, Ordering::Acquire).is_ok()
     }
 
-    /// Whether the caller's deadline has passed. After a pause of the process, the proposer can run before the caller's timer.
+    /// Whether the caller's deadline has passed. The proposer checks this itself because, after a pause of the process, it can run
+    /// before the caller's own timeout fires.
     pub fn is_expired(&self, now: ClusterTime) -> bool {
         now > self.deadline
     }
@@ -60,7 +62,7 @@ impl QueuedCommands {
         self.settle(ProposalResult::NotHanded(requests));
     }
 
-    /// The number of commands, which stays valid after `requests` has been taken.
+    /// The number of commands that the caller queued. It stays valid after the proposer has taken them out of `requests`.
     pub fn commands(&self) -> usize {
         self.commands
     }
@@ -167,8 +169,8 @@ impl Queue {
         Ok(Ticket { stage, result: receiver })
     }
 
-    /// Dequeues whole batches in order, up to `limit` commands and `MAX_ENTRY_BYTES` in total. The first batch is always taken,
-    /// whatever its size.
+    /// Dequeues callers' batches in FIFO order without splitting any, up to `limit` commands and `MAX_ENTRY_BYTES` in total. The
+    /// first batch is always taken, whatever its size.
     pub fn take(&self, limit: usize) -> Vec<QueuedCommands> {
         let mut inner = self.waiting.lock();
         let (mut taken, mut commands, mut bytes) = (Vec::new(), 0, 0);

@@ -36,9 +36,9 @@ use crate::types::{Proposal, Types};
 /// How far the UTC time derived from cluster time may drift from the leader's wall clock before an entry corrects the offset.
 const UTC_TOLERANCE_MS: u64 = 1000;
 
-/// The longest interval between entries while any hold has a deadline, in milliseconds. A restarted member resumes cluster time
-/// from the last timestamp in the log. If no peer kept the time (see `clock_sync`), this interval therefore bounds how much of a
-/// hold's elapsed lifetime is forgotten.
+/// The longest interval between log entries while any hold (reservation) has an expiry deadline, in milliseconds. A restarted
+/// member resumes cluster time from the last timestamp in the log. If no running peer can supply the current time (see
+/// `clock_sync`), this interval therefore bounds how much of a hold's elapsed lifetime is forgotten.
 const CLOCK_CHECKPOINT_MS: u64 = 1000;
 
 /// The longest that the proposer waits before it checks again for due holds or a change of leader.
@@ -53,14 +53,14 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// all earlier entries.
 const MAX_BATCH_DELAY: Duration = Duration::from_micros(10);
 
-/// How many times the proposer yields before it builds an entry, as long as each yield brings more commands. Clients that have
-/// just received a response usually send another request. Batching those cut the work per reservation on the leader and both
-/// followers by a tenth.
+/// How many times the proposer yields to other tasks before it builds a log entry, as long as each yield brings more commands.
+/// Clients that have just received a response usually send another request. Batching those requests cut the work per reservation on
+/// the leader and both followers by a tenth.
 const MAX_YIELDS: usize = 3;
 
-/// The limit on expiries per entry that a new cluster's first entry sets. It overrides the model's default, which can never change
-/// because members that replay an old log start from it. A limit this low adds little to an entry's latency. A million expiries
-/// take longer as a result, but that loses no sales.
+/// The setting that a new cluster's first log entry makes: each entry expires at most this many overdue holds (reservations). It
+/// overrides the state machine's default, which can never change because members that replay an old log start from that default. A
+/// limit this low adds little to an entry's latency. A million expiries take longer as a result, but that loses no sales.
 const FIRST_SETTING: ConfigChange = ConfigChange { setting: Setting::ExpiriesPerEntry, value: 32 };
 
 /// The task that batches queued commands into log entries.
@@ -141,8 +141,8 @@ impl<H: Host> Proposer<H> {
     }
 
     /// On the leader, waits until an entry of the current term has been applied, and with it all entries of earlier leaders. Only
-    /// then has the clock seen those leaders' timestamps. A new entry with a lower timestamp would not set the other members'
-    /// clocks, and cluster time would jump under the next leader.
+    /// then has this member's clock seen those leaders' timestamps. Proposing earlier could give an entry a lower timestamp, which
+    /// the other members' clocks would ignore, and cluster time would then jump under the next leader.
     async fn wait_for_current_term(&self) {
         let has_applied_current_term = || {
             let term = self.raft.metrics().borrow_watched().current_term;
@@ -179,8 +179,9 @@ impl<H: Host> Proposer<H> {
         self.state.look(|at| at.inventory.utc_offset_ms().is_none())
     }
 
-    /// Whether a member reports an older model version, which happens when a cluster is upgraded before its first write. A member
-    /// that does not respond is assumed to run this release: one crash must not leave a new cluster on the oldest rules.
+    /// Whether any member supports only an older model version (version of the state machine's rules) than this release, which
+    /// happens when a cluster is upgraded before its first write. A member that does not respond is assumed to run this release, so
+    /// that one crashed member does not leave a new cluster on the oldest version.
     async fn has_older_member(&self) -> bool {
         for peer in self.peers.others() {
             if self
@@ -216,14 +217,16 @@ impl<H: Host> Proposer<H> {
             .look(|at| Some(at.inventory.next_tick()?.min(at.inventory.now().plus(CLOCK_CHECKPOINT_MS))))
     }
 
-    /// Whether cluster time needs to advance and no entry in flight will advance it. The proposer itself holds one permit.
+    /// Whether the leader should propose an empty entry (a tick) now: cluster time needs to advance, and no entry in flight will
+    /// advance it. The proposer itself holds one permit of the in-flight limiter, so one permit in use means that no entry is in
+    /// flight.
     fn tick_is_due(&self) -> bool {
         self.raft.is_leader()
             && self.next_tick().is_some_and(|at| at <= self.clock.now())
             && self.inflight.taken() <= 1
     }
 
-    /// Whether the last entry left overdue holds unexpired.
+    /// Whether holds (reservations) that are past their deadline remain after the last applied entry, which could expire only some.
     fn is_sweeping(&self) -> bool {
         self.state
             .look(|at| at.inventory.next_deadline().is_some_and(|deadline| deadline <= at.inventory.now()))
@@ -335,8 +338,9 @@ impl<H: Host> Proposer<H> {
         }
     }
 
-    /// Returns a new offset from cluster time to UTC if the stored one needs correcting. It does if it is unset, has drifted beyond
-    /// the tolerance, or would make a command's past `occurred_at` time appear to be in the future.
+    /// Returns a new offset from cluster time to UTC, in milliseconds, or `None` if the stored offset can stay. The stored offset
+    /// is replaced if it is unset, has drifted by more than `UTC_TOLERANCE_MS`, or would make a command's past `occurred_at` time
+    /// appear to be in the future.
     fn new_utc_offset(&self, stamp: ClusterTime, requests: &[Request]) -> Option<i64> {
         let wall = (self.wall)();
         let offset = wall.0.saturating_sub_unsigned(stamp.0);
@@ -354,7 +358,8 @@ impl<H: Host> Proposer<H> {
 
 #[cfg(feature = "planted-bugs")]
 impl<H: Host> Proposer<H> {
-    /// Planted bug: derives the stamp from the wall clock, which is correct only until that clock jumps.
+    /// A deliberate bug that the tests must detect: derives the entry timestamp from the wall clock, which is correct only until
+    /// that clock jumps.
     fn stamp_by_wall(&self) -> Option<ClusterTime> {
         let offset = self.state.look(|at| at.inventory.utc_offset_ms())?;
         let since = u64::try_from((self.wall)().0 - offset).unwrap_or(0);

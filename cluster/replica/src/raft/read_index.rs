@@ -15,10 +15,11 @@ use crate::raft::state_machine::Machine;
 use crate::transport::peer_client::Peers;
 use crate::types::Types;
 
-/// The timeout for one round, after which its waiters retry. A leader that has crashed never responds.
+/// The timeout for one attempt (round) to obtain a read index, after which the waiting readers retry. It is needed because a leader
+/// that has crashed never responds.
 const ROUND_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Batches concurrent read index requests into rounds.
+/// Batches concurrent linearizable reads, so that they share one attempt (round) to obtain a read index.
 pub struct ReadRounds<H: Host> {
     /// How old a quorum's acknowledgements may be and still confirm leadership. See
     /// [`Options::read_lease`](crate::Options::read_lease).
@@ -33,8 +34,8 @@ impl<H: Host> ReadRounds<H> {
         Self { lease, peers, waiting: Mutex::default(), arrived: Notify::new() }
     }
 
-    /// Returns a read index from a round that started after this call. Returns `None` if the round failed, typically because
-    /// there is no leader.
+    /// Returns a Raft read index from an attempt (round) that started after this call. Returns `None` if the attempt failed,
+    /// typically because there is no leader.
     pub async fn next_index(&self) -> Option<u64> {
         let (sender, receiver) = oneshot::channel();
         self.waiting.lock().push(sender);
@@ -42,7 +43,7 @@ impl<H: Host> ReadRounds<H> {
         receiver.await.ok().flatten()
     }
 
-    /// Runs one round at a time, whenever readers are waiting. Never returns.
+    /// Obtains one read index at a time for all waiting readers, whenever there are any. Never returns.
     pub async fn run(self: Arc<Self>, raft: Raft<Types<H>, Machine<H>>) {
         loop {
             self.arrived.notified().await;

@@ -23,14 +23,14 @@ use openraft::alias::InstantOf;
 /// Adapts this member's applied state to openraft's state machine interface.
 pub struct Machine<H: Host> {
     pub state: Arc<State>,
-    /// The cluster clock, which is updated from the stamp of each applied entry.
+    /// The cluster clock, which is updated from the timestamp of each applied entry.
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     pub snapshots: Arc<Snapshots<H::Disk>>,
     pub disk: H::Disk,
     /// The Raft log, which is flushed before each snapshot. That is needed because an entry can be committed by a quorum and
     /// applied before it is durable locally.
     pub log: Log<H>,
-    /// The wall clock, which a planted bug uses in place of cluster time.
+    /// The wall clock. Only a deliberate bug, which the tests must detect, reads it in place of cluster time.
     #[cfg(feature = "planted-bugs")]
     pub wall: crate::host::WallClock,
 }
@@ -93,7 +93,8 @@ fn unsupported_entry(what: &str) -> io::Error {
     ))
 }
 
-/// The model version that one of the entry's commands requires, if this release does not support it.
+/// Returns the model version (version of the state machine's rules) that one of the entry's commands requires, if this release does
+/// not support that version.
 fn unsupported_model_version(entry: &Entry) -> Option<u32> {
     let mut versions = entry.requests.iter().map(|request| request.command.model_version());
     versions.find(|version| *version > MODEL_VERSION)
@@ -178,8 +179,8 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
 
 /// Writes one snapshot while entries continue to be applied.
 pub struct Builder<H: Host> {
-    /// The metadata and state to write. They are moved into the background write, so that the slow drop of a large state happens
-    /// there too.
+    /// The metadata and inventory to write to the snapshot. They are moved into the background job that writes the file, so that
+    /// the slow drop of a large inventory also happens in the background.
     content: Option<(SnapshotHead, Frozen)>,
     ledger: Ledger,
     snapshots: Arc<Snapshots<H::Disk>>,

@@ -64,7 +64,8 @@ impl LedgerWriter<'_> {
         }
     }
 
-    /// Writes the remaining records. Returns the result of all writes, and all of the entry's records if they are being kept.
+    /// Writes `last`, the entry's remaining ledger records. Returns the combined result of all writes for the entry, and all of its
+    /// records if the tail cache or an observer needs them.
     fn finish(self, last: Vec<Record>) -> (Result<(), LedgerError>, Vec<Record>) {
         let done = self.done.and_then(|()| self.ledger.append(&last));
         let kept = match self.kept {
@@ -198,7 +199,7 @@ impl State {
         self.progress.notify_waiters();
     }
 
-    /// Wakes the waiters after part of a ledger gap has been filled from a peer.
+    /// Wakes the tasks in [`Self::wait_until`] after missing ledger records have been fetched from a peer.
     pub fn ledger_filled(&self) {
         self.progress.notify_waiters();
     }
@@ -224,7 +225,7 @@ impl State {
         self.log_bytes.load(Ordering::Relaxed)
     }
 
-    /// Resets the count of applied bytes. Called when a snapshot starts.
+    /// Resets the count of log bytes applied since the last snapshot. Called when a new snapshot starts.
     pub fn snapshot_begun(&self) {
         self.log_bytes.store(0, Ordering::Relaxed);
     }

@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 
-/// The number of digests kept. A peer that lags by more entries than this is compared in the next round instead.
+/// The number of recent state digests kept, one per log entry. A peer that lags by more entries than this is compared in the next
+/// round of the consistency check instead.
 const CAPACITY: usize = 4096;
 
 /// Pairs of log index and state digest for the most recently applied entries.

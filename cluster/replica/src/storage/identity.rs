@@ -14,8 +14,8 @@ use crate::types::{ClusterId, NodeId};
 
 const FILE: &str = "identity";
 
-/// A writer creates this file exclusively and then renames it to `FILE`, so it also acts as a lock. A concurrent writer fails
-/// and must read the identity again.
+/// The name of the temporary identity file. A writer creates it exclusively and then renames it to `FILE`, so it also acts as a
+/// lock. A concurrent writer fails and must read the identity again.
 const TEMP_FILE: &str = "identity.partial";
 
 const LOCK_FILE: &str = "lock";
@@ -31,7 +31,7 @@ struct Content {
 pub struct Identity<D: Disk> {
     disk: D,
     content: Mutex<Content>,
-    /// Serialises writers, so that the second of two tasks sees what the first one wrote.
+    /// Serializes writes of the identity file, so that the second of two tasks sees what the first one wrote.
     writing: Mutex<()>,
 }
 
@@ -144,8 +144,8 @@ impl<D: Disk> Identity<D> {
     }
 }
 
-/// Atomically replaces the identity file with the result of `content`, whose argument says whether the file exists. Other
-/// writers are excluded while it runs.
+/// Atomically replaces the identity file with the value that the `content` closure returns. The closure's argument says whether the
+/// file already exists. Other writers are excluded while the closure runs.
 fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -> io::Result<()> {
     let mut file = disk.create_new(TEMP_FILE).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => busy(),

@@ -45,7 +45,7 @@ struct RefusalCounts {
     /// For each `Refusal` variant, the first rejection of that kind and the total count.
     kinds: Vec<(Refusal, u64)>,
     rows: HashMap<RowKey, u64>,
-    /// An upper bound on the count of any row that has been pruned from `rows`.
+    /// An upper bound on the rejection count of any stock row that has been evicted from `rows` to limit its size.
     dropped: u64,
 }
 
@@ -125,8 +125,8 @@ impl RefusalCounts {
         }
     }
 
-    /// Counts a rejection for a row. A new row starts from the highest count that was pruned, so no row is undercounted and
-    /// frequently rejected rows survive pruning.
+    /// Counts an insufficient-stock rejection for a stock row. An untracked row starts from the highest count evicted so far, so no
+    /// row is undercounted and frequently rejected rows survive eviction.
     fn add_row(&mut self, row: &RowKey) {
         if let Some(count) = self.rows.get_mut(row) {
             *count += 1;
@@ -138,7 +138,7 @@ impl RefusalCounts {
         self.rows.insert(row.clone(), self.dropped + 1);
     }
 
-    /// Prunes every row whose count is at or below the median.
+    /// Evicts every stock row whose rejection count is at or below the median, to bound the size of the map.
     fn drop_rows(&mut self) {
         let mut counts: Vec<u64> = self.rows.values().copied().collect();
         let (_, most, _) = counts.select_nth_unstable(REFUSED_ROWS);

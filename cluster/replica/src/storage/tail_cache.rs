@@ -9,8 +9,8 @@ use holdfast_model::{Record, Seq};
 /// The most records cached. The records of the newest entry are always kept, even if they alone exceed this.
 const MAX_RECORDS: usize = 512;
 
-/// Caching stops after this many entries without a read, because freeing records is cheaper while they are still in the CPU
-/// cache.
+/// The cache stops storing ledger records after this many log entries are applied without a read. Unread records are better freed
+/// at once, which is cheaper because they are still in the CPU cache.
 const MAX_IDLE_ENTRIES: u32 = 64;
 
 /// The ledger records of the most recent log entries, without gaps.

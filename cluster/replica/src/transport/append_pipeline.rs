@@ -49,7 +49,7 @@ struct Request<H: Host> {
     append: Append,
     prev: Option<LogIdOf<Types<H>>>,
     last: Option<LogIdOf<Types<H>>>,
-    /// Whether trailing entries were dropped to fit the message size.
+    /// Whether trailing log entries were left out of the request to keep it within `APPEND_BYTES`.
     is_cut: bool,
 }
 

@@ -12,9 +12,9 @@ use openraft::raft::AppendEntriesRequest;
 use crate::host::Host;
 use crate::types::{Types, is_heavy};
 
-/// How many times an append request without entries yields to other tasks, in the hope that one with entries follows. In that time
-/// the leader has to apply, respond, propose the next entry and pass it through openraft, and each step takes a yield or two. On an
-/// idle runtime all the yields take a few microseconds.
+/// How many times the sender of an `AppendEntries` request without entries yields to other tasks, in case a request with entries
+/// follows and replaces it. In that time the leader has to apply, respond, propose the next entry and pass it through openraft, and
+/// each step takes a yield or two. On an idle runtime all the yields take a few microseconds.
 const MAX_YIELDS: u32 = 16;
 
 /// Filters openraft's requests down to those that need to be sent. `is_cut(index)` says whether the entry after `index` has been
@@ -30,9 +30,9 @@ where
     coalesce_commits::<H, _>(within_log::<H, S>(input, is_cut))
 }
 
-/// Drops an empty request if another request, which also carries the commit index, follows immediately. After heavy entries the
-/// empty request is sent at once, so that the peer can start applying them. To openraft, a dropped request looks like one with a
-/// late response: the response to the later request covers both.
+/// Drops an `AppendEntries` request without entries if another request, which also carries the commit index, follows immediately.
+/// After entries that are slow to apply, the empty request is sent at once, so that the peer can start applying them. To openraft,
+/// a dropped request looks like one with a late response: the response to the later request covers both.
 fn coalesce_commits<H, S>(
     input: S,
 ) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>

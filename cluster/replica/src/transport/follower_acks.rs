@@ -46,8 +46,8 @@ impl<H: Host> FollowerAcks<H> {
         }
     }
 
-    /// Waits until a majority of each voter set, counting `me`, has acknowledged a request sent at or after `since`. Returns
-    /// false if a voter responds to such a request with a higher vote.
+    /// Confirms that `me` is still the leader: waits until a majority of each voter set, counting `me`, has acknowledged a request
+    /// sent at or after `since`. Returns false if a voter responds to such a request with a higher vote.
     pub async fn confirm(&self, me: NodeId, voters: &[BTreeSet<NodeId>], since: InstantOf<Types<H>>) -> bool {
         loop {
             // Register before checking, so that no notification is missed.

@@ -24,7 +24,7 @@ impl InflightLimiter {
         self.free.clone().acquire_many_owned(count).await.expect("it is never closed")
     }
 
-    /// Waits until nothing else is in flight. The caller must hold exactly one permit.
+    /// Waits until the caller's permit is the only one in use. The caller must hold exactly one permit.
     pub async fn wait_for_others(&self) {
         drop(self.take(self.count - 1).await);
     }

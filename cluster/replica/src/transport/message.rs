@@ -71,8 +71,8 @@ pub enum PeerRequest {
         /// The leader's vote, set only on the last part. It tells the peer to install the snapshot.
         install: Option<VoteRecord>,
     },
-    /// Requests ledger blocks that the sender lacks. If the response is empty or starts later than requested, the peer has applied
-    /// the whole range but is also missing its first records.
+    /// Requests ledger blocks that the sender lacks. A response that is empty or starts later than requested means that the peer
+    /// has applied the whole range but lacks the first requested records too.
     LedgerBlocks {
         /// The sequence number just before the first requested record.
         after: Seq,
@@ -84,7 +84,7 @@ pub enum PeerRequest {
         /// The log index of the entry after which the digest was taken.
         index: u64,
     },
-    /// Requests the highest model version that the peer supports.
+    /// Requests the highest model version (version of the state machine's rules) that the peer supports.
     ModelVersion,
     /// Requests the range of movements that is missing from the peer's ledger.
     LedgerGap,
@@ -163,7 +163,7 @@ pub enum PeerResponse {
     TransferRefused(String),
     /// The response to [`PeerRequest::ReadIndex`].
     ReadIndex(u64),
-    /// The response to [`PeerRequest::SnapshotPart`]: the number of bytes written so far.
+    /// The response to [`PeerRequest::SnapshotPart`]: the number of snapshot bytes that the peer has written so far.
     PartTaken(u64),
     /// The response to the last [`PeerRequest::SnapshotPart`], after installation. Holds the peer's current vote.
     Installed(VoteRecord),
@@ -215,13 +215,13 @@ pub enum Refused {
     /// The sender does not belong to the peer's cluster. Contains the ID of the peer's cluster.
     #[error("it belongs to cluster {0}")]
     OtherCluster(ClusterId),
-    /// The address belongs to a different member than the intended one.
+    /// The request reached a different member than the intended one. Contains the ID of the member that received it.
     #[error("it is member {0}")]
     OtherMember(NodeId),
-    /// The sender's incarnation does not match the membership: its data directory was wiped or replaced.
+    /// The sender's data directory was wiped or replaced: its random incarnation ID differs from the one in the membership.
     #[error("the cluster knows member {0} by another data directory")]
     Wiped(NodeId),
-    /// The peer's incarnation is not the expected one: its data directory was wiped or replaced.
+    /// The responding peer's data directory was wiped or replaced: its random incarnation ID is not the one that the sender expected.
     #[error("its data directory is not the one that the cluster knows")]
     WipedHere,
     /// The peer lost a part of its log and does not vote until it has caught up.

@@ -65,7 +65,7 @@ pub struct Inner<H: Host> {
     pub bulk_timeout: Duration,
     /// The maximum number of snapshot bytes that one message carries. See [`crate::Parts::snapshot_part_bytes`].
     pub snapshot_part_bytes: usize,
-    /// The peers that currently reject this member's identity, with their reasons.
+    /// The peers that currently reject this member's RPCs because of its identity (such as a wrong cluster ID), with their reasons.
     pub refusals: Mutex<BTreeMap<NodeId, Refused>>,
     /// Followers' acknowledgements, which confirm leadership for linearizable reads.
     pub followers: FollowerAcks<H>,
@@ -157,7 +157,7 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Requests the gap in a member's ledger, as an exclusive start and an inclusive end.
+    /// Requests the range of records missing from a member's ledger, as an exclusive start and an inclusive end sequence number.
     pub async fn ledger_gap(&self, peer: &Peer, timeout: Duration) -> Result<Option<(Seq, Seq)>, CallError> {
         match self.call_peer(peer, Channel::Control, PeerRequest::LedgerGap, timeout).await? {
             PeerResponse::LedgerGap(gap) => Ok(gap),
@@ -232,7 +232,8 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Stops this member if a majority of voters reject its identity. It would otherwise wait silently forever.
+    /// Records whether peer `from` rejected this member's identity (such as a wrong cluster ID), and stops this member if a
+    /// majority of voters do. The member would otherwise wait silently forever.
     fn note_refusal(&self, from: NodeId, answer: &Result<PeerResponse, CallError>) {
         let mut refusals = self.0.refusals.lock();
         match answer {

@@ -65,13 +65,14 @@ pub enum AdminError {
     /// The requested change is invalid, for the given reason.
     #[error("{0}")]
     Invalid(String),
-    /// The model version is lower than the current one, or not every member supports it. The message says which.
+    /// The requested model version (version of the state machine's rules) is lower than the current one, or not every member
+    /// supports it. The message says which.
     #[error("{0}")]
     ModelVersion(String),
     /// Another membership change is in progress.
     #[error("another membership change is in progress")]
     InProgress,
-    /// The member cannot be removed yet, because others are still fetching movements that it may be the only one to have.
+    /// The member cannot be removed yet, because other members are still fetching ledger records of which it may have the only copy.
     #[error("{0}")]
     LedgerNeeded(String),
     /// The operation was started and may or may not take effect.

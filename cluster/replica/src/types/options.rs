@@ -35,8 +35,8 @@ impl Timing {
         Duration::from_millis(self.election_max_ms)
     }
 
-    /// The timeout for transferring one snapshot part or one batch of ledger blocks. It is 100 election timeouts, because both
-    /// values depend on how slow the network and the machines are.
+    /// The timeout for transferring one snapshot part or one batch of ledger blocks. It is 100 times the election timeout, which
+    /// already reflects how slow the network and the machines are.
     #[must_use]
     pub const fn bulk_timeout(&self) -> Duration {
         Duration::from_millis(self.election_max_ms.saturating_mul(100))

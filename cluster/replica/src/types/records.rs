@@ -93,9 +93,9 @@ pub struct Peer {
 /// The payload of a normal log entry. It is encoded once, and decoded at most once on each member.
 #[derive(Clone)]
 pub struct Proposal {
-    /// The encoded model entry, including its format byte.
+    /// The encoded batch of commands (the model's `Entry`), starting with the codec's format byte.
     pub bytes: Bytes,
-    /// The original entry, if this member proposed it, so that it need not be decoded.
+    /// The unencoded batch of commands, present if this member proposed it, so that it need not decode `bytes`.
     pub entry: Option<CachedEntry>,
 }
 
@@ -108,8 +108,8 @@ pub fn is_heavy(payload: &EntryPayload<Proposal, NodeId, Peer>) -> bool {
     matches!(payload, EntryPayload::Normal(proposal) if proposal.bytes.len() >= HEAVY_BYTES)
 }
 
-/// A slot for the unencoded form of a locally proposed entry. Applying the entry empties the slot, because the log keeps the
-/// proposal for longer and needs only its bytes.
+/// A shared slot for the unencoded form of a locally proposed entry. Applying the entry empties the slot to free memory, because
+/// the Raft log keeps the proposal for longer and needs only its encoded bytes.
 pub type CachedEntry = Arc<Mutex<Option<Entry>>>;
 
 impl fmt::Debug for Proposal {
@@ -235,7 +235,7 @@ impl MembershipRecord {
 pub enum PayloadRecord {
     /// The no-op entry that a new leader appends.
     Blank,
-    /// A proposal, whose encoded model entry follows.
+    /// An entry with client commands. Their encoded bytes follow this record.
     Normal,
     /// A membership change.
     Membership(MembershipRecord),

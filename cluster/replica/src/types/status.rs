@@ -37,7 +37,7 @@ pub struct MemberStatus {
 pub struct Status {
     /// The cluster's ID, or `None` until this member has bootstrapped or joined a cluster.
     pub cluster_id: Option<String>,
-    /// The feed's epoch. It identifies the cluster's history and changes when that history is replaced.
+    /// The change feed's epoch: a prefix of the cluster ID. It changes when the cluster's history is replaced, such as by a restore.
     pub epoch: String,
     /// The ID and advertised addresses of the reporting member.
     pub me: Member,

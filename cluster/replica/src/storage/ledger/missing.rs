@@ -9,7 +9,7 @@ use holdfast_model::{Record, Seq, codec};
 use super::{Ledger, Store, block, damaged, failed, last_of};
 use crate::types::LedgerError;
 
-/// The key of the metadata value (note) that stores the ledger's gap, as `(after, upto)`.
+/// The metadata key under which the ledger stores its gap: the range of records still to be fetched from peers, as `(after, upto)`.
 const GAP: &str = "gap";
 
 /// The key of the metadata value (note) that stores the ledger's first sequence number.
@@ -21,14 +21,15 @@ const DROPPED_BLOCKS: usize = 1000;
 /// The ranges of records that a ledger does not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MissingRanges {
-    /// The first record that is available here, or will be once the gap is filled.
+    /// The sequence number of the oldest record in this member's ledger, counting records that are still being fetched from peers.
     start: Seq,
-    /// The records that are being fetched, as `(after, upto)`: exclusive at the start and inclusive at the end.
+    /// The sequence numbers of the records that are being fetched from peers, as `(after, upto)`: exclusive at the start and
+    /// inclusive at the end.
     gap: Option<(Seq, Seq)>,
 }
 
 impl MissingRanges {
-    /// Reads the ranges from the store's notes.
+    /// Reads the ledger's start and gap from the store's metadata.
     pub(super) fn read(store: &dyn Store) -> io::Result<Self> {
         let broken = |error: codec::CodecError| {
             io::Error::new(io::ErrorKind::InvalidData, format!("invalid ledger metadata: {error}"))
@@ -38,7 +39,7 @@ impl MissingRanges {
         Ok(Self { start: start.unwrap_or(Seq(1)), gap })
     }
 
-    /// Moves the start forward to `start`, never backward, and shrinks the gap to match.
+    /// Advances the ledger's first sequence number to `start`, never backward, and removes any earlier records from the range to fetch.
     fn starting_at(self, start: Seq) -> Self {
         let start = self.start.max(start);
         let gap = self.gap.map(|(after, upto)| (after.max(before(start)), upto));
@@ -51,8 +52,8 @@ fn before(seq: Seq) -> Seq {
 }
 
 impl Ledger {
-    /// Returns the first record that is available here, or will be once the gap is filled. It is later than the inventory's
-    /// ledger start if records were lost.
+    /// Returns the sequence number of the oldest record in this member's ledger, counting records that are still being fetched from
+    /// peers. It is later than the ledger start in the replicated state if this member has lost records.
     #[must_use]
     pub fn start(&self) -> Seq {
         self.missing.lock().start
@@ -96,8 +97,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Fills the start of the gap with blocks from a peer. It stores blocks for as long as they are valid and contiguous, so on
-    /// success the gap, if there was one, has shrunk.
+    /// Stores blocks from a peer at the start of the gap (the range of records that this ledger is missing). It stores blocks for
+    /// as long as they are valid and contiguous, so on success the gap, if there was one, has shrunk.
     ///
     /// # Errors
     /// Fails if the first block does not continue at the start of the gap, or if the database cannot be written.
@@ -122,10 +123,10 @@ impl Ledger {
         self.flush()
     }
 
-    /// Gives up on the start of the gap, because no member has those records. The lost range ends before `next`, the first record
-    /// that some member does have. If `next` is `None`, it ends at the next block stored here. Earlier records are deleted too, so
-    /// the ledger starts after the lost range. Returns the first and last sequence numbers lost, or `None` if the records were
-    /// stored here after all.
+    /// Declares the first records of the gap (the range that this ledger is missing) lost, because no member has them. The lost
+    /// range ends before `next`, the first record that some member does have. If `next` is `None`, it ends at the next block stored
+    /// here. Earlier records are deleted too, so the ledger starts after the lost range. Returns the first and last sequence
+    /// numbers lost, or `None` if the records were stored here after all.
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.
@@ -147,7 +148,8 @@ impl Ledger {
         Ok(is_lost.then_some((after.next(), before(kept))))
     }
 
-    /// Returns the last record of the contiguous run that starts at `first`, or the one before `first` if it is not stored.
+    /// Returns the last sequence number of the consecutive stored records that start at `first`, or `first - 1` if that record is
+    /// not stored.
     fn end_of_run(&self, first: Seq) -> Result<Seq, LedgerError> {
         let mut end = before(first);
         for entry in self.store.from(first) {

@@ -39,7 +39,7 @@ const RECORD_BYTES: usize = 160;
 pub struct Ledger {
     store: Arc<dyn Store>,
     missing: Arc<Mutex<MissingRanges>>,
-    /// Serialises changes to `missing`. Readers do not take it, so they never wait for a change's I/O.
+    /// A mutex that serializes changes to `missing`. Readers do not take it, so they never wait for a change's I/O.
     changing: Arc<Mutex<()>>,
 }
 
@@ -100,8 +100,8 @@ impl Ledger {
         }
     }
 
-    /// Writes the leading blocks of an entry that are already full, so that later records cannot change them, and returns the
-    /// number of records written. The caller must append the rest together with the entry's later records.
+    /// Writes as many of a log entry's `records` as fill complete blocks, whose contents later records cannot change, and returns
+    /// the number of records written. The caller must append the rest together with the entry's later records.
     ///
     /// # Errors
     /// See [`Self::append`].
@@ -172,7 +172,8 @@ impl Ledger {
         Ok(found.into_iter().next().filter(|record| record.seq() == seq))
     }
 
-    /// Returns up to `limit` movements of one row, newest first, starting at its movement `from`. Does blocking I/O.
+    /// Returns up to `limit` movements (stock changes) of one stock row, newest first. `from` is the sequence number of the first
+    /// one to return, and selects the row. Does blocking I/O.
     ///
     /// # Errors
     /// Fails if a movement cannot be read. Reaching the trimmed part of the ledger is not an error: the history ends there.
@@ -193,8 +194,8 @@ impl Ledger {
         Ok(found)
     }
 
-    /// Returns a row's newest movement at or before `seq` by walking back from `last`, its latest movement. Returns `None` if
-    /// the row was created after `seq`. Does blocking I/O.
+    /// Returns a stock row's newest movement (stock change) at or before sequence number `seq`, by walking back from `last`, the
+    /// row's latest movement. Returns `None` if the row was created after `seq`. Does blocking I/O.
     ///
     /// # Errors
     /// Fails if a movement on the way has been trimmed, is still being fetched from peers, or cannot be read.
@@ -264,7 +265,7 @@ impl Ledger {
         if first < oldest { Err(LedgerError::Compacted { oldest }) } else { Ok(()) }
     }
 
-    /// Fails with `Rebuilding` if any record in `first..=last` is in the gap.
+    /// Fails with `Rebuilding` if any record in `first..=last` is missing here and still has to be fetched from peers.
     fn check_gap(&self, first: Seq, last: Seq) -> Result<(), LedgerError> {
         match self.gap() {
             Some((after, upto)) if first <= upto && last > after => {
@@ -346,7 +347,7 @@ fn text_bytes(record: &Record) -> usize {
     names.into_iter().chain(texts).flatten().map(str::len).sum()
 }
 
-/// The optional attribution strings that both kinds of ledger record have.
+/// The optional actor, reason and reference strings of a ledger record. Both stock movements and order events have them.
 struct Attribution<'a> {
     actor: &'a Option<Actor>,
     reason: &'a Option<Reason>,

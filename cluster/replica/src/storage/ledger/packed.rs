@@ -15,14 +15,14 @@ pub type Group = Vec<(Seq, Blob)>;
 /// The format byte of a value that holds a single block, whose first sequence number is the key. The uncompressed length and
 /// the LZ4 data follow.
 const BLOCK: u8 = 1;
-/// The format byte of a value that holds a group, in the same layout.
+/// The format byte of a value that holds a group of consecutive ledger blocks. The uncompressed length and the LZ4 data follow.
 const GROUP: u8 = 2;
 
-/// The largest uncompressed size of a group, in bytes. A group must hold at least one record, and a record is far smaller than
-/// this. A greater length is treated as corruption before any memory is allocated.
+/// The largest uncompressed size of a group of ledger blocks, in bytes. A group must be able to hold at least one record, and a
+/// record is far smaller than this. A greater stored length is treated as corruption before any memory is allocated.
 const MAX_BYTES: u32 = 1 << 20;
 
-/// Encodes and compresses a group.
+/// Encodes a group of consecutive ledger blocks as one LZ4-compressed database value.
 pub fn pack(group: &[(Seq, Blob)]) -> Vec<u8> {
     let mut packed = compress_prepend_size(&codec::encode(group));
     packed.insert(0, GROUP);

@@ -22,8 +22,8 @@ use crate::types::Blob;
 /// The size of sled's page cache, in bytes.
 const CACHE_BYTES: u64 = 64 << 20;
 
-/// New blocks are buffered until they reach this many bytes, and are then written as one group. Looking up a single record
-/// reads a whole group.
+/// New ledger blocks are buffered until they reach this many bytes, and are then written as one database value (a group). The size
+/// is a trade-off, because looking up a single record reads its whole group.
 const GROUP_BYTES: usize = 12 << 10;
 
 /// How many times to try sled's file lock, and the pause between tries: 2 s in total. sled's background threads release the
@@ -35,7 +35,7 @@ const LOCK_PAUSE: Duration = Duration::from_millis(10);
 /// again.
 const CORRUPTION_MARKER: &str = "found-damaged";
 
-/// The names of a database's two trees: one for blocks and one for notes.
+/// The names of a database's two sled trees: one for ledger blocks and one for metadata values.
 type Trees = [&'static str; 2];
 const TREES: Trees = ["packed-blocks", "packed-notes"];
 /// The tree names in a database created by the previous release. Such a database keeps its uncompressed format, so that the
@@ -62,11 +62,11 @@ struct SledStore {
     notes: sled::Tree,
     /// The write buffer. Its lock also serialises block writes.
     newest: Arc<Mutex<WriteBuffer>>,
-    /// Whether blocks are grouped and compressed.
+    /// Whether this database stores several ledger blocks per compressed value, rather than using the legacy uncompressed format.
     is_packed: bool,
 }
 
-/// Buffers the newest blocks until they fill a group.
+/// Buffers the newest ledger blocks until there are enough to write as one database value (see `GROUP_BYTES`).
 #[derive(Default)]
 struct WriteBuffer {
     /// The blocks that are not yet in the database.
@@ -151,8 +151,8 @@ impl SledStore {
         Ok((key, if self.is_packed { self.mark_if_corrupt(unpack(key, &value))? } else { alone(value) }))
     }
 
-    /// Returns the last group whose key is at or before `seq`. All of its blocks start at or after that key, and before the
-    /// next key.
+    /// Returns the last database entry whose key is at or before `seq`, as that key and its group of ledger blocks. Every block in
+    /// a group starts at or after the group's key, and before the next group's key.
     fn group_upto(&self, seq: Seq) -> io::Result<Option<(Seq, Group)>> {
         let last = self.run(|store| store.blocks.range(..=key(seq)).next_back().transpose())?;
         last.map(|entry| self.group(entry)).transpose()
@@ -168,7 +168,7 @@ impl SledStore {
         }
     }
 
-    /// Writes the buffered blocks to sled. It must precede any other write, so that a crash loses only the newest writes.
+    /// Writes the buffered blocks to sled. Call this before any other write, so that a crash loses only the newest writes.
     fn write_buffered(&self, newest: &mut WriteBuffer) -> io::Result<()> {
         if let [(first, _), ..] = newest.open[..] {
             self.put(first, &newest.open)?;
@@ -284,7 +284,7 @@ impl Store for SledStore {
         self.run(|store| store.notes.apply_batch(batch))
     }
 
-    /// sled's own flush does not survive a power failure, so its files and directory are fsynced too.
+    /// Makes all writes durable. sled's own flush does not survive a power failure, so its files and directory are fsynced too.
     fn flush(&self) -> io::Result<()> {
         self.write_buffered(&mut self.newest.lock())?;
         self.run(|store| store.db.flush())?;

@@ -56,7 +56,7 @@ pub enum DiskOp {
     Vote(VoteRecord),
 }
 
-/// A party to notify once everything queued before it is durable or has failed.
+/// A callback or channel to notify once all log writes queued before it are durable or have failed.
 pub enum Waiter<H: Host> {
     /// openraft's callback for an append. openraft keeps running while the write is in flight.
     Append(IOFlushed<Types<H>>),
@@ -83,14 +83,15 @@ pub struct Batch<H: Host> {
     pub waiters: Vec<Waiter<H>>,
     /// The number of an obsolete segment to delete once the operations are durable.
     pub remove: Option<u64>,
-    /// The end of the log after this batch. Everything before it is durable once the batch completes.
+    /// The segment and byte offset at which the log ends after this batch. Everything before that position is durable once the
+    /// batch completes.
     end: Position,
 }
 
 /// A segment number and a byte offset in that segment.
 type Position = (u64, u64);
 
-/// A cloneable copy of the first disk error. Nothing is written after it.
+/// A cloneable copy of the log's first disk error. The log accepts no further writes after such an error.
 #[derive(Debug, Clone)]
 pub struct DiskFailure {
     kind: io::ErrorKind,
@@ -98,7 +99,7 @@ pub struct DiskFailure {
 }
 
 impl DiskFailure {
-    /// Recreates the error for another caller.
+    /// Builds a new `io::Error` from the stored disk error, because `io::Error` cannot be cloned for each caller.
     pub fn error(&self) -> io::Error {
         io::Error::new(self.kind, self.text.clone())
     }
@@ -133,7 +134,7 @@ struct CachedEntry<H: Host> {
 
 /// The log's index, entry cache and write queue.
 pub struct InMemoryLog<H: Host> {
-    /// One slot for every entry, in index order and without gaps.
+    /// The ID and disk location of every log entry, in index order and without gaps.
     pub slots: VecDeque<Slot>,
     /// All segments, in order and without gaps.
     pub segments: VecDeque<Segment>,
@@ -144,7 +145,7 @@ pub struct InMemoryLog<H: Host> {
     /// The most recently saved vote.
     pub vote: Option<VoteRecord>,
     written_committed: Option<LogIdRecord>,
-    /// The cached entries, which correspond to a suffix of `slots`.
+    /// The cache of the newest log entries. They correspond one to one to the last elements of `slots`.
     recent: VecDeque<CachedEntry<H>>,
     recent_bytes: usize,
     ops: Vec<DiskOp>,

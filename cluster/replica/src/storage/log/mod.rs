@@ -59,7 +59,7 @@ struct Inner<H: Host> {
     syncs: Arc<Histogram>,
 }
 
-/// The state shared with the writer's jobs on the disk lane.
+/// The log state that is shared with the background writer, which runs on the disk's serial job queue.
 struct Shared<H: Host> {
     memory: Mutex<InMemoryLog<H>>,
     writer: Mutex<Writer<H::Disk>>,
@@ -129,7 +129,7 @@ impl<H: Host> Log<H> {
         Ok(self.0.disk.list()?.iter().any(|name| name == SUSPECT_FILE))
     }
 
-    /// Removes the suspect marker, once the lost entries have been recovered. Does blocking I/O.
+    /// Removes the marker file that says that the log has lost entries. Called once the leader has resent them. Does blocking I/O.
     ///
     /// # Errors
     /// Returns any I/O error.

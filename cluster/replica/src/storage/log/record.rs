@@ -56,11 +56,11 @@ pub struct Head {
     pub purged: Option<LogIdRecord>,
     /// The last entry known to be committed.
     pub committed: Option<LogIdRecord>,
-    /// The last entry before the segment.
+    /// The ID of the last log entry written before this segment was started.
     pub last: Option<LogIdRecord>,
 }
 
-/// An entry's log ID and payload type. In the record, a proposal's bytes follow this verbatim.
+/// An entry's log ID and payload type, which start its on-disk record. If the entry is a proposal, its encoded bytes follow verbatim.
 #[derive(Serialize, Deserialize)]
 struct EntryMeta {
     log_id: LogIdRecord,

@@ -14,7 +14,7 @@ use crate::host::Host;
 use crate::host::disk::{Disk, DiskFile, read_whole, replace};
 use crate::storage::window::Window;
 
-/// A marker file that exists while the log is missing entries that it may have acknowledged.
+/// The name of a marker file that exists while the log is missing entries that this member may have acknowledged to a leader.
 pub const SUSPECT_FILE: &str = "suspect";
 
 /// The name prefix of quarantined segments. They are kept for an operator to inspect and are never read again.

@@ -24,8 +24,8 @@ pub enum ReplayEnd {
 /// The state of a replay in progress.
 pub struct Replay<H: Host> {
     memory: InMemoryLog<H>,
-    /// The ID of the entry before the first one that is present. It is tracked separately from the purge point because purged
-    /// segments are deleted, and the purge record that explains their absence may come later in the log.
+    /// The ID of the log entry just before the first one found in the segments. It is tracked separately from the last purged entry
+    /// because log compaction deletes old segments, and the purge record that explains their absence may come later in the log.
     before: Option<LogIdRecord>,
     read_bytes: u64,
 }
@@ -55,7 +55,7 @@ impl<H: Host> Replay<H> {
         Self { memory: InMemoryLog::new(limits), before: None, read_bytes: 0 }
     }
 
-    /// Returns the length of the valid prefix of the most recently read segment.
+    /// Returns the length in bytes of the valid prefix of the most recently read segment.
     pub fn read_bytes(&self) -> u64 {
         self.read_bytes
     }

@@ -81,7 +81,8 @@ impl<F: DiskFile> Records<F> {
         Ok(ScanResult::Record { kind, payload, offset, length: bytes })
     }
 
-    /// Classifies a record with a bad checksum: it is torn if the file is all zeros from `unwritten` on, and corrupt otherwise.
+    /// Classifies a record with a bad checksum: it is a torn write if the file is all zeros from byte offset `unwritten` on, and
+    /// corrupt otherwise.
     fn torn_or(&mut self, what: &'static str, unwritten: u64) -> io::Result<ScanResult<'static>> {
         let is_torn = self.window.is_zero_from(unwritten)?;
         Ok(if is_torn { ScanResult::Torn } else { ScanResult::Invalid(RecordError::Corrupt(what)) })

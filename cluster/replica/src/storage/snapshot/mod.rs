@@ -30,7 +30,7 @@ use crate::types::{LogIdRecord, MembershipRecord};
 const PREFIX: &str = "snapshot-";
 const MAGIC: &str = "holdfast snapshot";
 
-/// The number of snapshots retained. The log is kept back to the older one, so nothing is lost if the newest is corrupt.
+/// The number of snapshots retained. The Raft log is kept back to the older snapshot, so nothing is lost if the newest is corrupt.
 const RETAINED_SNAPSHOTS: usize = 2;
 
 /// The approximate size of the write buffer, in bytes.
@@ -131,8 +131,9 @@ impl<D: Disk> Snapshots<D> {
         self.disk.sync_dir()
     }
 
-    /// Verifies a snapshot again after a peer has rejected it as corrupt. If it is corrupt and is the newest, it is quarantined
-    /// and the older one becomes the newest. A sole snapshot is kept, because there must be one to send.
+    /// Verifies the snapshot `name` again after a peer has rejected it as corrupt. If it is corrupt and is the newest snapshot, it
+    /// is quarantined and the older one becomes the newest. The only snapshot is never quarantined, because there must be one to
+    /// send.
     ///
     /// # Errors
     /// Returns any I/O error.
