@@ -1,5 +1,5 @@
-//! Checks a request against the access rules of the [route table](crate::routes). The order service does not: it forwards
-//! each request with its caller's credentials, and the cluster authorizes it.
+//! Checks a request against the access rules of the [route table](crate::routes). The order service does not use this module: it
+//! forwards each request with its caller's credentials, and the cluster authorizes the request.
 
 use holdfast_model::{Actor, Role, Roles, StoreId};
 use percent_encoding::percent_decode_str;
@@ -24,7 +24,8 @@ pub fn find<'a>(table: &[Access], method: &str, path: &'a str) -> (Access, Optio
     found.unwrap_or((UNLISTED, None))
 }
 
-/// Matches a path against a route pattern. The outer `Option` is the match, and the inner one is the `{storeId}` segment.
+/// Matches a path against a route pattern. Returns `None` if they do not match, and otherwise the path's `{storeId}` segment, if
+/// the pattern has one.
 fn matches<'a>(pattern: &str, path: &'a str) -> Option<Option<&'a str>> {
     let (mut wanted, mut given, mut store) = (pattern.split('/'), path.split('/'), None);
     loop {

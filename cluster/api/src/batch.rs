@@ -135,13 +135,13 @@ impl From<String> for InvalidCommand {
     }
 }
 
-/// The members of a command that have not been consumed yet. They stay raw JSON, so that typed fields are decoded without
-/// building a tree.
+/// The fields of a batch command's JSON object that have not been decoded yet. They stay raw JSON, so that typed fields are decoded
+/// without building a tree.
 #[derive(Deserialize)]
 #[serde(transparent)]
 struct Members<'a>(#[serde(borrow)] BTreeMap<Name<'a>, &'a RawValue>);
 
-/// A member's name, borrowed from the input unless it contains escapes.
+/// The name of a JSON field, borrowed from the input unless it contains escapes.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
 struct Name<'a>(#[serde(borrow)] Cow<'a, str>);
@@ -156,7 +156,8 @@ impl Members<'_> {
         serde_json::from_str(value.get()).map_err(|error| format!("{name}: {}", without_position(&error)))
     }
 
-    /// Decodes the remaining members as the body of the command's own route, which rejects unknown fields.
+    /// Decodes the remaining JSON fields as `T`, the request body that the command has outside a batch. Unknown fields are
+    /// rejected.
     fn rest<T: DeserializeOwned>(&self) -> Result<T, InvalidCommand> {
         let members = self.0.iter().map(|(Name(name), value)| (&**name, *value));
         T::deserialize(MapDeserializer::new(members)).map_err(|error: serde_json::Error| InvalidCommand {
@@ -165,7 +166,7 @@ impl Members<'_> {
         })
     }
 
-    /// The code that the command's own route would return for the remaining members.
+    /// The error code that the command would get outside a batch if its remaining JSON fields were sent as a body of type `T`.
     fn error_code<T: DeserializeOwned>(&self) -> ErrorCode {
         let json = serde_json::to_vec(&self.0).unwrap_or_default();
         match serde_json::from_slice::<T>(&json) {
@@ -175,11 +176,12 @@ impl Members<'_> {
     }
 }
 
-/// The parts of one operation's schema.
+/// The parts of the JSON schema of one batch operation: its `op` name, its id fields and its body.
 #[cfg(feature = "openapi")]
 pub(crate) struct OperationSchema {
     pub op: &'static str,
-    /// The members that stand in for the path parameters of the command's own route.
+    /// The names and schemas of the id fields, such as `storeId`, that are path parameters when the command is sent outside a
+    /// batch.
     pub ids: Vec<(&'static str, Schema)>,
     pub body: Schema,
 }
@@ -309,7 +311,7 @@ operations! {
         Command::DeadLetter { letter, action: LetterAction::Remove };
 }
 
-/// The error message without its line and column. They are relative to one member's value and would mislead the client.
+/// The error's message without its line and column, which are relative to one JSON field's value and would mislead the client.
 fn without_position(error: &serde_json::Error) -> String {
     let text = error.to_string();
     match text.rsplit_once(" at line ") {
@@ -344,10 +346,11 @@ impl NewSku {
     }
 }
 
-/// Decodes a batch in the compact encoding, enforcing the size limit. Senders encode a plain list with the model's codec.
+/// A batch in the binary encoding, whose decoder enforces the limit on the number of commands. Senders encode a plain list with the
+/// model's codec.
 pub type WireBatch = codec::AtMost<MAX_BATCH_COMMANDS, BatchCommand>;
 
-/// The replies to a batch in the compact encoding.
+/// The replies to a batch in the binary encoding.
 pub type WireReplies = codec::AtMost<MAX_BATCH_COMMANDS, Reply>;
 
 /// The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`].

@@ -11,8 +11,8 @@ use serde_json::error::Category;
 
 use crate::ErrorCode;
 
-/// The code for `error`, which decoding `json` as a `T` returned: [`ErrorCode::QuantityOutOfRange`] if the decoder stopped at
-/// an integer that is outside the range of its field, and [`ErrorCode::Malformed`] otherwise.
+/// Chooses the API error code after decoding `json` as a `T` failed with `error`: [`ErrorCode::QuantityOutOfRange`] if the decoder
+/// stopped at an integer that is outside the range of its field, and [`ErrorCode::Malformed`] otherwise.
 ///
 /// A batch decodes its commands in a second pass, so it needs [`crate::BatchBody::error_code`] instead.
 #[must_use]
@@ -26,8 +26,8 @@ pub fn json_error_code<T: DeserializeOwned>(json: &[u8], error: &serde_json::Err
     if is_out_of_range { ErrorCode::QuantityOutOfRange } else { ErrorCode::Malformed }
 }
 
-/// The integer that the decoder read last before a data error, if its last value was one. A number that does not fit in 64
-/// bits is a float to the decoder, and so has the wrong type.
+/// The byte range in `json` of the value that the decoder read last before a data error, if that value is an integer. The decoder
+/// reads a number that does not fit in 64 bits as a float, so such a number is a type error instead.
 fn integer_at(json: &[u8], error: &serde_json::Error) -> Option<Range<usize>> {
     if !error.is_data() {
         return None;

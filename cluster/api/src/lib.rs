@@ -90,7 +90,7 @@ pub const IDLE_LIMIT: Duration = Duration::from_secs(20);
 /// sent on a connection that the server is closing.
 pub const CLIENT_IDLE_LIMIT: Duration = Duration::from_secs(10);
 
-/// The content type of batches in the compact encoding.
+/// The content type of batches in the binary encoding.
 pub const OCTET_STREAM: &str = "application/octet-stream";
 /// The content type of a stream of JSON lines.
 pub const NDJSON: &str = "application/x-ndjson";

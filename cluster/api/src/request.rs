@@ -430,7 +430,8 @@ impl Receive {
 }
 
 impl Count {
-    /// Builds the command for the given row. The leader adds the ledger look-up that a late count needs.
+    /// Builds the command that records this stock count on the given row. If the count was taken in the past, the leader later
+    /// attaches the row's history from the ledger.
     ///
     /// # Errors
     /// Fails if `occurredAt` is not RFC 3339, or `eventId` is given without it.

@@ -20,7 +20,7 @@ pub enum Need {
 /// How a route is authorized for a caller that is restricted to specific stores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
-    /// The stores are named in the path or in the request's commands.
+    /// The caller must have access to every store that the path or the request's commands name.
     Named,
     /// The store is in the `storeId` query parameter, which a restricted caller must pass.
     Parameter,
@@ -47,7 +47,7 @@ pub struct Access {
 
 /// An enum of related routes, such as all hold routes, with one variant per route.
 pub trait Route: Copy + 'static {
-    /// Every route of the family. Methods of one path appear in the `Allow` header in this order.
+    /// Every route of this enum. The methods of one path appear in the `Allow` header in this order.
     const ALL: &'static [Self];
 
     /// The route's method, path and access rule.
@@ -61,7 +61,7 @@ pub(crate) const SELL: Need = Need::Role(Role::Sell);
 const STOCK: Need = Need::Role(Role::Stock);
 pub(crate) const ADMIN: Need = Need::Role(Role::Admin);
 
-/// Defines the enum of one route family and implements `Route` for it.
+/// Defines an enum of related routes and implements `Route` for it.
 macro_rules! family {
     (
         $(#[$doc:meta])*
@@ -74,7 +74,7 @@ macro_rules! family {
         }
 
         impl $family {
-            /// [`Route::definition`], usable in constants.
+            /// The route's method, path and access rule. Unlike [`Route::definition`], this is usable in constants.
             #[must_use]
             pub const fn access(self) -> Access {
                 match self {
@@ -93,7 +93,7 @@ macro_rules! family {
     };
 }
 
-/// Defines every family, and the lists in which the node and the sync service look up access rules.
+/// Defines every route enum, and the lists in which the node and the sync service look up access rules.
 macro_rules! route_table {
     (
         node { $($(#[$node_doc:meta])* $node:ident { $($node_route:ident: $node_row:tt,)* })* }

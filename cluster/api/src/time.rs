@@ -44,8 +44,8 @@ fn parse_unpadded_utc(text: &str) -> Option<i64> {
     (0..=9999).contains(&time.year()).then(|| time.and_utc().timestamp_millis())
 }
 
-/// Year, month and day of a number of days since 1970-01-01, in the proleptic Gregorian calendar. Counts years from
-/// March, so that the leap day comes last.
+/// Converts days since 1970-01-01 to the year, month and day in the proleptic Gregorian calendar. The calculation starts each year
+/// in March, so that the leap day comes last.
 fn civil(days: i64) -> (i64, i64, i64) {
     let shifted = days + 719_468;
     let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));

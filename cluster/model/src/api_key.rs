@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Actor, ClusterTime, StoreId, UtcMillis};
 
-/// The maximum number of API keys. The whole list is copied for every snapshot, and a key is meant for an application, not for each
-/// till.
+/// The maximum number of API keys. It is small because the whole list is copied for every snapshot, and because a key is meant for
+/// an application, not for each point-of-sale terminal.
 pub const MAX_API_KEYS: u64 = 10_000;
 
 /// The maximum number of stores that a key can list. A caller that needs more needs a key without a store restriction.

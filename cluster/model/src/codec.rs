@@ -21,7 +21,8 @@ use serde::{Deserialize, Serialize};
 /// that are movements or order events.
 pub const FORMAT: u8 = 2;
 
-/// The most bytes that the decoder charges against its limit per byte of input: one byte can decode to a 16-byte integer.
+/// The most bytes that bincode's decoder counts against its memory limit per byte of input: one byte can decode to a 16-byte
+/// integer.
 const COUNTED_PER_BYTE: usize = 16;
 
 /// A typical lower bound on the encoded size of a list element, in bytes. It decides whether a declared length is plausible.
@@ -36,11 +37,12 @@ const LARGEST: usize = 256 << 20;
 
 const CONFIG: bincode::config::Configuration = bincode::config::standard();
 
-/// The decoding limit for all size classes. The limit is part of the decoder's type, and each type compiles its own copy of every
-/// `decode` function, so there is only one. A record of a smaller size class starts with part of the limit already used.
+/// The bincode decoder's memory limit in bytes, sized for the largest record. The limit is a const generic, and each distinct value
+/// would compile its own copy of every `decode` function, so all records share this one. To give a smaller record a lower limit,
+/// `decode_whole` marks part of the limit as used before it decodes.
 const LIMIT: usize = LARGEST * COUNTED_PER_BYTE;
 
-/// Decodes a complete record, within the limit of its size class.
+/// Decodes a value from all of `bytes`, including the format byte. The decoder's memory limit depends on the input's length.
 fn decode_whole<'de, T: BorrowDecode<'de, ()>>(bytes: &'de [u8]) -> Result<T, CodecError> {
     let body = body_of(bytes)?;
     let size_class = [SMALL, MEDIUM, LARGE].into_iter().find(|class| body.len() <= *class).unwrap_or(LARGEST);

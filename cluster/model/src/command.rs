@@ -105,13 +105,13 @@ pub enum Command {
         item: ItemId,
         /// The number of units that were physically present.
         counted: u64,
-        /// The ledger position at which the count was taken. `None` means now.
+        /// The ledger position at which the stock count was taken. `None` means that the count applies to the current stock.
         as_of: Option<CountBasis>,
         /// A free-text reason for the count.
         reason: Option<Reason>,
         /// A reference to the external document behind the count.
         reference: Option<Reference>,
-        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
+        /// The event id and time that the store reported. The id deduplicates retries, so the count is applied only once.
         event: Option<Event>,
     },
     /// Records a sale that has already happened in a store.
@@ -126,7 +126,7 @@ pub enum Command {
         reason: Option<Reason>,
         /// A related document, such as a receipt.
         reference: Option<Reference>,
-        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
+        /// The event id and time that the store reported. The id deduplicates retries, so the sale is applied only once.
         event: Option<Event>,
     },
     /// Records goods that have already arrived in a store.
@@ -143,7 +143,7 @@ pub enum Command {
         reason: Option<Reason>,
         /// A related document, such as a delivery note.
         reference: Option<Reference>,
-        /// The event id and time that the store reported. With them, a retry of the command is applied only once.
+        /// The event id and time that the store reported. The id deduplicates retries, so the receipt is applied only once.
         event: Option<Event>,
     },
     /// Sends goods from one store to another.
@@ -158,7 +158,7 @@ pub enum Command {
         to: StoreId,
         /// The number of units to send.
         qty: Quantity,
-        /// Whether to book the arrival in the same step.
+        /// Whether this command also records the arrival at the destination, so that the goods are never in transit.
         at_once: bool,
         /// A free-text reason for the transfer.
         reason: Option<Reason>,
@@ -239,7 +239,8 @@ pub enum Command {
         /// The sequence number of the oldest ledger record to keep.
         before: Seq,
     },
-    /// Raises the model version. The leader proposes it once every member supports the new version.
+    /// Raises the model version, which selects the rules that the state machine applies. The leader proposes this command once
+    /// every member supports the new version.
     RaiseModelVersion {
         /// The model version to switch to.
         to: u32,
@@ -301,20 +302,20 @@ pub enum OrderAction {
         /// A free-text reason for the cancellation.
         reason: Option<Reason>,
     },
-    /// Records that a payment for which nothing could be sold has been refunded.
+    /// Records the refund of a payment that succeeded but for which the order's goods could not be sold.
     Refund {
         /// The id of the payment that was refunded.
         payment: PaymentId,
     },
 }
 
-/// The ledger position at which a stock count was taken. Before model version 3 the leader fills in `on_hand` from the ledger; from
-/// version 3 on it attaches a [`crate::CountLookup`] instead.
+/// The ledger position at which a stock count was taken. Before model version 3, the leader fills in `on_hand` from the ledger.
+/// From version 3 on, the leader attaches a [`crate::CountLookup`] to the command instead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub struct CountBasis {
-    /// The sequence number of the last movement that the counted quantity can include.
+    /// The sequence number of the last stock movement that the counted quantity can include.
     pub seq: Seq,
-    /// The row's on-hand quantity immediately after that movement, or `None` if the row did not exist then.
+    /// The row's on-hand quantity immediately after movement `seq`, or `None` if the row did not exist then.
     pub on_hand: Option<i64>,
 }
 

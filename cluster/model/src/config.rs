@@ -51,13 +51,13 @@ pub struct ConfigChange {
 /// The current values of all settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
-    /// How long an idempotency key is retained. See [`Setting::KeyWindowMs`].
+    /// How long an idempotency key is retained, in milliseconds. See [`Setting::KeyWindowMs`].
     pub key_window_ms: u64,
     /// The maximum size of the idempotency key table. See [`Setting::KeyTableCapBytes`].
     pub key_table_cap_bytes: u64,
-    /// How long the id of a store event is retained. See [`Setting::EventWindowMs`].
+    /// How long the id of a store event is retained to detect retries, in milliseconds. See [`Setting::EventWindowMs`].
     pub event_window_ms: u64,
-    /// The maximum size of the table of store events. See [`Setting::EventTableCapBytes`].
+    /// The maximum size of the table that deduplicates store events, in bytes. See [`Setting::EventTableCapBytes`].
     pub event_table_cap_bytes: u64,
     /// How long an ended hold, transfer or order is retained. See [`Setting::EndedWindowMs`].
     pub ended_window_ms: u64,

@@ -50,10 +50,11 @@ pub struct Request {
     pub actor: Option<Actor>,
 }
 
-/// An upper bound on the bytes of a request without its lines and body: two 256-byte texts and a few 64-byte ids.
+/// An upper bound on a request's size in bytes, excluding any hold lines and dead letter body. It covers two 256-byte texts and a
+/// few 64-byte ids.
 const REQUEST_BYTES: usize = 1024;
 
-/// An upper bound on the bytes of a line: two 64-byte ids and their overhead.
+/// An upper bound on the size of one hold line in bytes: a store id and an item id of 64 bytes each, plus their overhead.
 pub(crate) const LINE_BYTES: usize = 256;
 
 /// An upper bound on the additional bytes of a subscription: its URL and its description.

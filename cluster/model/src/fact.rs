@@ -1,7 +1,8 @@
 //! Facts: sales, receipts and counts that have already happened in a store, and when they happened.
 //!
-//! [`Command::Count`], [`Command::RecordSale`] and [`Command::Receive`] are released encodings and cannot gain fields.
-//! [`Fact`] expresses all three, and adds a time without an event id and the leader's look-up for a late count.
+//! [`Command::Count`], [`Command::RecordSale`] and [`Command::Receive`] cannot gain fields, because earlier releases fixed their
+//! binary encoding. [`Fact`] expresses all three. It can also carry a time without an event id, and the result of the leader's
+//! ledger look-up for a late count (a stock count that is reported after it was taken).
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +27,8 @@ pub struct Fact {
     pub reason: Option<Reason>,
     /// A related document, such as a receipt or a delivery note.
     pub reference: Option<Reference>,
-    /// The leader's ledger look-up for a late count. The leader replaces any value that a client sends.
+    /// For a stock count that is reported after it was taken, what the leader found in the ledger about the row's stock at that
+    /// time. The leader replaces any value that a client sends.
     pub lookup: Option<CountLookup>,
 }
 
@@ -42,7 +44,7 @@ pub enum FactKind {
     Count {
         /// The units that were physically present.
         counted: u64,
-        /// The sequence number of the last centrally booked movement that the counted quantity already includes.
+        /// The ledger sequence number of the last stock movement that the counted quantity already includes.
         as_of_seq: Option<Seq>,
     },
 }
@@ -51,7 +53,7 @@ pub enum FactKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Occurred {
-    /// No time is stated: the fact occurs when it is committed.
+    /// The store gave no time, so the sale, receipt or count is treated as occurring at its commit time.
     Unstated,
     /// The store stated a time but no event id, so a safe retry needs an idempotency key.
     At(UtcMillis),
@@ -59,40 +61,41 @@ pub enum Occurred {
     Event(Event),
 }
 
-/// The result of the leader's ledger look-up for a count that states a time or a sequence.
+/// What the leader found in the ledger for a stock count that states when it was taken, as a time or a sequence number.
 ///
 /// The model has no ledger, so the result travels in the log entry and followers look nothing up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum CountLookup {
-    /// The stated time is in the future and no sequence is given: the count occurs when it is committed.
+    /// The stock count states a future time and no sequence number, so it is treated as occurring at its commit time.
     OnArrival,
     /// The count names a sequence number that was not yet committed at the time of the look-up.
     SeqAhead,
-    /// The ledger records that are needed to tell when the count occurred can no longer be read.
+    /// The ledger records that are needed to tell when the stock count was taken can no longer be read.
     OutOfReach {
         /// The sequence number of the oldest ledger record that can be read.
         oldest: Seq,
     },
-    /// The count occurred in the past.
+    /// The stock count was taken in the past. Contains its position in the row's history.
     Past(PastCount),
 }
 
-/// The position of a late stock count in its row's history, as the leader's look-up found it.
+/// The position in its row's history of a stock count that was reported after it was taken. The leader finds it in the ledger.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PastCount {
     /// When the count occurred.
     pub time: CountTime,
-    /// The ledger's last sequence number at the time of the look-up. `apply` accounts for later movements itself.
+    /// The ledger's last sequence number when the leader read the ledger for this count. `apply` accounts for later movements
+    /// itself.
     pub read_at: Seq,
     /// The row's creation number, which changes when a row is removed and created again. None if there was no row.
     pub row_number: Option<u64>,
-    /// The result of the look-up in the row's movements up to `read_at`.
+    /// What the leader found in the row's movements up to sequence number `read_at`.
     pub history: RowHistory,
 }
 
-/// What a look-up found in a row's movements.
+/// What the leader found when it read a row's movements to determine which of them a stock count already includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum RowHistory {
@@ -100,7 +103,7 @@ pub enum RowHistory {
     SeenByCount(i64),
     /// The movements were not read, because the row already had a later count.
     Skipped,
-    /// The row was created after the sequence that the count names.
+    /// The row was created after the ledger sequence number at which the stock count says it was taken.
     CreatedLater,
     /// The look-up needed movements that are trimmed or beyond [`crate::MAX_LOOKUP_MOVEMENTS`].
     OutOfReach {
@@ -115,7 +118,8 @@ pub enum RowHistory {
 pub enum CountTime {
     /// The count occurred at the time that the store stated.
     Stated(UtcMillis),
-    /// The count occurred when a ledger record was committed: either the record that the count names, or the count's own movement.
+    /// The stock count is dated by the commit time of a ledger record: either the record whose sequence number the count states, or
+    /// the count's own movement.
     Committed {
         /// The sequence number of the ledger record that dates the count.
         seq: Seq,
@@ -133,10 +137,10 @@ impl Fact {
         Self { store, item, kind, occurred, reason: None, reference: None, lookup: None }
     }
 
-    /// The command for this fact, without any look-up.
+    /// Converts this sale, receipt or count into a command, dropping the leader's ledger look-up if one is attached.
     ///
-    /// Uses a released encoding whenever one can express the fact. Fingerprints are hashes of that encoding, so a retry is
-    /// recognised across an upgrade, and a cluster at an older model version accepts the command.
+    /// Uses the older `Count`, `RecordSale` or `Receive` variant whenever one can express the fact. Request fingerprints are hashes
+    /// of that encoding, so a retry is recognised across an upgrade, and a cluster at an older model version accepts the command.
     #[must_use]
     pub fn into_command(self) -> Command {
         let event = match self.occurred {
@@ -158,7 +162,7 @@ impl Fact {
     }
 }
 
-/// A borrowed fact, whichever command variant carries it.
+/// A borrowed view of a sale, receipt or stock count, independent of the [`Command`] variant that carries it.
 #[derive(Clone, Copy)]
 pub(crate) struct FactRef<'a> {
     pub store: &'a StoreId,
@@ -172,7 +176,7 @@ pub(crate) struct FactRef<'a> {
 }
 
 impl FactRef<'_> {
-    /// The fact as the store reported it, without any look-up.
+    /// An owned copy of the sale, receipt or count as the store reported it, without the leader's ledger look-up.
     pub fn reported(self) -> Fact {
         let occurred = match (self.event, self.occurred_at) {
             (Some(event), _) => Occurred::Event(event.clone()),
@@ -188,7 +192,7 @@ impl FactRef<'_> {
 }
 
 impl Command {
-    /// The fact that this command reports, if any.
+    /// The sale, receipt or stock count that this command reports, or `None` for any other command.
     pub(crate) fn fact(&self) -> Option<FactRef<'_>> {
         let (store, item, kind, reason, reference, event) = match self {
             Self::RecordSale { store, item, qty, reason, reference, event } => {
@@ -227,7 +231,7 @@ impl Command {
         Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup: None })
     }
 
-    /// The time of occurrence that this command states, if it reports a fact.
+    /// The time at which the store says that this command's sale, receipt or count occurred, if the command states one.
     #[must_use]
     pub fn occurred_at(&self) -> Option<UtcMillis> {
         self.fact()?.occurred_at
@@ -240,7 +244,8 @@ impl Command {
         Some((fact.store, fact.event?))
     }
 
-    /// Attaches a look-up to a count, which turns it into a [`Command::Fact`]. Leaves other commands unchanged.
+    /// Attaches the result of the leader's ledger look-up to a stock count, which turns it into a [`Command::Fact`]. Leaves other
+    /// commands unchanged.
     pub fn attach_lookup(&mut self, lookup: CountLookup) {
         if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {
             *self = Self::Fact(Box::new(Fact { lookup: Some(lookup), ..fact.reported() }));

@@ -55,7 +55,7 @@ pub enum MovementKind {
     Confirmed,
     /// A hold released `qty` units, which moved from reserved back to available.
     Released,
-    /// `qty` went back from reserved to available because the hold expired.
+    /// A hold expired, which moved `qty` units from reserved back to available.
     Expired,
     /// The deadline of a hold on `qty` units was extended; no balance changed.
     Extended,
@@ -155,7 +155,7 @@ pub enum Cause {
     Fact(FactCause),
 }
 
-/// What a store reported along with a sale, receipt or count.
+/// The details that a store reported with a sale, receipt or stock count, as recorded on the resulting movement.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FactCause {
@@ -166,8 +166,9 @@ pub struct FactCause {
     pub occurred_at: Option<UtcMillis>,
     /// Where received goods came from; None for a sale or count.
     pub receipt_kind: Option<ReceiptKind>,
-    /// The latest stated time among the row's earlier changes, set only together with `occurred_at`. It tells the look-up for a
-    /// late count where to stop without relying on commit times, which can go backwards.
+    /// The latest store-reported time among the row's earlier sales and receipts, set only together with `occurred_at`. When the
+    /// leader reads the row's movements backwards for a past stock count, this tells it where to stop. Commit times cannot, because
+    /// they can go backwards.
     pub newest_before: Option<UtcMillis>,
 }
 

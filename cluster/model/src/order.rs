@@ -42,7 +42,7 @@ pub enum PaymentState {
     Failed,
     /// The payment succeeded, and the goods were sold.
     Accepted,
-    /// The payment succeeded but nothing could be sold for it, so the buyer must be refunded.
+    /// The payment succeeded but the order's goods could not be sold, so the buyer must be refunded.
     RefundDue,
     /// The buyer has been refunded.
     Refunded,

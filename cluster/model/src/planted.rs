@@ -22,7 +22,7 @@ pub enum Bug {
     SkippedSequence,
     /// Planted bug: log recovery mistakes corruption at the end of the log for a torn write and truncates it.
     DamageTakenForTorn,
-    /// Planted bug: log compaction purges up to the newest snapshot instead of the older one.
+    /// Planted bug: log compaction purges entries up to the newest snapshot, instead of only up to the older retained snapshot.
     PurgedBeyondOlderSnapshot,
     /// Planted bug: a member persists only its first Raft vote, so a restart loses later ones.
     VoteNotDurable,
@@ -38,7 +38,8 @@ pub enum Bug {
     LeaderRestored,
     /// Planted bug: a restarted member votes immediately, although a leader's lease may still depend on it.
     LeaseForgotten,
-    /// Planted bug: a sale that occurred before the latest count is subtracted from that count.
+    /// Planted bug: a sale that occurred before the latest stock count is subtracted from the counted quantity, which already
+    /// reflects it.
     LateSaleSubtractedAfterCount,
 }
 

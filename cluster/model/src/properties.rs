@@ -23,7 +23,8 @@ pub struct Properties<'a> {
     /// Whether a retry is safe without an idempotency key. A command that leaves its ID to the node is not idempotent, because each
     /// attempt would get a different ID.
     pub idempotent: bool,
-    /// Whether the leader must attach a ledger look-up before proposing it: see [`crate::Inventory::count_query`].
+    /// Whether the command is a stock count for which the leader must read the row's history from the ledger before proposing it.
+    /// See [`crate::Inventory::count_query`].
     pub needs_lookup: bool,
     /// Whether the command may appear in a batch. Commands that administer the cluster may not.
     pub batchable: bool,
@@ -68,9 +69,9 @@ pub enum Target<'a> {
 /// Whether a command adds to the state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
-    /// Creates a resource: the response is 201. Refused while disk space is low.
+    /// The command creates a resource, so its HTTP status is 201. It is refused while disk space is low.
     Creates,
-    /// Takes more space for an existing resource. Refused while disk space is low.
+    /// The command makes an existing resource take more space. It is refused while disk space is low.
     Grows,
     /// The command ends something, records what has already happened, or changes state of bounded size. It is accepted even while
     /// disk space is low, as long as the log can be written.
@@ -78,7 +79,8 @@ pub enum Effect {
 }
 
 impl<'a> Properties<'a> {
-    /// Creates the properties of a command that is batchable, has no lines and needs no look-up.
+    /// Creates the properties of a command that may appear in a batch, carries no hold lines and needs no ledger look-up by the
+    /// leader.
     const fn new(
         role: Role,
         target: Target<'a>,
@@ -212,7 +214,8 @@ impl Command {
         self.properties().model_version
     }
 
-    /// Whether this is a count that states a time or a sequence, which the leader must look up before proposing it.
+    /// Whether this is a stock count that states when it was taken, as a time or a sequence number. The leader must read the row's
+    /// history from the ledger before proposing such a count.
     #[must_use]
     pub const fn needs_lookup(&self) -> bool {
         self.properties().needs_lookup

@@ -24,7 +24,7 @@ pub enum OrderEventKind {
     Cancelled,
     /// The order's hold expired before the order was paid.
     Expired,
-    /// A payment succeeded but nothing could be sold for it, so the buyer must be refunded.
+    /// A payment succeeded but the order's goods could not be sold, so the buyer must be refunded.
     RefundDue,
     /// A refund that was due has been paid.
     Refunded,

@@ -8,7 +8,7 @@ use crate::{
     Setting, SubscriptionId, TransferId, TransferStatus,
 };
 
-/// A line that requests more than is available to it.
+/// A requested line (store, item and quantity) that asks for more units than are available.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShortLine {
     /// The stock row that the line named.
@@ -170,8 +170,8 @@ pub enum Refusal {
         /// The row's current version.
         current_version: u64,
     },
-    /// A late stock count needs more of its row's history than can be read. Either the ledger has been trimmed, or the look-up
-    /// would read more than [`crate::MAX_LOOKUP_MOVEMENTS`] movements.
+    /// A stock count taken in the past needs more of its row's history than can be read. Either the ledger has been trimmed, or the
+    /// leader would have to read more than [`crate::MAX_LOOKUP_MOVEMENTS`] movements.
     CursorCompacted {
         /// The sequence number of the oldest ledger record that can be read.
         oldest: Seq,
@@ -317,7 +317,7 @@ pub enum Refusal {
         /// The maximum number of stores that one API key can list.
         limit: u64,
     },
-    /// The look-up attached to a count is missing or outdated. This refusal is never stored in the dedup table. The leader repeats
-    /// the look-up, so a client never receives it.
+    /// The result of the leader's ledger look-up, which a stock count taken in the past must carry, is missing or outdated. This
+    /// refusal is never stored in the dedup table. The leader repeats the look-up, so a client never receives the refusal.
     StaleLookup,
 }

@@ -85,7 +85,8 @@ fn uuid(description: &str, prefix: &str) -> Schema {
     json_schema!({"description": description, "type": "string", "pattern": pattern, "not": {"const": nil}})
 }
 
-/// Matches the prefix and then base64: groups of four characters, the last of which may be padded.
+/// The regular expression for a webhook secret: the `whsec_` prefix, then base64 in groups of four characters, the last of which
+/// may be padded.
 fn secret_pattern() -> String {
     let digit = "[A-Za-z0-9+/]";
     let (least, most) = (SECRET_LENGTHS.start() / 4 - 1, SECRET_LENGTHS.end() / 4 - 1);

@@ -63,7 +63,8 @@ impl JsonSchema for BatchCommand {
     }
 }
 
-/// Extends the body schema of the command's own route with `op`, `idempotencyKey` and the path ids.
+/// Builds the schema of one batch command: the body that the command has outside a batch, plus `op`, `idempotencyKey` and the ids
+/// that would be path parameters.
 fn command_schema(OperationSchema { op, ids, body }: OperationSchema) -> Value {
     let mut schema = json!(body);
     let mut required = schema["required"].as_array().cloned().unwrap_or_default();

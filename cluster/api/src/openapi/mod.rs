@@ -35,7 +35,7 @@ use crate::routes::{DocumentRoute, HealthRoute, Route};
 /// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
 
-/// The document of a node.
+/// Builds the OpenAPI document that a cluster node serves.
 #[must_use]
 pub fn node() -> Document {
     let about = "One node of a cluster. Any node accepts any request.";

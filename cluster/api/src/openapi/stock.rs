@@ -8,7 +8,7 @@ use crate::{
     RowPage, Sale,
 };
 
-/// The error codes that a request can return when it reports a store event.
+/// The error codes that a request can return when it reports a sale, receipt or count with an event id.
 const EVENT: &[Code] =
     &[Code::UnknownItem, Code::EventExists, Code::EventTooOld, Code::EventTableFull, Code::ModelVersion];
 

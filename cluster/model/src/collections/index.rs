@@ -19,7 +19,8 @@ struct IndexEntry {
     place: u32,
 }
 
-/// Widens the stored 32 bits to 64. The hash table uses both the high and the low bits of a hash.
+/// Expands the 32 hash bits that an index entry stores into a 64-bit hash, because the hash table uses both the high and the low
+/// bits.
 fn widen(half: u32) -> u64 {
     u64::from(half) << 32 | u64::from(half)
 }
@@ -39,7 +40,8 @@ impl Index {
         found.map(|found| found.place)
     }
 
-    /// The probable slot for a hash, found without reading any record. After a collision of the stored bits it is another record's.
+    /// The probable slot of the record with this hash, found without reading any record. If the 32 stored hash bits collide, the
+    /// result is another record's slot.
     #[inline]
     pub fn glance(&self, hash: u64) -> Option<u32> {
         self.find(hash, |_| true)

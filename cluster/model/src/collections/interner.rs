@@ -17,7 +17,7 @@ pub struct Interner<T> {
 #[derive(Clone)]
 struct Name<T> {
     text: T,
-    /// The hash that represents the text in digests, which must not depend on interned numbers.
+    /// The hash of the string. State digests use it instead of the interned number, which is not part of the replicated state.
     hash: u128,
 }
 
@@ -56,7 +56,7 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         &self.names.get(ix).text
     }
 
-    /// The result of `hash_of` for the string with this number.
+    /// The 128-bit hash of the interned string with number `ix`, as computed by `hash_of`.
     pub fn hash(&self, ix: u32) -> u128 {
         self.names.get(ix).hash
     }
@@ -70,7 +70,7 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         self.names.iter().map(|name| &name.text)
     }
 
-    /// A copy without the index, for a frozen state.
+    /// A copy of the interned strings without the look-up index, for a snapshot of the state.
     pub fn frozen(&self) -> Self {
         Self { names: self.names.clone(), index: Index::default() }
     }

@@ -11,9 +11,9 @@ const GROUP: usize = 32;
 
 type Page<T, const PAGE: usize> = Arc<[T; PAGE]>;
 
-/// A vector stored in shared pages of `PAGE` elements. Pages are small because, in a large table, nearly every write after a
-/// snapshot copies a page. The default of 34 holds of 120 bytes, plus the reference counts, is exactly 4 KiB, which no allocator
-/// rounds up.
+/// A copy-on-write vector, stored in pages of `PAGE` elements that are shared with snapshots. Pages are small because, in a large
+/// table, nearly every write after a snapshot copies a page. The default fits the hold table: 34 records of 120 bytes, plus the
+/// reference counts, are exactly 4 KiB, which no allocator rounds up.
 #[derive(Debug, Clone)]
 pub struct Paged<T, const PAGE: usize = 34> {
     /// Full groups of full pages.

@@ -28,9 +28,9 @@ impl<T> Default for Slab<T> {
     }
 }
 
-/// UUIDv7 ids, which most ids are, map to the same index shard for 2^6 milliseconds. Records that are created together tend to be
-/// read and ended together, so this improves cache locality. The cost is that many ids with the same timestamp share one shard,
-/// whose resizes take longer.
+/// The number of low timestamp bits that are ignored when choosing the index shard of a UUIDv7 id, which most ids are. Ids from one
+/// 2^6 ms interval therefore share a shard. Records that are created together tend to be read and ended together, so this improves
+/// cache locality. The cost is that many ids with the same timestamp fill one shard, whose resizes take longer.
 const TIME_BUCKET_BITS: u32 = 6;
 
 fn spread(id: Uuid) -> u64 {
@@ -102,7 +102,7 @@ impl<T: Clone + Identified> Slab<T> {
         self.places.len() - self.free.len()
     }
 
-    /// A copy-on-write copy of all slots, for a frozen state. Free slots are `None`.
+    /// A copy-on-write copy of all slots, for a snapshot of the state. Free slots are `None`.
     pub fn slots(&self) -> Paged<Option<T>> {
         self.places.clone()
     }

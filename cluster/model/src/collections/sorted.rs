@@ -98,7 +98,8 @@ impl<T: Copy + Ord, const CHUNK_LEN: usize> SortedSet<T, CHUNK_LEN> {
         }
     }
 
-    /// The chunk and position of an element. It checks the first element first, because the expiry sweep always removes that one.
+    /// The index of the chunk that contains `element`, and its position in that chunk. The set's smallest element is checked first,
+    /// because hold expiry always removes that one.
     fn find(&self, element: &T) -> Option<(usize, usize)> {
         if self.first()? == element {
             return Some((0, 0));

@@ -146,7 +146,8 @@ impl Inventory {
         reply
     }
 
-    /// Deduplicates a request by its store event id, if it has one. Its idempotency key must be new or absent.
+    /// Applies a request, unless it carries a store event id that was already seen: then returns the stored reply or a refusal. The
+    /// caller must have checked that the request's idempotency key is new or absent.
     fn decide_once(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };

@@ -16,11 +16,12 @@ use crate::Seq;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::rows::{self, Row, RowNames};
 
-/// Stands in for the name hashes when comparing the digests of two rows that are known to have the same key.
+/// Placeholder hashes of a store id and an item id, for comparing the digests of two rows that are known to have the same key.
 const PLACEHOLDER_NAMES: RowNames = RowNames { store: 0, item: 0 };
 
 impl Frozen {
-    /// Checks invariants 1 to 3, 5 and 6 on every row, hold, transfer, order and key, and recomputes the digest from the records.
+    /// Checks every invariant that needs no ledger: row totals, reserved quantities, hold lines and status, dedup keys and orders
+    /// (1 to 3, 5 and 6). Also recomputes the state's digest from the records and compares it with the stored one.
     #[must_use]
     pub fn audit(&self) -> Audit {
         let mut audit = Audit::default();
@@ -36,15 +37,16 @@ impl Frozen {
         audit
     }
 
-    /// Like [`Self::audit`], and also checks invariant 4 against the ledger. `replay` must cover at least [`Self::ledger_start`] to
-    /// [`Self::last_seq`]. For rows older than the start of a trimmed ledger, balances are checked but lifetime totals are not.
+    /// Like [`Self::audit`], and also checks that the state matches a replay of the ledger (invariant 4). `replay` must cover at
+    /// least [`Self::ledger_start`] to [`Self::last_seq`]. For rows older than the start of a trimmed ledger, balances are checked
+    /// but lifetime totals are not.
     #[must_use]
     pub fn audit_with(&self, replay: &Replay) -> Audit {
         self.audit_from(self.ledger_start(), replay)
     }
 
-    /// Like [`Self::audit_with`], but `replay` only needs to begin at or before `start`. Use it if the ledger lacks more records
-    /// than were trimmed.
+    /// Like [`Self::audit_with`], but `replay` only needs to begin at or before `start`. Use it if the available ledger begins
+    /// later than [`Self::ledger_start`].
     #[must_use]
     pub fn audit_from(&self, start: Seq, replay: &Replay) -> Audit {
         let mut audit = self.audit();
@@ -62,7 +64,7 @@ impl Frozen {
         audit
     }
 
-    /// Compares each row with its replayed counterpart.
+    /// Compares each stock row in the state with the row that `replay` rebuilt from the ledger.
     fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
         for row in self.rows.iter().filter(|row| !row.removed) {

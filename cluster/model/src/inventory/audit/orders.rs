@@ -35,7 +35,8 @@ impl Frozen {
         }
     }
 
-    /// Checks that subscriptions and dead letters have valid numbers, and that each subscription has a valid number of secrets.
+    /// Checks that subscriptions and dead letters have valid creation numbers, and that each subscription has a valid number of
+    /// secrets.
     pub(super) fn audit_registry(&self, audit: &mut Audit) {
         let last = self.clock.last_number;
         if !have_valid_numbers(self.subscriptions(), last) || !have_valid_numbers(self.letters(), last) {

@@ -34,7 +34,7 @@ pub struct Replay {
     rows: Paged<ReplayedRow>,
     /// Maps a row's key to its slot in `rows`.
     places: Index,
-    /// The open quantity of each hold line, by hold and row slot.
+    /// The quantity that each hold line still reserves, keyed by hold id and row slot.
     open: BTreeMap<(HoldId, u32), OpenQuantity>,
     shortfalls: BTreeMap<ItemId, u64>,
     /// Orders that await payment.
@@ -120,7 +120,7 @@ impl Replay {
         rows::spread(store, self.items.hash(item))
     }
 
-    /// The open quantity of each hold line, by hold and row slot.
+    /// The quantity that each hold line still reserves, keyed by hold id and row slot.
     pub(super) fn open(&self) -> &BTreeMap<(HoldId, u32), OpenQuantity> {
         &self.open
     }
@@ -261,7 +261,7 @@ impl Replay {
         place
     }
 
-    /// Updates the open quantity of the movement's hold on the row in slot `place`.
+    /// Updates the quantity that the movement's hold still reserves on the row in slot `place`.
     fn replay_hold(&mut self, movement: &Movement, place: u32) -> Result<(), String> {
         let Cause::Hold { hold, .. } = movement.cause else { return Ok(()) };
         let (qty, is_whole) = (movement.qty.unsigned_abs(), self.first == Seq(1));
@@ -297,8 +297,8 @@ impl Replay {
     }
 }
 
-/// A line's open quantity after `qty` of it has ended, or `None` if that is impossible. `is_whole` says that the ledger is
-/// untrimmed.
+/// Subtracts `qty` confirmed, released or expired units from `told`, the quantity that a hold line reserves according to the ledger
+/// so far. Returns `None` if the line cannot have reserved that many. `is_whole` says that the ledger is untrimmed.
 fn less(told: Option<OpenQuantity>, qty: u64, is_whole: bool) -> Option<OpenQuantity> {
     match told {
         Some(OpenQuantity::Exactly(open)) => open.checked_sub(qty).map(OpenQuantity::Exactly),

@@ -74,7 +74,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// The refusal for a command that the model version in force does not have.
+    /// Builds the refusal for a command that needs a newer model version than the cluster currently runs.
     pub(super) fn needs_newer_model(&self) -> Refusal {
         Refusal::ModelVersion { current: self.clock.model_version, supported: MODEL_VERSION }
     }
@@ -94,7 +94,8 @@ impl Inventory {
         Err(Refusal::NotEmpty { row: self.row_key(ix), on_hand, reserved, in_transit })
     }
 
-    /// Removes a retired row, and records that with a second `Retired` movement. The row's net transfers move to its item's totals.
+    /// Removes a retired row, and records the removal with a second `Retired` movement. The row's net transferred quantity is added
+    /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_| {});
         let view = self.row_view(ix);

@@ -10,8 +10,9 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{Cause, ClusterTime, Command, MovementKind};
 
-/// An entry evicts at most this many records of each kind, plus two per command. The limit bounds the entry's duration. A command
-/// adds at most one record of each kind, so a backlog always shrinks.
+/// The base limit on how many records of each kind one log entry evicts after their retention window; each command in the entry
+/// raises it by two. The limit bounds the time to apply the entry. A command adds at most one record of each kind, so a backlog
+/// always shrinks.
 const EVICTIONS_PER_ENTRY: usize = 64;
 
 impl Inventory {
@@ -30,8 +31,8 @@ impl Inventory {
         self.holds.due_on(row)
     }
 
-    /// Expires overdue holds on a row, oldest first, until the row `fits`. It stops there, so that a command does not pay for more
-    /// of the backlog than it needs.
+    /// Expires overdue holds on a row, oldest first, until `fits` returns true for the row. Stopping there keeps a command from
+    /// spending time on more of the expiry backlog than it needs.
     pub(super) fn expire_due_on(&mut self, step: &mut Step, row: u32, fits: impl Fn(&Row) -> bool) {
         while !fits(self.rows.get(row))
             && let Some(ix) = self.holds.next_due_on(row)
@@ -164,8 +165,8 @@ impl Inventory {
         }
     }
 
-    /// Whether a hold, transfer or order whose retention window started at `at` may be evicted. A stored reply refers to it only by
-    /// id, so it must outlive every idempotency key that may refer to it.
+    /// Whether an ended hold, transfer or order whose retention window started at `at` may be evicted. Replies in the dedup table
+    /// store only the record's id, so the record must outlive every idempotency key that may refer to it.
     fn may_evict_ended(&self, at: ClusterTime) -> bool {
         let key_remains = self.keys.oldest().is_some_and(|key| key.at <= at);
         self.is_past_window(at, self.config.ended_window_ms) && !key_remains

@@ -17,21 +17,21 @@ use crate::{
     Quantity, Reason, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
 };
 
-/// The reason on the correction that cancels a late sale or receipt.
+/// The reason text of the correction that cancels a sale or receipt which the row's latest stock count already includes.
 const ALREADY_COUNTED: &str = "the previous movement occurred before the latest count, which includes it";
 
-/// Where a count belongs in its row's history.
+/// Where a stock count falls in time, relative to its row's other counts and stock changes.
 enum Placement {
-    /// The count occurs now, after every change that is booked.
+    /// The stock count is treated as taken now, after every stock change recorded so far.
     Now,
     /// The count is the row's latest. `changed_after` is the net stock change that occurred after it.
     Latest { time: CountTime, changed_after: i128 },
-    /// The row has a later count.
+    /// The row already has a stock count that was taken later than this one.
     Superseded,
 }
 
 impl Inventory {
-    /// Applies a command that reports a fact, under the rules in force.
+    /// Applies a command that reports a sale, receipt or stock count, under the rules of the cluster's current model version.
     pub(super) fn report_fact(
         &mut self,
         step: &mut Step,
@@ -66,7 +66,8 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// Books a sale, or a receipt of `receipt_kind`. If the latest count already includes it, a correction cancels it.
+    /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
+    /// correcting movement cancels it.
     fn book_change(
         &mut self,
         step: &mut Step,
@@ -154,7 +155,8 @@ impl Inventory {
         Ok(())
     }
 
-    /// Completes the leader's look-up with the movements that were committed since.
+    /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
+    /// ledger before proposing the count, with the movements that were committed after that read.
     fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
         let (row, clock) = (self.rows.get(ix), self.clock.utc());
         let history = match past.time {
@@ -199,7 +201,7 @@ impl Inventory {
         });
     }
 
-    /// The stated time of a sale or receipt. A time in the future counts as unstated.
+    /// The time at which the store says that a sale or receipt occurred, or `None` if it gave no time or a future one.
     fn stated_time(&self, fact: &FactRef<'_>) -> Option<UtcMillis> {
         let (now, _) = self.clock.utc();
         fact.occurred_at.filter(|time| *time <= now)

@@ -12,7 +12,7 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{Cause, HoldId, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
-/// A quantity of one line of a hold.
+/// The quantity to confirm or release on one line of a hold.
 struct LinePart {
     /// The line's position in the hold.
     line: usize,
@@ -123,8 +123,8 @@ impl Inventory {
         }
     }
 
-    /// Resolves `lines` against a hold, or selects all of it if `lines` is `None`. `open` gives the usable quantity of a line. The
-    /// refusal lists every line that requests more.
+    /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
+    /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
     fn parts(
         &self,
         ix: u32,
@@ -160,8 +160,8 @@ impl Inventory {
         }
     }
 
-    /// Handles a confirm or release of an ended hold. Without `lines` it is replayed as a retry; with `lines` it is refused for
-    /// exceeding what is reserved.
+    /// Handles a confirm or release of a hold that has already ended. Without `lines`, the command is treated as a retry and
+    /// succeeds. With `lines`, it is refused for exceeding what the hold reserves.
     fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
         if lines.is_some() {
             self.parts(ix, lines, |line| line.reserved)?;

@@ -371,13 +371,13 @@ impl Inventory {
     }
 }
 
-/// The content hash of an order's hold. It excludes the owner and the time to live, so that it can be compared with replacement
-/// lines.
+/// Hashes the goods that an order's hold requests. The hash excludes the owner and the time to live, so that a request to replace
+/// the order's lines can be compared with the current hold.
 fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     content_hash(&HoldRequest { ttl_ms: None, owner: None, ..*ask }, merged)
 }
 
-/// The content hash of a `Place` request, given the hash of its hold request.
+/// The hash that distinguishes a retried `Place` request from a reuse of the order id. `hold` is the hash of its hold request.
 fn order_content(hold: u64, reference: Option<&Reference>) -> u64 {
     let mut hash = Xxh3::new();
     hash.update(&hold.to_le_bytes());

@@ -122,8 +122,8 @@ impl Inventory {
         Ok(Success::applied(Outcome::DeadLetter(id)))
     }
 
-    /// Handles `Keep` for an existing letter. If it was requeued, its retry has failed, so it becomes dead again with the new
-    /// reason.
+    /// Handles a request to store a dead letter that already exists. If the letter was requeued, its redelivery has failed, so its
+    /// status returns to `Dead` with the new reason.
     fn keep_again(&mut self, ix: u32, again: &DeadLetter) -> Decision {
         let known = self.letters.get(ix);
         if (&known.store, known.direction, &known.body) != (&again.store, again.direction, &again.body) {

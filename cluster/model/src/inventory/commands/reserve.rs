@@ -31,13 +31,15 @@ pub struct HoldRequest<'a> {
 pub struct Claim<'a> {
     merged: MergedLine<'a>,
     row: u32,
-    /// The quantity that the hold being replaced reserves on this row. It can always be granted again.
+    /// When an order's lines are replaced, the quantity that its old hold reserves on this row; otherwise 0. This quantity can
+    /// always be granted again.
     own: u64,
     granted: u64,
 }
 
 impl Claim<'_> {
-    /// The granted quantity beyond what the replaced hold already reserves.
+    /// The additional quantity to reserve: the granted quantity minus what the order's old hold, if any, already reserves on the
+    /// row.
     fn more(&self) -> u64 {
         self.granted.saturating_sub(self.own)
     }
@@ -94,8 +96,8 @@ impl Inventory {
         if ttl_ms == 0 || ttl_ms > max_ms { Err(Refusal::TtlOutOfRange { max_ms }) } else { Ok(()) }
     }
 
-    /// Resolves lines to their rows. The refusal lists every missing row or, if none is missing, every retired one. `old` is the
-    /// hold being replaced.
+    /// Finds the stock row of each requested line. The refusal lists every missing row or, if none is missing, every retired one.
+    /// When an order's lines are replaced, `old` is the slot of its previous hold.
     pub(super) fn claims<'a>(
         &self,
         merged: LineVec<MergedLine<'a>>,
@@ -166,8 +168,8 @@ impl Inventory {
         short
     }
 
-    /// The quantity of a row that a command may take. Stock held by overdue holds counts too, but finding it is costly, so it is
-    /// added only when the row would otherwise have less than `wanted`.
+    /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
+    /// summing it is costly, so it is added only when the row would otherwise have less than `wanted`.
     pub(super) fn sellable_for(&mut self, row: u32, wanted: u64) -> i64 {
         let sellable = self.rows.get(row).sellable();
         #[cfg(feature = "planted-bugs")]
@@ -187,7 +189,8 @@ impl Inventory {
         ttl_ms.map(|ttl_ms| self.clock.now.plus(ttl_ms))
     }
 
-    /// Creates a hold from the granted claims and returns its slot. `content` is the hash by which retries are recognised.
+    /// Creates a hold that reserves each line's granted quantity, and returns its slot. `content` is the request's hash, by which
+    /// retries are recognised.
     pub(super) fn make_hold(
         &mut self,
         step: &mut Step,
@@ -244,7 +247,7 @@ impl Inventory {
 
 /// The content hash of a hold request, which distinguishes a retry from a reuse of the id.
 pub fn content_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
-    /// The size of a line with ids of typical length.
+    /// The encoded size in bytes of a hold line whose store and item ids have a typical length.
     const USUAL_LINE_BYTES: usize = 48;
     let mut bytes = Vec::with_capacity(USUAL_LINE_BYTES * (merged.len() + 1));
     let mut put = |part: &[u8]| {

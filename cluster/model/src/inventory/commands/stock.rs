@@ -91,7 +91,8 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// The on-hand quantity at the time of a count, as the leader looked it up.
+    /// The row's on-hand quantity when a stock count was taken, as the leader recorded it in `basis`. Refuses if the count's
+    /// sequence number is uncommitted or trimmed from the ledger, or if the row did not exist then.
     fn on_hand_at(&self, name: RowName<'_>, basis: &CountBasis) -> Result<i64, Refusal> {
         let (last, oldest) = (self.clock.last_seq, self.clock.ledger_start);
         if basis.seq > last {

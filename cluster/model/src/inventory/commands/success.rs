@@ -14,7 +14,8 @@ pub struct Success {
     pub repeats: Option<Seq>,
 }
 
-/// A reference to a command's outcome. No view is built from it on a member where no client is waiting.
+/// A command's outcome, usually as the slot of the record that it changed. The full view of that record is built only on a member
+/// where a client is waiting for the reply, or when the reply is stored for deduplication.
 pub enum OutcomeRef {
     Row(u32),
     Hold(u32),

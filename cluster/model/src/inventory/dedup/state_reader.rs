@@ -4,7 +4,7 @@
 
 use crate::{Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, TransferId, TransferView};
 
-/// The reads that storing a reply and rebuilding it for a retry need.
+/// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
 pub trait StateReader {
     fn config(&self) -> &Config;
 

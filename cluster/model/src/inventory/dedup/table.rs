@@ -43,7 +43,7 @@ impl DedupRecord {
 #[derive(Clone, Default)]
 pub struct DedupTable {
     pages: VecDeque<Arc<Vec<DedupRecord>>>,
-    /// The number of the first record of the first page.
+    /// The consecutive record number of the first record in the first page, which may already have been evicted.
     first: u64,
     /// The number of the oldest retained record.
     head: u64,
@@ -55,9 +55,9 @@ pub struct DedupTable {
 
 /// The result of looking up a key.
 pub enum DedupLookup<'a> {
-    /// The key is known and has the same fingerprint.
+    /// The key is in the table with the same request fingerprint, so the request is a retry.
     Same(&'a DedupRecord),
-    /// The key is known with a different fingerprint.
+    /// The key is in the table with a different request fingerprint, so it was reused for another request.
     Other,
     /// The key is not in the table.
     New,
@@ -142,14 +142,14 @@ impl DedupTable {
         (self.head..self.next).map(|number| self.at(number))
     }
 
-    /// A copy without the index, for a frozen state.
+    /// A copy of the records without the hash index, for a snapshot of the state.
     pub fn frozen(&self) -> Self {
         Self { pages: self.pages.clone(), index: Index::default(), ..*self }
     }
 }
 
-/// The fingerprint of a store's event: the hash of its released encoding. It excludes the leader's look-up, which differs between
-/// retries.
+/// The hash that distinguishes a retried store event from a reuse of its id. It covers the command in the encoding that earlier
+/// releases used, and excludes the leader's ledger look-up, which differs between retries.
 pub fn event_fingerprint(command: &Command) -> u64 {
     match command.fact() {
         Some(fact) => fingerprint(&fact.reported().into_command()),

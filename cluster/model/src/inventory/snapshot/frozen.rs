@@ -61,8 +61,8 @@ pub(super) enum Chunk {
     DeadLetters(Vec<DeadLetter>),
     Keys(Vec<DedupRecord>),
     Events(Vec<DedupRecord>),
-    /// A batch of API keys. The header's format predates this variant and those below, so the header does not count their records;
-    /// the digest detects a missing chunk instead.
+    /// A batch of API keys. The snapshot header's format predates this variant and the later ones, so the header does not count
+    /// their records. The digest detects a missing chunk instead.
     ApiKeys(Vec<ApiKey>),
     RowTimes(Vec<(u32, RowTimes)>),
     StatedChanges(Vec<StatedChange>),
@@ -188,7 +188,7 @@ impl Frozen {
         self.letters.iter().flatten()
     }
 
-    /// The nonzero transfer totals, with the interned number of their item.
+    /// The transfer totals of each item for which they are nonzero, with the item's interned number.
     pub(crate) fn item_sums(&self) -> impl Iterator<Item = (u32, ItemSums)> + Send {
         let all = (0_u32..).zip(self.item_sums.iter().copied());
         all.filter(|(_, sums)| *sums != ItemSums::default())

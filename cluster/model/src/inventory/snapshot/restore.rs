@@ -189,7 +189,8 @@ impl Restorer {
         Ok(())
     }
 
-    /// Holds precede orders in a snapshot, so the order's hold must already be loaded and must belong to it.
+    /// Restores one order. Holds precede orders in a snapshot, so the order's hold must already be loaded and must belong to the
+    /// order.
     fn load_order(&mut self, order: Order) -> RestoreResult {
         let at = &mut self.inventory;
         let hold = at.holds.find(order.hold).map(|ix| at.holds.get(ix));

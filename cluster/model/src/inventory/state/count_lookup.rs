@@ -1,4 +1,5 @@
-//! The leader's look-up for a late count: which of the row's changes had the count already seen?
+//! The leader's ledger look-up for a late count, which is a stock count reported after it was taken. The look-up finds which of the
+//! row's stock changes the counted quantity already includes.
 //!
 //! [`Inventory::count_query`] copies what it needs from the state in constant time. [`CountQuery::run`] then walks the row's
 //! movements backwards through a reader that the caller supplies, so it holds no lock and does no I/O of its own.
@@ -10,18 +11,20 @@ use crate::{
     RowHistory, Seq, UtcMillis,
 };
 
-/// The most movements of one row that the look-up for one count reads. A count that needs more is refused with
-/// [`crate::Refusal::CursorCompacted`]. The limit keeps a look-up well within the default request timeout.
+/// The maximum number of a row's movements that the leader reads from the ledger to place one past stock count in the row's
+/// history. A count that needs more is refused with [`crate::Refusal::CursorCompacted`]. The limit keeps a look-up well within the
+/// default request timeout.
 pub const MAX_LOOKUP_MOVEMENTS: u64 = 50_000;
 
-/// A late stock count and a copy of its row's state, which together are the input of the leader's ledger look-up.
+/// The input of the ledger look-up that the leader runs for a stock count taken in the past: when the count was taken, and a copy
+/// of its row's state.
 #[derive(Debug, Clone)]
 pub struct CountQuery {
     stated: Option<UtcMillis>,
     as_of_seq: Option<Seq>,
     read_at: Seq,
     ledger_start: Seq,
-    /// No trimmed record was committed after this time.
+    /// An upper bound on the commit time of every record that was trimmed from the ledger.
     trimmed_at: UtcMillis,
     clock: (UtcMillis, i64),
     row: Option<RowState>,
@@ -36,7 +39,8 @@ struct RowState {
 }
 
 impl Inventory {
-    /// The query for a count that states a time or a sequence. A stated time after `now` counts as unstated.
+    /// Prepares the leader's ledger look-up for a stock count that states when it was taken, as a time or a sequence number. A
+    /// stated time after `now` is ignored.
     ///
     /// None for other commands, and before model version 3, where a count carries a [`crate::CountBasis`] instead.
     #[must_use]
@@ -65,8 +69,8 @@ impl Inventory {
 }
 
 impl CountQuery {
-    /// Looks the count up. `read` returns the ledger record with a given sequence; it is only called for records that the ledger
-    /// held when the query was made.
+    /// Reads the ledger to find which of the row's stock changes the count already includes. `read` returns the ledger record with
+    /// a given sequence number; it is only called for records that the ledger held when the query was made.
     ///
     /// # Errors
     /// The first error of `read`.
@@ -115,7 +119,8 @@ impl CountQuery {
         Ok((record.at(), at_utc))
     }
 
-    /// Walks the row's movements from the newest, until no older one can have occurred after `time`.
+    /// Sums the row's stock changes that a count taken at `time` already includes. It reads the row's movements from the newest
+    /// backwards, and stops once no older one can have occurred after `time`.
     fn walk<E>(
         &self,
         row: RowState,
@@ -180,7 +185,8 @@ impl CountQuery {
     }
 }
 
-/// The units that a movement put on or took off the shelf. Opening stock and corrections are bookkeeping, not changes.
+/// The change in physical stock that a movement represents, in units. It is 0 for opening stock and count corrections, which only
+/// change the records.
 const fn change_of(kind: MovementKind, qty: i64) -> i64 {
     match kind {
         MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => qty,

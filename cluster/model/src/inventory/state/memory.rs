@@ -27,8 +27,8 @@ impl Inventory {
         brought + named * LINE_BYTES
     }
 
-    /// The number of lines and payments that a command refers to. `made` tracks those that earlier commands of the batch will
-    /// create.
+    /// The number of hold lines and payments in the hold or order that a command refers to. `made` counts, by hold or order id,
+    /// those that earlier commands of the batch will create.
     fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len();

@@ -24,12 +24,13 @@ use super::tables::transfers::{Transfer, Transfers};
 use crate::collections::interner::{Interner, hash_of};
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
-/// The highest model version that this release supports. Version 2 adds API keys. Version 3 orders facts by when they occurred,
-/// reactivates rows, and stops an expired hold from being reacquired on a retired row.
+/// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
+/// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
+/// again on a retired row.
 pub const MODEL_VERSION: u32 = 3;
 
-/// The first model version that orders facts by when they occurred. Entries that were logged before it replay under the older
-/// rules, so that their digests still verify.
+/// The first model version that orders sales, receipts and stock counts by when they occurred. Entries that were logged before it
+/// replay under the older rules, so that their digests still verify.
 pub const TIMED_FACTS_VERSION: u32 = 3;
 
 /// The replicated state, which is the same on every member that has applied the same entries.
@@ -44,7 +45,7 @@ pub struct Inventory {
     pub(super) orders: Orders,
     pub(super) subscriptions: RegistryTable<Subscription>,
     pub(super) letters: RegistryTable<DeadLetter>,
-    /// The total size that the dead letters count against their limit.
+    /// The total size of all dead letters in bytes, as counted against their configured size limit.
     pub(super) letter_bytes: u64,
     pub(super) api_keys: ApiKeys,
     pub(super) keys: DedupTable,

@@ -13,17 +13,18 @@ use crate::{Command, Line, Request};
 /// The number of requests that are prefetched together.
 pub const PREFETCH_REQUESTS: usize = 16;
 
-/// The probable slots of a request's records. They can be wrong, so they are used only to load memory.
+/// The probable table slots of the records that a request uses. A hash collision can make them wrong, so they are used only for
+/// prefetching into the CPU cache.
 #[derive(Clone, Copy, Default)]
 struct Slots {
     hold: Option<u32>,
-    /// The row of a reservation that has one line.
+    /// The probable slot of the stock row, if the request is a reservation with a single line.
     row: Option<u32>,
 }
 
 impl Inventory {
-    /// Prefetches the dedup keys, holds, item ids and rows of up to [`PREFETCH_REQUESTS`] requests on holds. A command with
-    /// several lines prefetches its own rows.
+    /// Prefetches into the CPU cache the dedup keys, holds, item ids and rows of up to [`PREFETCH_REQUESTS`] requests that create
+    /// or change holds. A command with several lines prefetches its own rows.
     pub(crate) fn prefetch_requests(&self, requests: &[Request]) {
         // A single request gains nothing from prefetching; it would only be looked up twice.
         let is_on_hold = |request: &&Request| {

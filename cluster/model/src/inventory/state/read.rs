@@ -88,7 +88,7 @@ impl Inventory {
         self.clock.ledger_start
     }
 
-    /// The model version in force.
+    /// The model version that the cluster currently runs, which selects the rules that the state machine applies.
     #[must_use]
     pub fn model_version(&self) -> u32 {
         self.clock.model_version
@@ -276,8 +276,8 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// The earliest time at which an entry without commands has work to do: expiring a hold, or indexing a burst of holds that will
-    /// expire soon. Indexing affects no outcome, so this time may differ between members.
+    /// The earliest time at which the leader should propose a tick, because a hold expires or because a large group of holds that
+    /// will expire soon must be indexed by row in advance. Indexing affects no outcome, so this time may differ between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
         self.next_deadline().into_iter().chain(self.holds.next_indexing_time()).min()

@@ -78,7 +78,7 @@ impl ApiKeys {
         !self.by_name.contains_key(&key.name) && !self.names.contains_key(&key.secret)
     }
 
-    /// A copy of the keys without the indexes, for a frozen state.
+    /// A copy of the API keys without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> Vec<ApiKey> {
         self.by_name.values().cloned().collect()
     }

@@ -35,7 +35,7 @@ pub enum DigestKind {
     Horizon,
 }
 
-/// The size of the largest record, a stock row.
+/// The maximum size in bytes of one record's hash input. A stock row is the largest.
 const MAX_RECORD_BYTES: usize = 152;
 
 /// A buffer for the bytes of one record. Integers are little-endian. Store and item ids are added as hashes, because their interned

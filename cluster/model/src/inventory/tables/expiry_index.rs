@@ -9,14 +9,15 @@ use std::hint::black_box;
 use crate::ClusterTime;
 use crate::collections::sorted::SortedSet;
 
-/// The number of buckets that the rows share. A bucket's overhead equals five lines, so with holds spread over many rows, one
-/// bucket per row would use more memory than the holds. This many buckets keep each one short enough for cheap inserts.
+/// The number of buckets over which the expiry index spreads stock rows. A bucket's overhead equals five indexed hold lines, so
+/// with holds spread over many rows, one bucket per row would use more memory than the holds. This many buckets keep each one short
+/// enough for cheap inserts.
 const BUCKETS: usize = 1 << 14;
 
-/// The number of lines that a bucket allocates at a time: 1 KiB.
+/// The number of hold lines for which a bucket of the expiry index allocates memory at a time: 1 KiB.
 const CHUNK_LINES: usize = 32;
 
-/// The number of lines whose buckets are prefetched together.
+/// The number of hold lines whose index buckets are prefetched together during a bulk insert.
 const INSERT_BATCH_LINES: usize = 64;
 
 /// Orders holds by deadline or end time, and breaks ties by creation order. It is packed, because there is one for each hold.
@@ -51,7 +52,7 @@ struct IndexedLine {
     qty: u64,
 }
 
-/// The quantity that a row's lines reserve, up to and including the key `upto`.
+/// A cached sum of the units that overdue holds reserve on one row. It covers the holds whose sort key is at most `upto`.
 #[derive(Clone, Copy, Default)]
 struct OverdueTotal {
     units: u64,
@@ -118,7 +119,7 @@ impl ExpiryIndex {
         }
     }
 
-    /// A row's lines after the key `turn`, in order.
+    /// The indexed hold lines on `row` whose sort key is greater than `turn`, in deadline order.
     fn after(&self, row: u32, turn: HoldSortKey) -> impl Iterator<Item = &IndexedLine> {
         let list = self.lists.get(bucket_of(row)).into_iter();
         let lines = list.flat_map(move |list| list.after(IndexedLine { row, turn, qty: u64::MAX }));

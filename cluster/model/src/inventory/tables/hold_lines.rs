@@ -30,7 +30,7 @@ impl HoldLine {
     }
 }
 
-/// The state of a line whose units are all in the same state.
+/// The state shared by all units of a hold line that has not been partly confirmed or released.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LineState {
     Reserved,
@@ -74,7 +74,7 @@ impl From<Undivided> for HoldLine {
     }
 }
 
-/// The lines of a hold. A single undivided line needs no allocation.
+/// The lines of a hold. A single line that was granted in full and whose units all share one state needs no heap allocation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum HoldLines {
     One(Undivided),

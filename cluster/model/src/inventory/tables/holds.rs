@@ -81,8 +81,8 @@ pub struct Hold {
     pub owner: Option<Owner>,
     /// The order that the hold belongs to. Only that order can confirm or release it.
     pub order: Option<OrderId>,
-    /// The sequence number of the last movement that created the hold. It is unique, so it breaks ties between equal deadlines or
-    /// end times.
+    /// The sequence number of the last of the movements that created the hold. It is unique, so it breaks ties between equal
+    /// deadlines or end times.
     pub made_seq: u64,
     /// The sequence number of the hold's most recent movement.
     pub last_seq: u64,
@@ -156,24 +156,27 @@ impl Hold {
     }
 }
 
-/// The maximum number of newly overdue holds that one entry counts. Counting a million would block `apply` for 25 ms.
+/// The maximum number of newly overdue holds that one log entry adds to the overdue-hold counter. Counting a million at once would
+/// block `apply` for 25 ms.
 const MAX_COUNTED_PER_ENTRY: usize = 4096;
 
-/// The number of holds that may become overdue without being indexed by row; the first command that lacks stock indexes that many
-/// cheaply. A larger group is a *burst* and is indexed in advance, because indexing a million holds at once takes as long as an
-/// election timeout.
+/// The number of holds that may pass their deadline before they are added to the per-row expiry index. The first command that lacks
+/// stock can index that many cheaply. A larger group is called a *burst* and is indexed in advance, because indexing a million
+/// holds at once takes as long as an election timeout.
 const BURST_THRESHOLD: usize = 512;
 
-/// The number of lines of a burst that are indexed per millisecond, in addition to as many as the previous entry added. The budget
-/// depends on elapsed time, so that a node that applies many entries does not spend more on indexing.
+/// How many hold lines are added to the expiry index per elapsed millisecond ahead of a mass expiry, in addition to as many lines
+/// as the previous log entry created. The budget depends on elapsed time, so that a node that applies many entries does not spend
+/// more on indexing.
 const INDEXED_LINES_PER_MS: usize = 60;
 
-/// Sets how early the indexing of a burst starts: one millisecond of lead time per this many open lines. A million lines get 20 s,
-/// which is a fifth more than indexing them takes.
+/// Sets how long before a mass expiry its holds start being added to the expiry index: one millisecond of lead time per this many
+/// open hold lines. A million lines get 20 s, which is a fifth more than indexing them takes.
 const LINES_PER_LEAD_MS: usize = 50;
 
-/// The tick interval while a burst is being indexed. It also caps the elapsed time that counts towards one entry's indexing budget.
+/// The interval between ticks, in milliseconds, while holds are being added to the expiry index ahead of a mass expiry.
 const INDEXING_TICK_MS: u64 = 10;
+/// The most elapsed time, in milliseconds, that counts towards one log entry's budget for adding holds to the expiry index.
 const MAX_STEP_MS: u64 = 50;
 
 /// The table of holds and its indexes.
@@ -182,17 +185,17 @@ pub struct Holds {
     holds: Slab<Hold>,
     /// Open holds that have a deadline.
     deadlines: SortedSet<HoldSortKey>,
-    /// The number of lines of the holds in `deadlines`, now and when the clock last advanced.
+    /// The total number of lines of the holds in `deadlines`. `lines_before` is its value when the clock last advanced.
     lines: usize,
     lines_before: usize,
     /// The time to which the table has advanced.
     now: ClusterTime,
-    /// The number of holds in `deadlines` up to and including `counted`.
+    /// The number of overdue open holds counted so far: those in `deadlines` with a sort key up to and including `counted`.
     due: u64,
     /// The key up to which overdue holds have been counted.
     counted: HoldSortKey,
-    /// The lines of open holds by row, up to the key `listed`. How far it reaches affects no outcome. Most holds end long before
-    /// their deadline and are never indexed.
+    /// The lines of open holds by row, for the holds with a sort key up to `listed`. How many holds are indexed affects no outcome.
+    /// Most holds end long before their deadline and are never indexed.
     expiry_index: ExpiryIndex,
     listed: HoldSortKey,
     ended: SortedSet<HoldSortKey>,
@@ -278,7 +281,8 @@ impl Holds {
         }
     }
 
-    /// Advances to `now`, which must not decrease. It counts newly overdue holds and indexes part of an approaching burst.
+    /// Advances the table's clock to `now`, which must not decrease. It counts newly overdue holds and, if many holds will expire
+    /// soon, adds some of them to the expiry index.
     pub fn advance_to(&mut self, now: ClusterTime) {
         let step_ms = now.since(self.now).min(MAX_STEP_MS);
         self.now = now;
@@ -301,23 +305,24 @@ impl Holds {
         }
     }
 
-    /// How long before its deadline indexing of a burst starts.
+    /// How many milliseconds before a mass expiry its holds start being added to the expiry index.
     fn lead_ms(&self) -> u64 {
         (self.lines / LINES_PER_LEAD_MS) as u64
     }
 
-    /// The time of the next tick that is needed to index a burst, if there is one.
+    /// The time of the next tick that is needed to index holds ahead of a mass expiry, or `None` if none is needed.
     pub fn next_indexing_time(&self) -> Option<ClusterTime> {
         Some(self.burst_indexing_start()?.max(self.now.plus(INDEXING_TICK_MS)))
     }
 
-    /// The time at which indexing of the next burst should start, if there is one.
+    /// The time at which to start adding holds to the expiry index ahead of their deadlines, or `None` if at most `BURST_THRESHOLD`
+    /// holds with a deadline are unindexed.
     fn burst_indexing_start(&self) -> Option<ClusterTime> {
         let crowd = self.deadlines.after(self.listed).nth(BURST_THRESHOLD)?.at;
         Some(ClusterTime(crowd.0.saturating_sub(self.lead_ms())))
     }
 
-    /// The open hold with the earliest deadline.
+    /// The deadline and slot of the open hold that expires first.
     pub fn next_due(&self) -> Option<(ClusterTime, u32)> {
         self.deadlines.first().map(|turn| (turn.at, turn.ix))
     }
@@ -354,7 +359,8 @@ impl Holds {
         self.expiry_index.extend(holds.flatten());
     }
 
-    /// The ended hold with the oldest retention start, excluding those that orders retain.
+    /// The start of the retention window, and the slot, of the ended hold that is next to be evicted. Holds that are retained as
+    /// long as their order are excluded.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|turn| (turn.at, turn.ix))
     }
@@ -377,18 +383,19 @@ impl Holds {
         self.deadlines.iter().map(|turn| self.holds.get(turn.ix))
     }
 
-    /// The number of overdue open holds. After a burst it lags behind, because each entry counts only a limited number.
+    /// The number of open holds that are past their deadline. It lags behind when many become overdue at once, because each log
+    /// entry counts only a limited number.
     pub fn due_count(&self) -> u64 {
         self.due
     }
 
-    /// A copy without the indexes, for a frozen state.
+    /// A copy of the holds without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> Paged<Option<Hold>> {
         self.holds.slots()
     }
 }
 
-/// A hold's position in `Holds::ended_as`, or `None` if it is open.
+/// The index of the hold's status in the `Holds::ended_as` counters (confirmed, released, expired), or `None` if the hold is open.
 fn ended_as(hold: &Hold) -> Option<usize> {
     match hold.status() {
         HoldStatus::Held => None,

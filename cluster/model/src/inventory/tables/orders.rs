@@ -165,7 +165,7 @@ impl Orders {
         }
     }
 
-    /// The order with the oldest retention start.
+    /// The start of the retention window, and the slot, of the ended order that is next to be evicted.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
@@ -197,7 +197,7 @@ impl Orders {
         self.refund_due.len() as u64
     }
 
-    /// A copy without the indexes, for a frozen state.
+    /// A copy of the orders without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> Paged<Option<Order>> {
         self.orders.slots()
     }

@@ -19,7 +19,8 @@ use crate::{
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
 pub const LIVE_SECRETS: usize = 2;
 
-/// The overhead that a dead letter counts in addition to its body, in bytes. It covers ids and texts of maximum length.
+/// The bytes that each dead letter counts against the total size limit in addition to its body. They cover ids and texts of maximum
+/// length.
 const LETTER_BYTES: u64 = 512;
 
 /// A webhook subscription of a store.
@@ -49,13 +50,13 @@ pub struct DeadLetter {
 }
 
 impl DeadLetter {
-    /// The size that the letter counts against the limit, in bytes.
+    /// The bytes that this dead letter counts against the limit on the total size of dead letters.
     pub fn bytes(&self) -> u64 {
         letter_bytes(&self.body)
     }
 }
 
-/// The size that a letter with this body counts against the limit, in bytes.
+/// The bytes that a dead letter with this body counts against the limit on the total size of dead letters.
 pub fn letter_bytes(body: &LetterBody) -> u64 {
     body.as_bytes().len() as u64 + LETTER_BYTES
 }
@@ -175,18 +176,18 @@ impl<T: RegistryRecord> RegistryTable<T> {
         self.all.len() as u64
     }
 
-    /// Whether any record has this creation number.
+    /// Whether any record in the table has the creation number `number`.
     pub fn has_number(&self, number: u64) -> bool {
         self.all.contains_key(&number)
     }
 
-    /// A copy without the indexes, for a frozen state.
+    /// A copy of the records without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> Paged<Option<T>> {
         self.records.slots()
     }
 }
 
-/// Whether the records' numbers are distinct and between 1 and `last`.
+/// Whether the records' creation numbers are distinct and between 1 and `last`.
 pub fn have_valid_numbers<'a, T: RegistryRecord + 'a>(
     records: impl Iterator<Item = &'a T>,
     last: u64,

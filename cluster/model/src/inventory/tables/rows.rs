@@ -110,7 +110,7 @@ impl Row {
         plus + i128::from(self.adjusted) + i128::from(self.counted) - minus
     }
 
-    /// The sum of all changes since the row was created: on hand without opening stock and count corrections.
+    /// The net change in physical stock since the row was created: the on-hand quantity minus opening stock and count corrections.
     pub fn net_changes(&self) -> i64 {
         self.on_hand() - signed(self.opening.get()) - self.counted
     }
@@ -292,7 +292,7 @@ impl Rows {
         self.by_item.get(item as usize).map_or(&[], Vec::as_slice)
     }
 
-    /// A copy without the indexes, for a frozen state.
+    /// A copy of the rows without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> RowPages {
         self.rows.clone()
     }

@@ -1,10 +1,12 @@
-//! The replicated state that orders facts in time: each row's latest count, and a window of recent changes with a stated time.
+//! The replicated state that orders sales, receipts and stock counts in time: each row's latest count, and a window of recent sales
+//! and receipts for which the store stated a time.
 //!
-//! A row can move between the leader's look-up for a late count and `apply`, and the count's own batch can move it too. Changes
-//! without a stated time in that gap occurred after the count. The window tells `apply` which of the others occurred before it.
+//! A row's stock can change between the leader's ledger look-up for a past count and `apply`, including by commands in the count's
+//! own batch. Changes in that gap without a stated time occurred after the count. For those with a stated time, the window tells
+//! `apply` which occurred before the count.
 //!
-//! Every mutation takes the digest part that covers this state. A timeline that was never written adds nothing to the digest or
-//! to a snapshot, so states from before model version 3 keep their digests.
+//! Except on restore, every mutation updates `sum`, the part of the state digest that covers the timeline. A timeline that was
+//! never written adds nothing to the digest or to a snapshot, so states from before model version 3 keep their digests.
 
 use std::collections::VecDeque;
 
@@ -17,20 +19,21 @@ use crate::collections::index::Index;
 use crate::collections::paged::Paged;
 use crate::{CountTime, Seq, UtcMillis, codec};
 
-/// The number of recent changes that the window keeps: more than three full batches, in 1 MiB. The leader repeats a look-up that is
-/// older than the window.
+/// The number of recent sales and receipts with a store-reported time that the timeline keeps: more than three full batches, in 1
+/// MiB. If a stock count's ledger look-up is older than this window, the leader repeats the look-up.
 pub const WINDOW_CHANGES: usize = 1 << 15;
 
 /// A buffer size, in bytes, that fits the encoding of any record in this module.
 const RECORD_BYTES: usize = 128;
 
-/// The times of a row's latest count and latest stated change. Only rows that have had either get a record.
+/// The times of a row's latest stock count and of its latest sale or receipt with a store-reported time. Only rows that have had
+/// either get a record.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowTimes {
     pub latest_count: Option<CountTime>,
-    /// The latest stated time of any change.
+    /// The latest time that a store reported for any sale or receipt on this row.
     pub newest_stated: Option<UtcMillis>,
-    /// The number of the row's last [`StatedChange`], or 0.
+    /// The number of the row's last [`StatedChange`], counted from 1 in commit order over all rows, or 0 if the row has none.
     last_stated: u64,
 }
 
@@ -43,13 +46,13 @@ impl RowTimes {
 // The sizing page gives this figure.
 const _: () = assert!(size_of::<(u32, RowTimes)>() == 64);
 
-/// A sale or receipt with a stated time. Changes are numbered from 1 in commit order.
+/// A sale or receipt for which the store reported when it occurred. These changes are numbered from 1 in commit order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatedChange {
     seq: Seq,
     occurred_at: UtcMillis,
     delta: i64,
-    /// The number of the same row's previous change, or 0.
+    /// The number of the previous `StatedChange` on the same row, or 0 if there is none.
     previous: u64,
 }
 
@@ -59,7 +62,8 @@ impl StatedChange {
     }
 }
 
-/// Marks how much history has been dropped from the window of changes and trimmed from the ledger.
+/// Records how much history is gone: the sales and receipts evicted from the timeline's window, and when the ledger was last
+/// trimmed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Horizon {
     evicted_changes: u64,
@@ -85,12 +89,13 @@ fn digest_unless_default<T: Default + PartialEq + Serialize>(
     digest::hash(kind, codec::encode_in(&(id, record), &mut [0; RECORD_BYTES]))
 }
 
-/// Replaces one record's contribution to a digest part.
+/// Updates the digest `sum` after a record changed: subtracts the record's `old` hash and adds its `new` one.
 fn replace(sum: &mut u128, old: u128, new: u128) {
     *sum = sum.wrapping_sub(old).wrapping_add(new);
 }
 
-/// The error for a look-up that is older than the window of recent changes.
+/// The error for a stock count whose ledger look-up is too old: sales or receipts committed since then have already been evicted
+/// from the timeline's window.
 pub struct BeyondWindow;
 
 #[derive(Clone, Default)]
@@ -130,7 +135,7 @@ impl Timeline {
         self.set_row(sum, row, RowTimes { latest_count: Some(time), ..self.of_row(row.0) });
     }
 
-    /// Forgets a removed row, so that it starts uncounted if it is created again.
+    /// Clears a removed row's recorded times, so that the row has no previous stock count if it is created again.
     pub fn clear_row(&mut self, sum: &mut u128, row: (u32, RowNames)) {
         self.set_row(sum, row, RowTimes::default());
     }
@@ -160,7 +165,8 @@ impl Timeline {
         self.set_row(sum, row, RowTimes { newest_stated, last_stated, ..times });
     }
 
-    /// The sum of a row's stated changes that were committed after `read_at` and occurred at or before `time`.
+    /// The net quantity of the row's sales and receipts that were committed after sequence number `read_at` and whose
+    /// store-reported time is at or before `time`.
     pub fn stated_since(&self, row: u32, read_at: Seq, time: UtcMillis) -> Result<i128, BeyondWindow> {
         let (mut number, mut sum) = (self.of_row(row).last_stated, 0);
         while let Some(change) = self.change(number) {
@@ -196,7 +202,7 @@ impl Timeline {
 
 /// Freezing, digesting and restoring the timeline for snapshots.
 impl Timeline {
-    /// A copy without the index.
+    /// A copy of the timeline without its row index, for a snapshot of the state.
     pub fn frozen(&self) -> Self {
         let (rows, window) = (self.rows.clone(), self.window.clone());
         Self { rows, index: Index::default(), window, horizon: self.horizon }
@@ -222,7 +228,7 @@ impl Timeline {
         rows.chain(changes).fold(self.horizon.digest(), u128::wrapping_add)
     }
 
-    /// Adds a row's record. Returns false if it is empty or the row already has one.
+    /// Adds the recorded times of a row. Returns false if `times` is empty or the row already has a record.
     pub fn restore_row(&mut self, row: u32, times: RowTimes) -> bool {
         let is_new = times != RowTimes::default() && self.slot(row).is_none();
         if is_new {
@@ -232,14 +238,15 @@ impl Timeline {
         is_new
     }
 
-    /// Appends a change to the window. Returns false if it is out of order or the window is full.
+    /// Appends a sale or receipt from a snapshot to the window of recent changes. Returns false if it is out of order or the window
+    /// is full.
     pub fn restore_change(&mut self, change: StatedChange) -> bool {
         let last = self.window.back().map_or(Seq(0), |last| last.seq);
         self.window.push_back(change);
         change.seq > last && self.window.len() <= WINDOW_CHANGES
     }
 
-    /// Sets the horizon. Returns false if it was already set.
+    /// Restores from a snapshot the record of how much history was evicted or trimmed. Returns false if it was already set.
     pub fn restore_horizon(&mut self, horizon: Horizon) -> bool {
         std::mem::replace(&mut self.horizon, horizon) == Horizon::default()
     }
@@ -253,10 +260,10 @@ impl CountTime {
         }
     }
 
-    /// The time to compare with stated times, given the cluster's current UTC time and offset.
+    /// The stock count's UTC time, for comparison with store-reported times, given the cluster's current UTC time and offset.
     ///
-    /// A commit time in the future shows that the leader's wall clock was ahead and has been corrected since. It is derived again
-    /// from cluster time, because the count would otherwise absorb every sale until that time.
+    /// A commit time in the future shows that the leader's wall clock was ahead and has been corrected since. The UTC time is then
+    /// derived again from cluster time, because every sale until that future time would otherwise be treated as already counted.
     pub(crate) fn utc(self, (now, offset_ms): (UtcMillis, i64)) -> UtcMillis {
         match self {
             Self::Committed { at, at_utc, .. } if at_utc > now => at.to_utc(offset_ms),

@@ -102,7 +102,8 @@ impl ItemSums {
 pub struct Transfers {
     transfers: Slab<Transfer>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
-    /// The quantity in transit to or from each row. It is wider than a total, because many stores can send to one row.
+    /// The quantity in transit to or from each row, by row slot. It is a `u128` because many stores can send to one row, so the sum
+    /// can exceed `MAX_TOTAL`.
     under_way: BTreeMap<u32, u128>,
     sums: Paged<ItemSums>,
 }
@@ -169,7 +170,7 @@ impl Transfers {
         self.under_way.get(&row).copied().unwrap_or_default()
     }
 
-    /// The ended transfer with the oldest retention start.
+    /// The start of the retention window, and the slot, of the ended transfer that is next to be evicted.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
@@ -189,7 +190,7 @@ impl Transfers {
         *self.sums.get_mut(item) = sums;
     }
 
-    /// A copy of the transfers and the per-item totals without the indexes, for a frozen state.
+    /// A copy of the transfers and the per-item totals without the indexes, for a snapshot of the state.
     pub fn frozen(&self) -> (Paged<Option<Transfer>>, Paged<ItemSums>) {
         (self.transfers.slots(), self.sums.clone())
     }

@@ -7,7 +7,7 @@ use super::parts::{Id, Int};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{Command, Outcome, RowView, Seq};
 
-/// The stored form of a successful outcome.
+/// The compact form in which the dedup table stores a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Done {
     Ticked,
@@ -34,7 +34,7 @@ pub struct RowNumbers {
     reserved: Int,
     version: Int,
     last_seq: Int,
-    /// Whether the reply's sequence number is the row's last movement. Otherwise it is 0.
+    /// Whether the command wrote a movement. If so, the reply's sequence number is `last_seq`; otherwise it is 0.
     moved: bool,
 }
 

@@ -19,7 +19,7 @@ use crate::{Command, Reply, Seq};
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
 
-/// The stored form of a reply.
+/// The compact form in which the dedup table stores a command's reply, so that a retry gets the same reply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredOutcome(Result<Done, Refused>);
 
@@ -30,7 +30,8 @@ impl Default for StoredOutcome {
 }
 
 impl StoredOutcome {
-    /// Packs the reply to `command`. Returns `None` for refusals that are not stored, such as a full table or a misused key.
+    /// Packs the reply to `command` for the dedup table. Returns `None` for refusals that are not stored, such as a full dedup
+    /// table or a misused idempotency key.
     pub fn of(reply: &Reply, command: &Command, state: &impl StateReader) -> Option<Self> {
         match &reply.result {
             Ok(outcome) => Some(Self(Ok(Done::of(outcome, reply.seq)))),

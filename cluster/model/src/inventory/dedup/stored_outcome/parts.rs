@@ -7,9 +7,9 @@ use uuid::Uuid;
 use super::named_rows::requested;
 use crate::{Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SubscriptionId, TransferId};
 
-/// The number of rows that a stored refusal lists. Further rows are only counted.
+/// The maximum number of rows that a refusal in the dedup table lists. Further rows are only counted.
 const KEPT_ROWS: usize = 13;
-/// The number of short lines that a stored refusal lists. Further lines are only counted.
+/// The maximum number of lines with insufficient stock that a refusal in the dedup table lists. Further lines are only counted.
 const KEPT_LINES: usize = 3;
 
 /// A signed integer in seven bytes. Totals need 53 bits and a sign.
@@ -48,7 +48,7 @@ impl Int {
     }
 }
 
-/// A UUID without alignment.
+/// A UUID stored as a byte array, so that it needs no alignment padding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Id([u8; 16]);
 
@@ -93,14 +93,14 @@ impl RowPosition {
     }
 }
 
-/// The first rows of a refusal, and the number of further rows.
+/// The first `KEPT_ROWS` stock rows that a refusal lists, and the number of rows omitted after them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rows {
     first: [RowPosition; KEPT_ROWS],
     pub rest: Rest,
 }
 
-/// The first short lines of a refusal, and the number of further lines.
+/// The first `KEPT_LINES` lines that a refusal lists as requesting too much, and the number of lines omitted after them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lines {
     first: [(RowPosition, Int); KEPT_LINES],

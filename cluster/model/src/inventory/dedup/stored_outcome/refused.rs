@@ -10,7 +10,7 @@ use crate::{
     ShortLine, TransferStatus,
 };
 
-/// The stored form of a refusal.
+/// The compact form in which the dedup table stores a refusal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Refused {
     UnknownItem(Rows),
@@ -19,7 +19,7 @@ pub enum Refused {
         current_version: Int,
     },
     InsufficientStock(Lines),
-    /// `InsufficientStock` for a confirm without lines. The requested quantity is stored, because the command does not contain it.
+    /// `InsufficientStock` for a confirm of a whole hold. Such a command lists no lines, so the requested quantity is stored here.
     WholeInsufficientStock {
         row: RowPosition,
         requested: Int,
