@@ -99,7 +99,7 @@ pub struct PastCount {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum RowHistory {
-    /// The net stock change that occurred before the count, and that the counted quantity therefore already includes.
+    /// The net change among the movements read that occurred before the stocktake, so the counted quantity already includes it.
     SeenByCount(i64),
     /// The movements were not read, because the row already had a later count.
     Skipped,

@@ -342,7 +342,7 @@ impl Holds {
             .map(|turn| turn.ix)
     }
 
-    /// Adds the open holds with deadlines up to `until` to the expiry index, and stops once it has added at least `lines` lines.
+    /// Adds the lines of open holds that are due by `until` to the per-row expiry index. Stops after at least `lines` hold lines.
     fn index_by_row(&mut self, until: ClusterTime, mut lines: usize) {
         if self.next_due().is_none_or(|(deadline, _)| deadline > until) {
             return;
