@@ -149,7 +149,7 @@ impl Holdfast {
     fn start_node(&self, node: usize) -> Result<Daemon> {
         let dir = self.node_dir(node);
         fs::create_dir_all(&dir).during(dir.display())?;
-        let mut command = Command::new(self.room.bin.join("holdfast-node"));
+        let mut command = Command::new(&self.room.node);
         command.args(["--id", &(node + 1).to_string(), "--stop-when-stdin-closes"]);
         command.args(["--http", &self.address(node), "--peer", &self.peer_address(node)]);
         command.args(["--cluster", &self.listing()]).arg("--dir").arg(&dir);

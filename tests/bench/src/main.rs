@@ -49,7 +49,7 @@ struct Cli {
     /// Fewer and shorter measurements
     #[arg(long)]
     quick: bool,
-    /// Rounds of each part [default: 5, 10 for hot, and 1 with --quick]
+    /// Rounds of each part [default: 5, 10 for hot and baseline, and 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
     /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
@@ -64,6 +64,9 @@ struct Cli {
     /// Where the programs of Holdfast lie
     #[arg(long)]
     bin: PathBuf,
+    /// Another build of holdfast-node for `baseline` to compare with
+    #[arg(long, required_if_eq("parts", "baseline"))]
+    baseline_node: Option<PathBuf>,
     /// Where the report goes
     #[arg(long)]
     out: PathBuf,
@@ -79,6 +82,8 @@ impl Cli {
         Room {
             dir: self.dir.clone(),
             bin: self.bin.clone(),
+            node: self.bin.join("holdfast-node"),
+            baseline_node: self.baseline_node.clone(),
             rounds: self.rounds(ROUNDS),
             seconds: 1,
             growth_rows: self.growth_rows.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
@@ -122,7 +127,8 @@ async fn run(cli: &Cli) -> Result<()> {
     room.prepare()?;
     let machine = Machine::look(&room);
     let _awake = Awake::begin(machine.cores);
-    let parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
+    let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
+    parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
     let mut report = Report::new(machine, &room);
     let mut failed = Vec::new();
     for part in parts {
@@ -166,5 +172,8 @@ mod tests {
         assert_eq!(full.room().rounds, 5);
         assert_eq!([Part::Hot, Part::Delay].map(|part| full.rounds(part.rounds())), [10, 5]);
         assert!(Cli::try_parse_from([&line[..], &["--rounds", "0"]].concat()).is_err());
+        let baseline = [&line[..], &["baseline"]].concat();
+        assert!(Cli::try_parse_from(&baseline).is_err());
+        assert!(Cli::try_parse_from([&baseline[..], &["--baseline-node", "n"]].concat()).is_ok());
     }
 }

@@ -15,6 +15,10 @@ pub struct Room {
     pub dir: PathBuf,
     /// Where Holdfast's programs lie.
     pub bin: PathBuf,
+    /// The node program that clusters run.
+    pub node: PathBuf,
+    /// The node program that `baseline` compares with.
+    pub baseline_node: Option<PathBuf>,
     /// Rounds of each part.
     pub rounds: usize,
     /// Seconds of one measurement.

@@ -81,7 +81,7 @@ pub async fn compact(holdfast: &mut Holdfast, size: u64, clients: u64) -> Result
 }
 
 /// From wrk, which sends the same few bodies again and again: the leader makes the ids.
-async fn json(holdfast: &mut Holdfast, size: u64, clients: u64) -> Result<Sample> {
+pub async fn json(holdfast: &mut Holdfast, size: u64, clients: u64) -> Result<Sample> {
     let leader = holdfast.address(holdfast.leader);
     let load = holdfast.wrk_of_size(&leader, "batch", ROWS, clients, size);
     let (ran, sample) = with_cpu(holdfast.processes(), load).await?;

@@ -1,6 +1,7 @@
 //! The parts of a run, one a file: what is started, what is measured against what, and what is checked.
 
 mod backup;
+mod baseline;
 mod batch;
 mod budget;
 mod delay;
@@ -68,6 +69,8 @@ pub enum Part {
     Budget,
     /// The same stage by stage, by a profiler
     Profile,
+    /// This build against the node given by --baseline-node
+    Baseline,
 }
 
 /// How two series compare, round by round.
@@ -148,7 +151,7 @@ impl Part {
 
     /// Its rounds unless it is told: more where what is compared hardly differs.
     pub fn rounds(self) -> u16 {
-        if self == Self::Hot { 2 * ROUNDS } else { ROUNDS }
+        if matches!(self, Self::Hot | Self::Baseline) { 2 * ROUNDS } else { ROUNDS }
     }
 
     /// Measures it.
@@ -174,6 +177,7 @@ impl Part {
             Self::Delay => delay::measure(room).await,
             Self::Budget => budget::measure(room).await,
             Self::Profile => profile::measure(room).await,
+            Self::Baseline => baseline::measure(room).await,
         }
     }
 }
