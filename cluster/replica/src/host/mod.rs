@@ -17,6 +17,7 @@ use holdfast_model::UtcMillis;
 use openraft::AsyncRuntime;
 
 pub use self::moment::Moment;
+pub(crate) use self::production::on_one_thread;
 pub use self::production::{ProductionHost, wall_clock};
 
 /// The environment that a replica runs in: its async runtime, disk and network.

@@ -4,6 +4,7 @@ pub mod clock_sync;
 pub mod cluster_clock;
 pub mod compaction;
 pub mod consistency_check;
+mod heartbeat;
 pub mod ledger_repair;
 mod node;
 pub mod peer_service;

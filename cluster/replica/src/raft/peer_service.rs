@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::cluster_clock::Clock;
+use crate::raft::heartbeat;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::{Machine, snapshot_of};
 use crate::storage::applied_state::State;
@@ -96,7 +97,7 @@ impl<H: Host> Service<H> {
         match envelope.ask {
             PeerRequest::Probe { .. } => Ok(PeerResponse::Probe(self.probe_response())),
             PeerRequest::Join => self.admit(envelope.from, true).await,
-            PeerRequest::Append(append) => self.append(append).await,
+            PeerRequest::Append(append) => self.append(append).await.map(PeerResponse::Append),
             PeerRequest::PreVote(ask) => self.vote(ask, false).await,
             PeerRequest::Vote(ask) => self.vote(ask, true).await,
             PeerRequest::TransferLeader { from_leader, last } => {
@@ -172,22 +173,23 @@ impl<H: Host> Service<H> {
         }
     }
 
-    async fn append(&self, append: Append) -> Result<PeerResponse, Refused> {
+    async fn append(&self, append: Append) -> Result<AppendResponse, Refused> {
         let request = AppendEntriesRequest {
             vote: append.vote.vote::<H>(),
             prev_log_id: append.prev.map(LogIdRecord::log_id::<H>),
             entries: append.entries.into_iter().map(entry::<H>).collect::<Result<_, _>>()?,
             leader_commit: append.commit.map(LogIdRecord::log_id::<H>),
         };
-        let response = self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)?;
-        Ok(PeerResponse::Append(match response {
+        let response =
+            heartbeat::append_entries::<H>(&self.0.raft, request).await.map_err(|_| Refused::Stopped)?;
+        Ok(match response {
             AppendEntriesResponse::Success => AppendResponse::Success,
             AppendEntriesResponse::PartialSuccess(upto) => {
                 AppendResponse::Partial(upto.as_ref().map(LogIdRecord::of::<H>))
             }
             AppendEntriesResponse::Conflict => AppendResponse::Conflict,
             AppendEntriesResponse::HigherVote(vote) => AppendResponse::HigherVote(VoteRecord::of::<H>(&vote)),
-        }))
+        })
     }
 
     async fn vote(&self, ask: VoteRequestRecord, is_real: bool) -> Result<PeerResponse, Refused> {
@@ -254,6 +256,32 @@ impl<H: Host> Service<H> {
             *self.0.incoming.lock() = Some((incoming, InstantOf::<Types<H>>::now()));
             return Ok(PeerResponse::PartTaken(end));
         };
+        self.install_snapshot(incoming, vote).await.map(PeerResponse::Installed)
+    }
+
+    /// Installs a completely received snapshot from the leader with `vote`, unless the log already contains its last entry.
+    /// Returns this member's vote once everything up to that entry is durable.
+    async fn install_snapshot(
+        &self,
+        incoming: Incoming<H::Disk>,
+        vote: VoteRecord,
+    ) -> Result<VoteRecord, Refused> {
+        let read_head = move || incoming.head().map(|head| (incoming, head.last));
+        let (incoming, last) = self.0.disk.run(read_head).await.map_err(invalid)?;
+        // The pinned openraft mishandles a snapshot that ends inside the log: it acknowledges one that ends at a committed entry
+        // before the log is durable, and may apply later entries before it installs any other. An empty append after the
+        // snapshot's last entry avoids both. It either succeeds once the log is durable that far, or truncates the log before
+        // that entry. The truncation must precede `finish`, because a member cannot start if its log contradicts its snapshot.
+        let check = Append { vote, prev: last, entries: Vec::new(), commit: last };
+        let vote_without_install = match self.append(check).await? {
+            AppendResponse::Success => Some(vote),
+            AppendResponse::HigherVote(higher) => Some(higher),
+            AppendResponse::Conflict | AppendResponse::Partial(_) => None,
+        };
+        if let Some(vote) = vote_without_install {
+            self.0.disk.run(move || drop(incoming)).await;
+            return Ok(vote);
+        }
         let file = self.0.disk.run(move || incoming.finish()).await.map_err(invalid)?;
         let snapshot = snapshot_of::<H>(file).map_err(invalid)?;
         let installed = self.0.raft.install_full_snapshot(vote.vote::<H>(), snapshot).await;
@@ -261,7 +289,7 @@ impl<H: Host> Service<H> {
         let snapshots = self.0.snapshots.clone();
         self.0.disk.run(move || snapshots.forget_loaded()).await;
         let response = installed.map_err(|_| Refused::Stopped)?;
-        Ok(PeerResponse::Installed(VoteRecord::of::<H>(&response.vote)))
+        Ok(VoteRecord::of::<H>(&response.vote))
     }
 
     /// Removes and returns the partially received snapshot, if there is one and the predicate `is_meant` accepts it.

@@ -33,6 +33,7 @@ const MAX_DOUBLINGS: u32 = 3;
 pub type AppendOutcome<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
 
 /// The append pipeline to one member.
+#[derive(Clone)]
 pub struct AppendPipeline<H: Host> {
     pub peers: Peers<H>,
     /// The member that receives the entries.
@@ -81,7 +82,7 @@ impl<H: Host> AppendPipeline<H> {
         let consecutive_timeouts = self.consecutive_timeouts.load(Ordering::Relaxed);
         let timeout = self.timeout.saturating_mul((1 << consecutive_timeouts) * (1 + ahead));
         let sent = InstantOf::<Types<H>>::now();
-        let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
+        let answer = self.exchange(append, timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
             let follows = !matches!(answer, AppendResponse::HigherVote(_));
             self.peers.followers().note(self.to.member.id, sent, follows);
@@ -110,6 +111,29 @@ impl<H: Host> AppendPipeline<H> {
         };
         let is_whole = !is_cut && matches!(&outcome, Ok(Ok(upto)) if *upto == last);
         (outcome, !is_whole)
+    }
+
+    /// Makes the RPC, and fails it if a heartbeat showed meanwhile that the peer has lost entries. The peer may have responded
+    /// before the loss, and the pinned openraft would raise its match index again and count entries that it no longer has.
+    async fn exchange(&self, append: Append, timeout: Duration) -> Result<PeerResponse, CallError> {
+        let (followers, id) = (self.peers.followers(), self.to.member.id);
+        let reversions = followers.reversions(id);
+        let response =
+            self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await?;
+        match (self.channel, &response) {
+            // A heartbeat follows the peer's match index, so a conflict means that its log has become shorter.
+            (Channel::Control, PeerResponse::Append(AppendResponse::Conflict)) => {
+                followers.note_reversion(id);
+            }
+            (
+                Channel::Entries,
+                PeerResponse::Append(AppendResponse::Success | AppendResponse::Partial(_)),
+            ) if followers.reversions(id) != reversions => {
+                return Err(io::Error::other("it lost log entries while the request was in flight").into());
+            }
+            _ => {}
+        }
+        Ok(response)
     }
 }
 

@@ -1,5 +1,6 @@
-//! Integration tests of the replica: its log, and durability across crashes.
+//! Integration tests of the replica: its log, durability across crashes, and the thread that Raft runs on.
 
 mod durability;
 mod log;
 mod memory_disk;
+mod raft_thread;

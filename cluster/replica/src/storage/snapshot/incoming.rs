@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use super::partial::PartialFile;
-use super::{SnapshotFile, Snapshots, corrupt, name_of};
+use super::{SnapshotFile, SnapshotHead, Snapshots, corrupt, name_of};
 use crate::host::disk::Disk;
 
 /// A snapshot that is being received. Dropping it before it is finished deletes the temporary file.
@@ -44,6 +44,14 @@ impl<D: Disk> Incoming<D> {
         self.partial.append(bytes)?;
         self.size_bytes += bytes.len() as u64;
         Ok(())
+    }
+
+    /// Reads the metadata from the parts received so far.
+    ///
+    /// # Errors
+    /// Fails if the first record is incomplete or corrupt, or on an I/O error.
+    pub fn head(&self) -> io::Result<SnapshotHead> {
+        self.snapshots.chunks(self.partial.name()).map(|(head, _)| head)
     }
 
     /// Fsyncs the received file, validates it by loading it, and gives it its final name. The loaded state is cached for

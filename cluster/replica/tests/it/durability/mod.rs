@@ -1,6 +1,7 @@
 //! What a member keeps beside its log, and all of it together: a crash between any two steps loses nothing that was
 //! acknowledged, and what could not be finished leaves nothing behind.
 
+mod acknowledgements;
 mod digests;
 mod distance;
 mod expiry;

@@ -7,9 +7,10 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis};
+use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis, codec};
 use holdfast_replica::storage::ledger::SledLocation;
 use holdfast_replica::storage::log::Limits;
+use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::{Member, Options, Parts, Replica, Timing};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -54,6 +55,9 @@ pub enum Cut {
     Sender,
 }
 
+/// Responds in place of a request's recipient after the returned delay, or returns `None` to deliver the request.
+pub type Interceptor = Box<dyn FnMut(Channel, Envelope) -> Option<(Duration, PeerResponse)> + Send>;
+
 /// What lies between the members.
 #[derive(Default)]
 pub struct Exchange {
@@ -75,6 +79,8 @@ pub struct Exchange {
     pub large: u64,
     /// from which of them on it is made, and how often.
     pub cut: Option<(RangeFrom<u64>, Cut, u64)>,
+    /// Sees every request first.
+    pub interceptor: Option<Interceptor>,
 }
 
 impl Exchange {
@@ -110,6 +116,17 @@ impl Network for Wires {
         request: Bytes,
         patience: Duration,
     ) -> io::Result<Bytes> {
+        let intercepted = {
+            let mut exchange = self.exchange.lock().unwrap();
+            exchange
+                .interceptor
+                .as_mut()
+                .and_then(|intercept| intercept(channel, codec::decode(&request).unwrap()))
+        };
+        if let Some((delay, response)) = intercepted {
+            sleep(delay).await;
+            return Ok(Bytes::from(codec::encode(&response)));
+        }
         let gone = || io::Error::from(io::ErrorKind::ConnectionReset);
         let thaws = |address: &str| self.exchange.lock().unwrap().thaws(address);
         if let Some(thaw) = thaws(&self.me) {

@@ -1,0 +1,272 @@
+//! What a follower's acknowledgement waits for, and which acknowledgements a leader counts. Each test covers a guard against a
+//! bug in the pinned openraft. Time is virtual.
+
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use bytes::Bytes;
+use holdfast_model::codec;
+use holdfast_replica::Replica;
+use holdfast_replica::host::network::Channel;
+use holdfast_replica::storage::snapshot::{SnapshotHead, Snapshots};
+use holdfast_replica::transport::message::{
+    Append, AppendResponse, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+};
+use holdfast_replica::types::{Blob, LogIdRecord, PayloadRecord, Peer, VoteRecord};
+use tokio::time::{sleep, timeout};
+
+use super::wired::{Exchange, PATIENCE, TIMING, Three, Wired, live, member, until};
+use super::{CRASHES, MemoryDisk, create, inventory, partial};
+
+/// A response that takes longer than this is waiting for the disk.
+const RESPONSE_TIMEOUT: Duration = Duration::from_millis(20);
+
+/// The number of stock rows in the snapshots that a scripted leader sends.
+const SNAPSHOT_ROWS: u64 = 3;
+
+async fn settle(three: &Three) {
+    let last = three.members[three.leader().await].status().last_log_index;
+    until("every member has applied the log", || {
+        three.members.iter().all(|replica| replica.status().applied_index == last)
+    })
+    .await;
+}
+
+fn isolated() -> Exchange {
+    Exchange { away: [1, 2, 3].map(|id| member(id).peer).into(), ..Exchange::default() }
+}
+
+async fn call(replica: &Replica<Wired>, envelope: &Envelope) -> PeerResponse {
+    codec::decode(&replica.handle_peer_message(Bytes::from(codec::encode(envelope))).await).unwrap()
+}
+
+async fn probe(replica: &Replica<Wired>) -> ProbeResponse {
+    let ask = PeerRequest::Probe { founders: Vec::new() };
+    let envelope = Envelope { cluster: None, from: Peer::default(), to: 0, to_incarnation: 0, ask };
+    let PeerResponse::Probe(response) = call(replica, &envelope).await else {
+        panic!("not a probe response")
+    };
+    response
+}
+
+/// Plays member 2 as the leader of a later term. Its follower is member 1, and the real members are isolated.
+struct ScriptedLeader {
+    three: Three,
+    identity: ProbeResponse,
+    vote: VoteRecord,
+    /// The follower's last entry when the script began.
+    base: LogIdRecord,
+}
+
+impl ScriptedLeader {
+    async fn start(disks: &[MemoryDisk; 3]) -> Self {
+        let mut three = Three::start(disks, 0, Exchange::default()).await;
+        three.write(1).await;
+        settle(&three).await;
+        three.exchange().away = isolated().away;
+        let status = three.members[0].status();
+        let base = LogIdRecord { term: status.term, index: status.last_log_index };
+        let vote = VoteRecord { term: status.term + 1, node: 2, committed: true };
+        let identity = probe(&three.members[1]).await;
+        let leader = Self { three, identity, vote, base };
+        assert!(is_success(leader.send(leader.heartbeat(base)).await.as_ref()));
+        leader
+    }
+
+    /// Returns the follower's response, or `None` if it does not respond at once.
+    async fn send(&self, ask: PeerRequest) -> Option<PeerResponse> {
+        let (cluster, from) = (self.identity.cluster, self.identity.me.clone());
+        let envelope = Envelope { cluster, from, to: 1, to_incarnation: 0, ask };
+        timeout(RESPONSE_TIMEOUT, call(&self.three.members[0], &envelope)).await.ok()
+    }
+
+    /// The ID of this leader's entry at `offset` after `base`.
+    fn id(&self, offset: u64) -> LogIdRecord {
+        LogIdRecord { term: self.vote.term, index: self.base.index + offset }
+    }
+
+    fn heartbeat(&self, prev: LogIdRecord) -> PeerRequest {
+        PeerRequest::Append(Append { vote: self.vote, prev: Some(prev), entries: Vec::new(), commit: None })
+    }
+
+    /// Builds a request with `count` blank entries after `base`.
+    fn entries(&self, count: u64, commit: Option<LogIdRecord>) -> PeerRequest {
+        let blank = |offset| EntryRecord {
+            log_id: self.id(offset),
+            payload: PayloadRecord::Blank,
+            bytes: Blob(Bytes::new()),
+        };
+        let entries = (1..=count).map(blank).collect();
+        PeerRequest::Append(Append { vote: self.vote, prev: Some(self.base), entries, commit })
+    }
+
+    /// Builds a request with a whole snapshot that ends at `last`.
+    fn snapshot(&self, last: LogIdRecord) -> PeerRequest {
+        let (disk, frozen) = (MemoryDisk::default(), inventory(SNAPSHOT_ROWS).freeze());
+        let membership = self.identity.membership.clone().unwrap();
+        let head =
+            SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
+        let name = Snapshots::open(disk.clone()).unwrap().write(head, &frozen).unwrap().name;
+        let bytes = Blob(disk.get(&name).into());
+        PeerRequest::SnapshotPart { name, offset: 0, bytes, install: Some(self.vote) }
+    }
+}
+
+fn is_success(response: Option<&PeerResponse>) -> bool {
+    matches!(response, Some(PeerResponse::Append(AppendResponse::Success)))
+}
+
+#[test]
+fn reads_and_leadership_do_not_wait_for_follower_fsyncs_but_writes_do() {
+    live(async {
+        let exchange = Exchange { grants_no_lease: true, ..Exchange::default() };
+        let mut three = Three::start(&Default::default(), 0, exchange).await;
+        three.write(1).await;
+        settle(&three).await;
+        let index = three.leader().await;
+        let (leader, followers) = (three.members[index].clone(), [(index + 1) % 3, (index + 2) % 3]);
+        let term = leader.status().term;
+        for follower in followers {
+            three.disks[follower].hold_lanes();
+        }
+        let write = tokio::spawn(async move { leader.submit(&mut vec![create(1)], PATIENCE).await });
+        for _ in 0..10 {
+            sleep(TIMING.lease() / 2).await;
+            for replica in &three.members {
+                replica.read_barrier(RESPONSE_TIMEOUT).await.expect("a read waited for an fsync");
+                assert_eq!(replica.applied_seq().0, 1, "an entry was committed without a durable quorum");
+                assert_eq!(replica.status().term, term, "the lease was not renewed");
+            }
+        }
+        assert!(!write.is_finished());
+        for follower in followers {
+            three.disks[follower].release_lanes();
+        }
+        write.await.unwrap().unwrap();
+    });
+}
+
+#[test]
+fn a_heartbeat_waits_only_for_its_own_vote_and_previous_entry() {
+    live(async {
+        let mut leader = ScriptedLeader::start(&Default::default()).await;
+        let (disk, base) = (leader.three.disks[0].clone(), leader.base);
+        disk.hold_lanes();
+        assert!(leader.send(leader.entries(1, None)).await.is_none());
+        assert!(is_success(leader.send(leader.heartbeat(base)).await.as_ref()));
+        assert!(leader.send(leader.heartbeat(leader.id(1))).await.is_none(), "the entry is not durable");
+        let missing = leader.send(leader.heartbeat(leader.id(2))).await;
+        assert!(matches!(missing, Some(PeerResponse::Append(AppendResponse::Conflict))), "{missing:?}");
+
+        let deposed = leader.heartbeat(base);
+        leader.vote.term += 1;
+        assert!(leader.send(leader.heartbeat(base)).await.is_none(), "the vote is not durable");
+        assert!(!is_success(leader.send(deposed.clone()).await.as_ref()));
+        disk.release_lanes();
+        assert!(is_success(leader.send(leader.heartbeat(base)).await.as_ref()));
+        let rejected = leader.send(deposed).await;
+        assert!(
+            matches!(rejected, Some(PeerResponse::Append(AppendResponse::HigherVote(_)))),
+            "{rejected:?}"
+        );
+    });
+}
+
+#[test]
+fn a_snapshot_that_ends_inside_the_log_is_acknowledged_once_the_log_is_durable() {
+    for is_committed in [true, false] {
+        live(async {
+            let leader = ScriptedLeader::start(&Default::default()).await;
+            let (disk, last) = (leader.three.disks[0].clone(), leader.id(3));
+            disk.hold_lanes();
+            assert!(leader.send(leader.entries(6, is_committed.then_some(last))).await.is_none());
+            assert!(leader.send(leader.snapshot(last)).await.is_none(), "the log is not durable");
+            disk.release_lanes();
+            let response = leader.send(leader.snapshot(last)).await;
+            assert!(matches!(response, Some(PeerResponse::Installed(vote)) if vote == leader.vote));
+            let follower = &leader.three.members[0];
+            until("the entries are applied", || follower.status().applied_index == last.index).await;
+            assert_eq!(follower.status().last_log_index, leader.id(6).index);
+            assert_eq!(partial(&disk), [""; 0]);
+        });
+    }
+}
+
+/// The follower's log continues beyond the snapshot with entries of a deposed leader.
+#[test]
+fn a_crash_at_any_step_of_installing_a_snapshot_keeps_what_was_acknowledged() {
+    for steps in 0..100 {
+        let disks: [MemoryDisk; 3] = Default::default();
+        let is_acknowledged = live(async {
+            let mut leader = ScriptedLeader::start(&disks).await;
+            assert!(is_success(leader.send(leader.entries(6, None)).await.as_ref()));
+            leader.vote.term += 1;
+            assert!(is_success(leader.send(leader.heartbeat(leader.base)).await.as_ref()));
+            disks[0].die_after(steps);
+            matches!(leader.send(leader.snapshot(leader.id(3))).await, Some(PeerResponse::Installed(_)))
+        });
+        disks[0].crash(CRASHES[0]);
+        let rows = live(async { Three::start(&disks, 0, isolated()).await.members[0].applied_seq().0 });
+        if is_acknowledged {
+            assert_eq!(rows, SNAPSHOT_ROWS);
+            return;
+        }
+    }
+    panic!("the snapshot was never acknowledged");
+}
+
+/// A new leader searches for a follower's last entry. The follower acknowledges two requests and loses its log, and the second
+/// response arrives after a heartbeat has reported the loss.
+#[test]
+fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index() {
+    live(async {
+        let mut three = Three::start(&Default::default(), 0, Exchange::default()).await;
+        for _ in 0..100 {
+            three.write(1).await;
+        }
+        settle(&three).await;
+        let old = three.leader().await;
+        let new = (old + 1) % 3;
+        let (leader_id, follower_id) = (three.members[new].me().id, three.members[(old + 2) % 3].me().id);
+        let stale_index = Arc::new(OnceLock::<u64>::new());
+        let (delayed, mut has_matched) = (stale_index.clone(), false);
+        three.exchange().interceptor = Some(Box::new(move |channel: Channel, envelope: Envelope| {
+            let is_scripted = envelope.from.member.id == leader_id && envelope.to == follower_id;
+            let append = match envelope.ask {
+                PeerRequest::Append(append) if is_scripted => append,
+                _ => return None,
+            };
+            let success = PeerResponse::Append(AppendResponse::Success);
+            if delayed.get().is_some() {
+                let response = match (channel, append.prev) {
+                    (Channel::Control, Some(_)) => PeerResponse::Append(AppendResponse::Conflict),
+                    (Channel::Control, None) => success,
+                    _ => PeerResponse::Refused(Refused::Stopped),
+                };
+                return Some((Duration::ZERO, response));
+            }
+            if let Some(last) = append.entries.last()
+                && std::mem::replace(&mut has_matched, true)
+            {
+                delayed.set(last.log_id.index).unwrap();
+                return Some((Duration::from_millis(260), success));
+            }
+            Some((Duration::ZERO, success))
+        }));
+        let watch = async {
+            let mut seen = Vec::new();
+            for _ in 0..1000 {
+                let members = three.members[new].status().members;
+                seen.push(members.iter().find(|it| it.member.id == follower_id).unwrap().matched_index);
+                sleep(Duration::from_millis(1)).await;
+            }
+            seen.dedup();
+            seen
+        };
+        let transfer = three.members[old].transfer_leadership(Some(leader_id), PATIENCE);
+        let (transferred, seen) = tokio::join!(transfer, watch);
+        transferred.unwrap();
+        let stale_index = *stale_index.get().expect("the leader sent a second request");
+        assert!(!seen.contains(&Some(stale_index)), "match indexes: {seen:?}");
+    });
+}

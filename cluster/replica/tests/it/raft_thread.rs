@@ -1,0 +1,53 @@
+//! Raft's tasks never run on a multi-threaded runtime, and get no thread of their own on a single-threaded one.
+
+use std::time::Duration;
+
+use holdfast_model::{Command, ItemId, Request, StoreId};
+use holdfast_replica::{AddressOverrides, Member, Options, Replica, Timing};
+use tempfile::TempDir;
+use tokio::runtime::Builder;
+
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Starts a single-member cluster, writes and reads, and returns how many tasks that left on the caller's runtime.
+fn tasks_on(builder: &mut Builder) -> usize {
+    let dir = TempDir::new().unwrap();
+    let me = Member { id: 1, peer: "127.0.0.1:0".to_owned(), http: "127.0.0.1:0".to_owned() };
+    let options = Options {
+        cluster: vec![me.clone()],
+        listen: me.peer.clone(),
+        me,
+        dir: dir.path().to_owned(),
+        join: Vec::new(),
+        timing: Timing { heartbeat_ms: 50, election_min_ms: 200, election_max_ms: 400 },
+        max_queue: 100,
+        max_entry_commands: 10,
+        max_entries_in_flight: 4,
+        snapshot_min_log_bytes: u64::MAX,
+        read_lease: Duration::ZERO,
+        compare_every: None,
+    };
+    let runtime = builder.enable_all().build().unwrap();
+    runtime.block_on(async {
+        let replica = Replica::start(options, AddressOverrides::default(), None).await.unwrap();
+        let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("ITEM").unwrap());
+        let command = Command::CreateSku { store, item, opening: 1 };
+        replica.submit(&mut vec![Request { command, key: None, actor: None }], TIMEOUT).await.unwrap();
+        replica.read_barrier(TIMEOUT).await.unwrap();
+        assert_eq!(replica.applied_seq().0, 1);
+        let tasks = runtime.metrics().num_alive_tasks();
+        replica.shutdown(TIMEOUT).await;
+        tasks
+    })
+}
+
+#[test]
+fn raft_tasks_stay_off_a_multi_threaded_runtime() {
+    let tasks = tasks_on(Builder::new_multi_thread().worker_threads(4));
+    assert_eq!(tasks, 1, "only the task that keeps the Raft thread alive may run on the workers");
+}
+
+#[test]
+fn raft_tasks_share_a_single_threaded_runtime() {
+    assert!(tasks_on(&mut Builder::new_current_thread()) > 1);
+}
