@@ -1,6 +1,7 @@
 //! What is done to the cluster while clients work: one fault after another, each held for a while and healed.
 
 mod damage;
+mod isolated;
 mod made;
 mod power;
 
@@ -14,6 +15,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::history::History;
+use crate::probes::Progress;
 use crate::proxy::Weather;
 use crate::site::{Ground, MEMBERS, ON_SMALL_DISK, Site, State, pairs};
 use crate::wire::Request;
@@ -56,6 +58,14 @@ pub enum Fault {
     FsyncLies,
     /// A node's fsync takes long.
     FsyncStalls,
+    /// SIGSTOP of the leader until every client has recovered.
+    LeaderPause,
+    /// The leader is cut off from its peers until every client has recovered.
+    LeaderPartition,
+    /// Each node in turn is cut off from its peers, including the one that the sync service follows.
+    IsolateEach,
+    /// A follower is killed, and the leader is asked to transfer leadership to it.
+    DeadTransfer,
 }
 
 impl Fault {
@@ -70,6 +80,7 @@ impl Fault {
             }
             Self::Cut | Self::OneWay | Self::Delay | Self::Drop => None,
             Self::LeaderKill | Self::Kill | Self::Pause | Self::RestartAll | Self::Damage => None,
+            Self::LeaderPause | Self::LeaderPartition | Self::IsolateEach | Self::DeadTransfer => None,
         }
     }
 
@@ -79,6 +90,18 @@ impl Fault {
         let is_of_links = matches!(self, Self::Cut | Self::OneWay | Self::Delay | Self::Drop);
         let has_links = ground != Ground::Namespaces;
         self.only_on().map_or(has_links || !is_of_links, |only| only == ground)
+    }
+
+    /// Whether it is injected into a settled cluster, and its outage measured.
+    const fn is_isolated(self) -> bool {
+        matches!(
+            self,
+            Self::LeaderKill
+                | Self::LeaderPause
+                | Self::LeaderPartition
+                | Self::IsolateEach
+                | Self::DeadTransfer
+        )
     }
 
     /// Whether processes end or stop and nothing else happens: then links may be in trouble at the same time.
@@ -98,6 +121,7 @@ impl fmt::Display for Fault {
 pub struct Nemesis<'a> {
     site: Site,
     history: Arc<History>,
+    progress: Arc<Progress>,
     faults: Vec<Fault>,
     random: fastrand::Rng,
     /// What was made in this run.
@@ -109,9 +133,16 @@ pub struct Nemesis<'a> {
 impl<'a> Nemesis<'a> {
     /// One for a cluster that runs, which chooses among `faults`, and adds to those of the `run`.
     #[must_use]
-    pub fn new(site: Site, history: &Arc<History>, faults: &[Fault], seed: u64, run: &'a mut Made) -> Self {
+    pub fn new(
+        site: Site,
+        history: &Arc<History>,
+        progress: Arc<Progress>,
+        faults: &[Fault],
+        seed: u64,
+        run: &'a mut Made,
+    ) -> Self {
         let (faults, random) = (faults.to_vec(), fastrand::Rng::with_seed(seed));
-        Self { site, history: history.clone(), faults, random, run, made: Made::default() }
+        Self { site, history: history.clone(), progress, faults, random, run, made: Made::default() }
     }
 
     /// The cluster.
@@ -125,11 +156,18 @@ impl<'a> Nemesis<'a> {
         self.site
     }
 
-    /// Makes faults until `end`, and heals the last.
+    /// Makes faults for `length`, and heals the last. Before that time starts, it makes each isolated fault that the run has not
+    /// had yet, so that even the shortest run covers them.
     ///
     /// # Errors
     /// When a node does not behave under a fault as it must.
-    pub async fn rage(&mut self, end: Instant) -> Result<(), String> {
+    pub async fn rage(&mut self, length: Duration) -> Result<(), String> {
+        for fault in self.faults.clone() {
+            if fault.is_isolated() && self.run.times(fault) == 0 {
+                self.make(fault).await?;
+            }
+        }
+        let end = Instant::now() + length;
         while Instant::now() < end {
             self.pause(300, 2000).await;
             if self.random.bool() {
@@ -182,9 +220,12 @@ impl<'a> Nemesis<'a> {
 
     async fn make(&mut self, fault: Fault) -> Result<(), String> {
         match fault {
-            Fault::LeaderKill | Fault::Kill | Fault::Pause | Fault::RestartAll => {
-                self.trouble_processes(fault).await?;
-            }
+            Fault::LeaderKill => self.kill_leader().await?,
+            Fault::LeaderPause => self.pause_leader().await?,
+            Fault::LeaderPartition => self.partition_leader().await?,
+            Fault::IsolateEach => self.isolate_each().await?,
+            Fault::DeadTransfer => self.transfer_to_dead().await?,
+            Fault::Kill | Fault::Pause | Fault::RestartAll => self.trouble_processes(fault).await?,
             Fault::Cut | Fault::OneWay | Fault::Delay | Fault::Drop => self.trouble_links(fault).await?,
             Fault::Partition => self.partition().await?,
             Fault::DiskFull => self.fill_disk().await?,

@@ -3,6 +3,8 @@
 //! Times are nanoseconds of the harness's steady clock since the history began. A call is written before its request is
 //! sent and its end after the answer was read, so that the operation took effect between the two.
 
+mod probes;
+
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Write};
 use std::path::Path;
@@ -13,6 +15,8 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::op::{Answer, Op};
+
+pub use probes::{IsolatedFault, Probe, ProbeWrite, SyncRead, TransferAttempt};
 
 /// Version of the format; raised when a reader of the one before would misread it.
 const FORMAT: u32 = 3;
@@ -98,6 +102,14 @@ pub enum Event {
         /// The code.
         code: String,
     },
+    /// A probe's write was acknowledged, or the round ended before it was.
+    ProbeWrite(ProbeWrite),
+    /// The sync service returned a row.
+    SyncRead(SyncRead),
+    /// An isolated fault is about to be healed.
+    IsolatedFault(IsolatedFault),
+    /// The leader was asked to transfer leadership to a dead member.
+    DeadTransfer(Vec<TransferAttempt>),
 }
 
 /// A history that is being written. Shared by all who take part.

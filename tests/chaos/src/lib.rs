@@ -3,7 +3,8 @@
 //!
 //! `wire` and `web` speak to the nodes, `clients` and `consumer` are the load, `site`, `proxy` and `namespaces` the
 //! cluster and its network, `faults` and `damage` what is done to it. `history` is the only thing that passes from there
-//! to `check`, which can be run again on the files of a round that failed.
+//! to `check`, which can be run again on the files of a round that failed. `probes` adds light traffic through the SDK, the
+//! order service and the sync service.
 
 pub mod check;
 mod clients;
@@ -15,6 +16,7 @@ pub mod history;
 mod kills;
 mod namespaces;
 pub mod op;
+mod probes;
 mod proxy;
 mod round;
 pub mod shelf;
@@ -22,6 +24,7 @@ mod site;
 mod tally;
 mod web;
 pub mod wire;
+mod write;
 
 pub use check::Kinds;
 pub use faults::{Fault, Made};

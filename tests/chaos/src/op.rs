@@ -483,6 +483,8 @@ pub enum Reply {
     Transfer(TransferSeen),
     /// The row as it was.
     Past(PastSeen),
+    /// A probe's write succeeded. The body is not recorded, because each service has its own.
+    Acknowledged,
     /// A deterministic no, by its code.
     Refused(String),
     /// A no for lack of stock: what was to be had of each row that was short.

@@ -18,6 +18,7 @@ use crate::consumer::{Consumer, Way};
 use crate::faults::{Fault, Made, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
+use crate::probes::Probes;
 use crate::site::{Ground, MEMBERS, Site};
 use crate::web::Web;
 
@@ -77,14 +78,21 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     let history = History::create(&dir.join(HISTORY), plan.seed).map_err(|error| error.to_string())?;
     let history = Arc::new(history);
     let web = site.web.clone();
-    if let Err(why) = await_all(&web, "the new cluster", "/readyz").await {
-        site.end(true).await?;
-        return Err(why);
-    }
+    let started = match await_all(&web, "the new cluster", "/readyz").await {
+        Ok(()) => Probes::start(&site, &history, dir, RECOVERY).await,
+        Err(why) => Err(why),
+    };
+    let probes = match started {
+        Ok(probes) => probes,
+        Err(why) => {
+            site.end(true).await?;
+            return Err(why);
+        }
+    };
     let readers = Readers::start(&web, &history);
-    let mut nemesis = Nemesis::new(site, &history, &plan.faults, plan.seed, made);
+    let mut nemesis = Nemesis::new(site, &history, probes.progress(), &plan.faults, plan.seed, made);
     let mut outcome = Outcome::default();
-    let survived = live_through(&mut nemesis, plan, &history, &mut outcome).await;
+    let survived = live_through(&mut nemesis, probes, plan, &history, &mut outcome).await;
     let site = nemesis.into_site();
     let settled = match survived {
         Ok(()) => settle(&web, readers, &history, dir).await,
@@ -125,6 +133,7 @@ async fn judge(dir: &Path, site: &Site, mut outcome: Outcome) -> Result<Outcome,
 /// Clients work, faults are made and healed, and life is demanded under load.
 async fn live_through(
     nemesis: &mut Nemesis<'_>,
+    probes: Probes,
     plan: &Plan,
     history: &Arc<History>,
     outcome: &mut Outcome,
@@ -133,10 +142,10 @@ async fn live_through(
     let clients = Clients::start(&nemesis.site().web.clone(), history, plan.clients, plan.rate);
     let raged = match plan.kills {
         Some(count) => {
-            let outages = kills::kill_leaders(nemesis.site(), history, count).await;
+            let outages = kills::kill_leaders(nemesis.site(), history, &probes.progress(), count).await;
             outages.map(|outages| outcome.outages = outages)
         }
-        None => nemesis.rage(begun + plan.length).await,
+        None => nemesis.rage(plan.length).await,
     };
     let lives = match raged {
         Ok(()) => demand_life(nemesis.site()).await,
@@ -145,7 +154,9 @@ async fn live_through(
     let panicked = clients.stop().await;
     outcome.worked = begun.elapsed();
     outcome.made = std::mem::take(&mut nemesis.made);
+    let probed = probes.stop().await;
     lives?;
+    probed?;
     if panicked > 0 { Err(format!("{panicked} clients panicked")) } else { Ok(()) }
 }
 

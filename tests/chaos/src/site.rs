@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::disk::LossyDisk;
 use crate::namespaces::Namespaces;
-use crate::proxy::Links;
+use crate::proxy::{Links, Weather};
 use crate::web::Web;
 
 /// Members of the cluster.
@@ -208,8 +208,24 @@ impl Site {
         self.states[node] = State::Up;
     }
 
-    /// Who leads, as the most recent of the nodes that answer have it.
-    pub async fn leader(&self) -> Option<usize> {
+    /// Silently drops all traffic between a node and its peers. Clients still reach it.
+    ///
+    /// # Errors
+    /// Fails if a link between namespaces cannot be cut.
+    pub async fn isolate(&self, node: usize) -> Result<(), String> {
+        for (from, to) in pairs().filter(|&(from, to)| from == node || to == node) {
+            if let Some(links) = &self.links {
+                links.set(from, to, Weather::Cut { breaks: false });
+            }
+            if let Some(namespaces) = &self.namespaces {
+                namespaces.cut(from, to).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The node that claims to lead in the highest term, and that term.
+    async fn leader(&self) -> Option<(usize, u64)> {
         let mut best: Option<(u64, u64)> = None;
         for node in self.all(State::Up) {
             let Some(status) = self.web.get(node, "/cluster", LOOK).await else { continue };
@@ -219,7 +235,7 @@ impl Site {
                 best = best.max(Some((term, id)));
             }
         }
-        best.and_then(|(_, id)| usize::try_from(id - 1).ok())
+        best.and_then(|(term, id)| Some((usize::try_from(id - 1).ok()?, term)))
     }
 
     /// The leader, once there is one.
@@ -227,6 +243,14 @@ impl Site {
     /// # Errors
     /// When there is none within `patience`.
     pub async fn await_leader(&self, patience: Duration) -> Result<usize, String> {
+        self.await_leader_and_term(patience).await.map(|(leader, _)| leader)
+    }
+
+    /// Waits for a leader, and returns it with its term.
+    ///
+    /// # Errors
+    /// Fails if there is none within `patience`.
+    pub async fn await_leader_and_term(&self, patience: Duration) -> Result<(usize, u64), String> {
         let deadline = Instant::now() + patience;
         loop {
             match self.leader().await {

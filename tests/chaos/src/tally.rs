@@ -1,10 +1,12 @@
 //! What came of the rounds of a run: together they may have shown too little, though each of them passed.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
 use crate::check::Kinds;
 use crate::faults::{Fault, Made};
+use crate::history::Probe;
 use crate::round::Outcome;
 
 /// Operations a second under which the load is called small.
@@ -24,6 +26,8 @@ pub struct Tally {
     worked: Duration,
     linearizable: usize,
     undecided: usize,
+    /// The outages of each probe, by the name of the isolated fault.
+    outages: BTreeMap<String, BTreeMap<Probe, Vec<Duration>>>,
 }
 
 /// Operations in some time.
@@ -46,6 +50,10 @@ impl Tally {
         self.worked += outcome.worked;
         self.linearizable += outcome.report.linearizable;
         self.undecided += outcome.report.undecided;
+        for outage in &outcome.report.outages {
+            let of_fault = self.outages.entry(outage.fault.clone()).or_default();
+            of_fault.entry(outage.probe).or_default().push(outage.length);
+        }
     }
 
     /// What the run has not shown: faults of these that never came up, and orders that were not found in time.
@@ -70,6 +78,27 @@ impl fmt::Display for Tally {
             "in all, {load}; {found} shelves linearizable, {undecided} undecided; faults: {}",
             self.made
         )?;
-        write!(f, "in all, done+refused: {}", self.kinds)
+        write!(f, "in all, done+refused: {}", self.kinds)?;
+        if !self.outages.is_empty() {
+            write!(f, "\nclient-visible outage in ms, median/worst:")?;
+        }
+        for (fault, probes) in &self.outages {
+            let times = probes.values().map(Vec::len).max().unwrap_or_default();
+            let each: Vec<String> = probes
+                .iter()
+                .map(|(probe, lengths)| format!("{probe} {}", median_and_worst(lengths)))
+                .collect();
+            write!(f, "\n  {fault}, {times} times: {}", each.join(", "))?;
+        }
+        Ok(())
     }
+}
+
+/// Formats the median and the maximum of at least one duration, in milliseconds.
+fn median_and_worst(lengths: &[Duration]) -> String {
+    let mut sorted = lengths.to_vec();
+    sorted.sort_unstable();
+    let last = sorted.len() - 1;
+    let median = (sorted[last / 2] + sorted[sorted.len() / 2]) / 2;
+    format!("{}/{}", median.as_millis(), sorted[last].as_millis())
 }

@@ -71,6 +71,12 @@ impl Web {
         self.addresses.len()
     }
 
+    /// The nodes' HTTP addresses.
+    #[must_use]
+    pub fn addresses(&self) -> &[String] {
+        &self.addresses
+    }
+
     /// How often a node was started.
     #[must_use]
     pub fn life(&self, node: usize) -> u64 {

@@ -22,7 +22,13 @@ impl OrderService {
         Self(Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags))
     }
 
-    /// The same on the machine of the cluster's first node, over TLS.
+    /// A service for the nodes at these HTTP addresses. It does not run yet.
+    #[must_use]
+    pub fn prepare_for(endpoints: &[String], flags: &[&str]) -> Self {
+        Self(Service::for_endpoints(("holdfast-order", 8081, "--log-dir"), endpoints, flags))
+    }
+
+    /// Starts the service on the machine of the cluster's first node, over TLS.
     pub async fn start_secure(cluster: &Cluster, certificates: &Certificates, flags: &[&str]) -> Self {
         let mut service = Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags);
         service.secure(&cluster.nodes[0].host(), certificates);

@@ -35,12 +35,20 @@ impl Service {
     /// When there is no room for a directory.
     #[must_use]
     pub(crate) fn prepare(
-        (program, port, dir_flag): (&'static str, u16, &'static str),
+        kind: (&'static str, u16, &'static str),
         cluster: &Cluster,
         flags: &[&str],
     ) -> Self {
+        Self::for_endpoints(kind, &cluster.endpoints(), flags)
+    }
+
+    /// A service for the nodes at these HTTP addresses. It does not run yet.
+    pub(crate) fn for_endpoints(
+        (program, port, dir_flag): (&'static str, u16, &'static str),
+        nodes: &[String],
+        flags: &[&str],
+    ) -> Self {
         let base = TempDir::with_prefix(format!("{program}-e2e-")).expect("a temporary directory");
-        let nodes: Vec<&str> = cluster.nodes.iter().map(|node| node.http_address.as_str()).collect();
         Self {
             address: format!("{}:{port}", own_address()),
             dir: base.path().join("data"),

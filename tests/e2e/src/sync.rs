@@ -30,7 +30,13 @@ impl Sync {
         names.filter(|name| name.starts_with("view-")).collect()
     }
 
-    /// The same on the machine of the cluster's first node, over TLS.
+    /// A service for the nodes at these HTTP addresses. It does not run yet.
+    #[must_use]
+    pub fn prepare_for(endpoints: &[String], flags: &[&str]) -> Self {
+        Self(Service::for_endpoints(("holdfast-sync", 8083, "--dir"), endpoints, flags))
+    }
+
+    /// Starts the service on the machine of the cluster's first node, over TLS.
     pub async fn start_secure(cluster: &Cluster, certificates: &Certificates, flags: &[&str]) -> Self {
         let mut service = Service::prepare(("holdfast-sync", 8083, "--dir"), cluster, flags);
         service.secure(&cluster.nodes[0].host(), certificates);

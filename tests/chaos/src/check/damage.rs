@@ -23,7 +23,11 @@ pub fn check(events: &[Event], report: &mut Report) {
             | Event::Call { .. }
             | Event::End { .. }
             | Event::Feed { .. }
-            | Event::FeedRefused { .. } => {}
+            | Event::FeedRefused { .. }
+            | Event::ProbeWrite(_)
+            | Event::SyncRead(_)
+            | Event::IsolatedFault(_)
+            | Event::DeadTransfer(_) => {}
         }
     }
 }

@@ -51,7 +51,11 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
             | Event::History { .. }
             | Event::Call { .. }
             | Event::End { .. }
-            | Event::Fault { .. } => {}
+            | Event::Fault { .. }
+            | Event::ProbeWrite(_)
+            | Event::SyncRead(_)
+            | Event::IsolatedFault(_)
+            | Event::DeadTransfer(_) => {}
         }
     }
 }

@@ -5,7 +5,10 @@ mod damage;
 mod feed;
 mod ledger;
 mod linear;
+mod outage;
+mod probes;
 mod reads;
+mod transfer;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -16,6 +19,8 @@ use crate::history::{End, Event};
 use crate::op::{Op, Reply};
 
 pub use ledger::Effects;
+pub use outage::Outage;
+pub use transfer::TransferVerdict;
 
 /// Violations of one kind that are told one by one; the rest is counted.
 const MOST_TOLD: usize = 20;
@@ -131,6 +136,12 @@ pub struct Report {
     pub reads: usize,
     /// Records that the feed delivered.
     pub delivered: usize,
+    /// Writes that the probes sent.
+    pub probe_writes: usize,
+    /// Responses of the sync service whose lag was checked.
+    pub sync_reads: usize,
+    /// The outage that each probe saw during each isolated fault.
+    pub outages: Vec<Outage>,
 }
 
 impl Report {
@@ -154,7 +165,8 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{} answered, {} unknown, {} not done; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered",
+            "{} answered, {} unknown, {} not done; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered; \
+             {} probe writes, {} sync reads",
             self.answered,
             self.unknown,
             self.not_done,
@@ -162,7 +174,9 @@ impl fmt::Display for Report {
             self.linearizable,
             self.undecided,
             self.reads,
-            self.delivered
+            self.delivered,
+            self.probe_writes,
+            self.sync_reads
         )
     }
 }
@@ -171,10 +185,17 @@ impl fmt::Display for Report {
 #[must_use]
 pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     let mut report = Report::default();
-    let calls = calls(events, &mut report);
+    let mut calls = calls(events, &mut report);
+    let load = calls.len();
+    calls.extend(probes::calls(events));
+    report.probe_writes = calls.len() - load;
     let effects = ledger::check(&calls, ledger, &mut report);
     reads::check(&calls, &effects, &mut report);
-    linear::check(&calls, &mut report);
+    // The search compares response bodies, which the probes do not record.
+    linear::check(&calls[..load], &mut report);
+    probes::check(events, &calls, &effects, &mut report);
+    outage::check(events, &mut report);
+    transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
     damage::check(events, &mut report);
     for (kind, told) in &report.told {
@@ -212,7 +233,14 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
                 }
                 _ => report.violation("history", format_args!("call {call} ends, but is not under way")),
             },
-            Event::History { .. } | Event::Fault { .. } | Event::Feed { .. } | Event::FeedRefused { .. } => {}
+            Event::History { .. }
+            | Event::Fault { .. }
+            | Event::Feed { .. }
+            | Event::FeedRefused { .. }
+            | Event::ProbeWrite(_)
+            | Event::SyncRead(_)
+            | Event::IsolatedFault(_)
+            | Event::DeadTransfer(_) => {}
         }
     }
     for (number, call) in &calls {

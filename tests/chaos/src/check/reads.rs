@@ -82,13 +82,13 @@ fn check_past(
 }
 
 /// When movements were acknowledged.
-struct Acknowledged {
+pub(super) struct Acknowledged {
     /// By time: the highest sequence that was acknowledged up to then.
     highest: Vec<(u64, u64)>,
 }
 
 impl Acknowledged {
-    fn of(calls: &[Call], effects: &Effects) -> Self {
+    pub(super) fn of(calls: &[Call], effects: &Effects) -> Self {
         let mut ends: Vec<(u64, u64)> = calls
             .iter()
             .filter_map(|call| match &call.end {
@@ -109,7 +109,7 @@ impl Acknowledged {
         Self { highest: ends }
     }
 
-    fn last_before(&self, at: u64) -> Option<u64> {
+    pub(super) fn last_before(&self, at: u64) -> Option<u64> {
         let count = self.highest.partition_point(|(ended, _)| *ended < at);
         count.checked_sub(1).map(|last| self.highest[last].1)
     }

@@ -1,5 +1,6 @@
 //! The checks themselves: a right history passes, and one that is wrong in a known way is refused by name.
 
+mod probes;
 mod story;
 
 use holdfast_chaos::history::{End, Event};

@@ -1,0 +1,157 @@
+//! Measures and bounds the outages that clients see.
+//!
+//! An outage is the gap between two moments at which a probe made progress: a write was acknowledged, or the sync service's
+//! `seq` advanced. A loaded machine stretches elections and fsyncs arbitrarily, so a client is not judged by the length of the
+//! gap. It is judged by its *excess*: the part of the gap in which the cluster itself was accepting writes.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::Report;
+use crate::history::{Event, IsolatedFault, Probe, ProbeWrite};
+
+/// The most time that one acknowledged write of the cluster probe vouches for. A longer gap means that the cluster or the whole
+/// machine stalled, and is not held against a client.
+const WRITE_VOUCHES_FOR: Duration = Duration::from_millis(250);
+
+/// The longest that the cluster may take to accept writes during an isolated fault. This bound is in wall-clock time, so it
+/// allows for many split votes on a slow disk.
+const CLUSTER_BOUND: Duration = Duration::from_secs(10);
+
+/// A writer's excess during an isolated fault. The product aims at a whole outage of 1.5 s; the rest allows for a starved process.
+const ISOLATED_WRITER_BOUND: Duration = Duration::from_millis(2500);
+
+/// The view's excess during an isolated fault: the sync service must move to a healthy node within this time.
+const ISOLATED_VIEW_BOUND: Duration = Duration::from_secs(5);
+
+/// A writer's excess at any time. When faults overlap, it may have to wait for one attempt to time out, which takes 6 s.
+const WRITER_BOUND: Duration = Duration::from_secs(8);
+
+/// The view's excess at any time. When faults overlap, the sync service may move to a node that is itself about to fail.
+const VIEW_BOUND: Duration = Duration::from_secs(15);
+
+/// The longest gap in one probe's progress during one isolated fault.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outage {
+    /// The fault's name.
+    pub fault: String,
+    /// The probe that saw the outage.
+    pub probe: Probe,
+    /// Its length in wall-clock time, including the election.
+    pub length: Duration,
+}
+
+/// The start and end of a period, in nanoseconds of the history.
+type Period = (u64, u64);
+
+/// Bounds every gap of every probe, and adds the outages of isolated faults to the report.
+pub fn check(events: &[Event], report: &mut Report) {
+    let progress = progress(events);
+    let times = |probe: Probe| progress.get(&probe).map_or(&[][..], Vec::as_slice);
+    let cluster = times(Probe::Cluster);
+    for probe in Probe::ALL {
+        // A round begins once every probe has made progress.
+        if let (Some(&first), Some((_, bound))) = (times(probe).first(), bounds(probe)) {
+            for gap in gaps(times(probe), (first, u64::MAX)) {
+                check_excess(probe, gap, cluster, (bound, "mixed faults"), report);
+            }
+        }
+        for event in events {
+            if let Event::IsolatedFault(fault) = event {
+                check_isolated(probe, fault, times(probe), cluster, report);
+            }
+        }
+    }
+}
+
+/// A client's bounds during an isolated fault and at any time. The cluster probe is the reference, and has no excess.
+const fn bounds(probe: Probe) -> Option<(Duration, Duration)> {
+    match probe {
+        Probe::Cluster => None,
+        Probe::Sdk | Probe::Orders | Probe::StoreEvents => Some((ISOLATED_WRITER_BOUND, WRITER_BOUND)),
+        Probe::SyncState => Some((ISOLATED_VIEW_BOUND, VIEW_BOUND)),
+    }
+}
+
+fn check_isolated(
+    probe: Probe,
+    isolated: &IsolatedFault,
+    times: &[u64],
+    cluster: &[u64],
+    report: &mut Report,
+) {
+    let IsolatedFault { fault, from, until } = isolated;
+    let found = gaps(times, (*from, *until));
+    let length = Duration::from_nanos(found.iter().map(|(start, end)| end - start).max().unwrap_or_default());
+    report.outages.push(Outage { fault: fault.clone(), probe, length });
+    if let Some((bound, _)) = bounds(probe) {
+        for gap in found {
+            check_excess(probe, gap, cluster, (bound, fault.as_str()), report);
+        }
+    } else if length > CLUSTER_BOUND {
+        let what = format_args!(
+            "the cluster accepted no write for {length:.1?} during {fault} at {from} ns; the bound is {CLUSTER_BOUND:?}"
+        );
+        report.violation("outage", what);
+    }
+}
+
+fn check_excess(
+    probe: Probe,
+    gap: Period,
+    cluster: &[u64],
+    (bound, fault): (Duration, &str),
+    report: &mut Report,
+) {
+    let excess = writable_time(cluster, gap);
+    if excess > bound {
+        let what = format_args!(
+            "{probe} made no progress for {excess:.1?} in which the cluster accepted writes, from {} ns, during {fault}; \
+             the bound is {bound:?}",
+            gap.0
+        );
+        report.violation("outage", what);
+    }
+}
+
+/// The moments at which each probe made progress, in order.
+fn progress(events: &[Event]) -> BTreeMap<Probe, Vec<u64>> {
+    let mut progress: BTreeMap<Probe, Vec<u64>> = BTreeMap::new();
+    let mut highest_seq = 0;
+    for event in events {
+        match event {
+            Event::ProbeWrite(ProbeWrite { probe, acknowledged: Some(at), .. }) => {
+                progress.entry(*probe).or_default().push(*at);
+            }
+            // A view that works through a backlog is behind, but its feed is alive.
+            Event::SyncRead(read) if read.seq > highest_seq => {
+                highest_seq = read.seq;
+                progress.entry(Probe::SyncState).or_default().push(read.received);
+            }
+            _ => {}
+        }
+    }
+    for times in progress.values_mut() {
+        times.sort_unstable();
+    }
+    progress
+}
+
+/// The sorted `times` that lie in a period.
+fn within(times: &[u64], (from, until): Period) -> &[u64] {
+    let later = &times[times.partition_point(|&at| at < from)..];
+    &later[..later.partition_point(|&at| at <= until)]
+}
+
+/// The gaps into which the sorted `times` divide a period.
+fn gaps(times: &[u64], period: Period) -> Vec<Period> {
+    let inside = within(times, period).iter().copied();
+    std::iter::once(period.0).chain(inside.clone()).zip(inside.chain([period.1])).collect()
+}
+
+/// For how much of a period the cluster was accepting writes, given the times at which it acknowledged one.
+fn writable_time(cluster: &[u64], period: Period) -> Duration {
+    let inside = within(cluster, period);
+    let steps = inside.iter().zip(inside.iter().skip(1));
+    steps.map(|(earlier, later)| Duration::from_nanos(later - earlier).min(WRITE_VOUCHES_FOR)).sum()
+}

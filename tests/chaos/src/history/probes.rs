@@ -1,0 +1,104 @@
+//! The events that the probes and the isolated faults add to a history. Times are nanoseconds since the history began.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::op::Op;
+
+/// A path through the product that light, sequential traffic exercises during a whole round.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Probe {
+    /// Writes sent to every node without forwarding. They show when the cluster accepts writes, with no failover in the path.
+    Cluster,
+    /// Writes through the SDK with its default options.
+    Sdk,
+    /// Orders placed through the order service.
+    Orders,
+    /// Store events submitted to the sync service.
+    StoreEvents,
+    /// Reads of the sync service's view.
+    SyncState,
+}
+
+impl Probe {
+    /// All probes, in the order of their discriminants.
+    pub const ALL: [Self; 5] = [Self::Cluster, Self::Sdk, Self::Orders, Self::StoreEvents, Self::SyncState];
+}
+
+impl fmt::Display for Probe {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(match self {
+            Self::Cluster => "cluster",
+            Self::Sdk => "SDK",
+            Self::Orders => "orders",
+            Self::StoreEvents => "store events",
+            Self::SyncState => "sync state",
+        })
+    }
+}
+
+/// One idempotent write of a probe, including all its retries.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ProbeWrite {
+    /// The probe that sent it.
+    pub probe: Probe,
+    /// The shelf that it changes.
+    pub shelf: u64,
+    /// The operation.
+    pub op: Op,
+    /// When the first attempt began.
+    pub started: u64,
+    /// When it was acknowledged, or `None` if the round ended first.
+    pub acknowledged: Option<u64>,
+    /// Why the last failed attempt failed, for whoever debugs the round.
+    pub last_error: Option<String>,
+}
+
+/// A row that the sync service returned.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SyncRead {
+    /// When the request was about to be sent.
+    pub requested: u64,
+    /// When the response had been read.
+    pub received: u64,
+    /// The shelf whose first row was read.
+    pub shelf: u64,
+    /// The response's `seq`.
+    pub seq: u64,
+    /// The response's `lagMs`.
+    pub lag_ms: u64,
+    /// The response's `available`.
+    pub available: i64,
+}
+
+/// A period in which one node of an otherwise healthy cluster was down, paused or partitioned.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct IsolatedFault {
+    /// The fault's name, as `--fault` spells it.
+    pub fault: String,
+    /// When the fault was about to be injected.
+    pub from: u64,
+    /// When it was about to be healed.
+    pub until: u64,
+}
+
+/// One request to transfer leadership to a dead member.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TransferAttempt {
+    /// The HTTP status, or `None` if there was no response.
+    pub status: Option<u16>,
+    /// The problem's code, if the response had one.
+    pub code: Option<String>,
+    /// How long the request took, in milliseconds.
+    pub took_ms: u64,
+    /// The leader's term before the request.
+    pub term_before: u64,
+    /// The leader's term shortly after the response.
+    pub term_after: u64,
+}

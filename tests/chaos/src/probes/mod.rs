@@ -1,0 +1,122 @@
+//! Puts the SDK, the order service and the sync service in the path of a round. The services run with default settings, outside
+//! any node's network namespace, and can always reach every node: faults affect only the nodes and the links between them.
+
+mod progress;
+mod traffic;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
+
+use holdfast_e2e::{OrderService, Service, Sync as SyncService};
+use holdfast_sdk::{Client, Options};
+use tokio::task::JoinSet;
+
+use crate::history::{History, Probe};
+use crate::op::{HOME, Op};
+use crate::site::Site;
+use crate::write;
+use traffic::{FIRST_NUMBER, Target, Traffic};
+
+pub use progress::{MAX_WAIT, Progress};
+
+/// The opening stock of a probe's row: more than a round can order.
+const OPENING: u64 = 100_000_000;
+
+/// A probe's timeout. It exceeds the services' own, so that a probe's retry never shortens an outage.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The running services and the traffic through them. Dropping this ends both.
+pub struct Probes {
+    order: OrderService,
+    sync: SyncService,
+    traffic: Arc<Traffic>,
+    tasks: JoinSet<()>,
+}
+
+impl Probes {
+    /// Creates the probes' rows, starts the services with their files in `dir`, and waits until every probe makes progress.
+    ///
+    /// # Errors
+    /// Fails if a step takes longer than `patience`.
+    pub async fn start(
+        site: &Site,
+        history: &Arc<History>,
+        dir: &Path,
+        patience: Duration,
+    ) -> Result<Self, String> {
+        let create = Op::Create { item: HOME, opening: OPENING };
+        for probe in [Probe::Cluster, Probe::Sdk, Probe::Orders, Probe::StoreEvents] {
+            write::until_answered(site, history, (traffic::shelf(probe), &create), patience).await?;
+        }
+        let nodes = site.web.addresses();
+        let (mut order, mut sync) =
+            (OrderService::prepare_for(nodes, &[]), SyncService::prepare_for(nodes, &[]));
+        order.dir = dir.join("order");
+        sync.dir = dir.join("sync");
+        order.run();
+        sync.run();
+
+        let sdk = Client::new(nodes, Options::default()).map_err(|error| error.to_string())?;
+        let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
+        let traffic = Arc::new(Traffic {
+            http: http.timeout(REQUEST_TIMEOUT).build().map_err(|error| error.to_string())?,
+            history: history.clone(),
+            progress: Arc::new(Progress::new(history.clone())),
+            next_number: AtomicU64::new(FIRST_NUMBER),
+            stop: AtomicBool::new(false),
+        });
+        let clients = [
+            Target::Sdk(Box::new(sdk)),
+            Target::Order(order.address.clone()),
+            Target::Sync(sync.address.clone()),
+        ];
+        let mut tasks = JoinSet::new();
+        for target in nodes.iter().cloned().map(Target::Node).chain(clients) {
+            tasks.spawn(traffic.clone().write(target));
+        }
+        tasks.spawn(traffic.clone().read_view(sync.address.clone()));
+
+        let stuck = traffic.progress.await_all(patience).await;
+        let probes = Self { order, sync, traffic, tasks };
+        if stuck.is_empty() {
+            return Ok(probes);
+        }
+        // Stopping records each probe's last error in the history.
+        probes.stop().await?;
+        Err(format!("the probes {stuck:?} made no progress on the new cluster within {patience:?}"))
+    }
+
+    /// The probes' live progress.
+    #[must_use]
+    pub fn progress(&self) -> Arc<Progress> {
+        self.traffic.progress.clone()
+    }
+
+    /// Lets each probe finish its attempt, then ends the services.
+    ///
+    /// # Errors
+    /// Fails if a probe or a service has panicked.
+    pub async fn stop(mut self) -> Result<(), String> {
+        self.traffic.stop.store(true, Ordering::Relaxed);
+        let mut stopped = Ok(());
+        while let Some(ended) = self.tasks.join_next().await {
+            if let Err(error) = ended {
+                stopped = Err(format!("a probe failed: {error}"));
+            }
+        }
+        let order = end_service("order", &mut self.order).await;
+        let sync = end_service("sync", &mut self.sync).await;
+        stopped.and(order).and(sync)
+    }
+}
+
+async fn end_service(name: &str, service: &mut Service) -> Result<(), String> {
+    service.kill().await;
+    let output = service.output();
+    match output.lines().find(|line| line.contains("panicked at")) {
+        Some(line) => Err(format!("the {name} service panicked: {line}")),
+        None => Ok(()),
+    }
+}
