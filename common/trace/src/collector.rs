@@ -27,6 +27,9 @@ const BATCH_DELAY: Duration = Duration::from_secs(1);
 /// How long the collector may take to respond.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
+/// The path on which an OTLP/HTTP collector receives traces.
+const TRACES_PATH: &str = "/v1/traces";
+
 /// A message to the export task.
 pub enum Item {
     /// A finished span.
@@ -44,11 +47,19 @@ pub fn connect(endpoint: &str, service: &'static str, instance: String) -> Resul
         .with_http()
         .with_http_client(Http(client.map_err(|error| error.to_string())?))
         .with_protocol(Protocol::HttpBinary)
-        .with_endpoint(format!("{}/v1/traces", endpoint.trim_end_matches('/')));
+        .with_endpoint(traces_url(endpoint));
     let mut exporter = exporter.build().map_err(|error| error.to_string())?;
     let about = [KeyValue::new("service.name", service), KeyValue::new("service.instance.id", instance)];
     exporter.set_resource(&Resource::builder_empty().with_attributes(about).build());
     Ok(exporter)
+}
+
+/// The URL that spans are posted to. An endpoint whose path already ends in `/v1/traces` is used as given. Any other is a base
+/// URL, and its query is kept.
+fn traces_url(endpoint: &str) -> String {
+    let (base, query) = endpoint.split_at(endpoint.find(['?', '#']).unwrap_or(endpoint.len()));
+    let base = base.trim_end_matches('/');
+    if base.ends_with(TRACES_PATH) { endpoint.to_owned() } else { format!("{base}{TRACES_PATH}{query}") }
 }
 
 /// Exports batches until every tracer and span has been dropped.
@@ -97,5 +108,29 @@ impl HttpClient for Http {
         let mut response = Response::new(answer.bytes().await?);
         *response.status_mut() = status;
         Ok(response)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_traces_path_is_appended_only_if_it_is_missing() {
+        for given in [
+            "http://c/v1/traces",
+            "http://c/v1/traces/",
+            "http://c/otlp/v1/traces?a=b",
+            "http://c/v1/traces/?a=/",
+        ] {
+            assert_eq!(traces_url(given), given);
+        }
+        for (base, url) in [
+            ("http://c:4318", "http://c:4318/v1/traces"),
+            ("http://c/otlp/", "http://c/otlp/v1/traces"),
+            ("http://c/?a=/v1/traces", "http://c/v1/traces?a=/v1/traces"),
+        ] {
+            assert_eq!(traces_url(base), url);
+        }
     }
 }

@@ -33,7 +33,7 @@ pub struct Tracer(Option<mpsc::Sender<Item>>);
 
 impl Tracer {
     /// Spawns a task on the current runtime that exports the spans of `service` to the collector at `endpoint`, such as
-    /// `http://127.0.0.1:4318`. Tracing is disabled if `endpoint` is `None`.
+    /// `http://127.0.0.1:4318` or `http://127.0.0.1:4318/v1/traces`. Tracing is disabled if `endpoint` is `None`.
     ///
     /// # Errors
     /// Fails if the exporter cannot be built, for example because `endpoint` is not a valid URL.

@@ -23,12 +23,14 @@ fn uuid(id: &str) -> Uuid {
 async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
     let collector = Collector::start().await;
     let endpoint = collector.endpoint();
-    let traced = ["--otlp-endpoint", endpoint.as_str()];
-    let mut cluster = Cluster::start_with(3, &traced).await;
+    let mut cluster = Cluster::start_with(3, &["--otlp-endpoint", &endpoint]).await;
     let leader = cluster.leader_http().await;
     leader.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 9})).await.expect(201);
-    let orders = OrderService::start(&cluster, &traced).await;
-    let sync = Sync::start(&cluster, &[&traced[..], &["--subscriptions-every-ms", "50"]].concat()).await;
+    // The nodes have the collector's base URL, and the services have its full URL.
+    let (full, with_query) = (format!("{endpoint}/v1/traces"), format!("{endpoint}/v1/traces?tenant=a"));
+    let orders = OrderService::start(&cluster, &["--otlp-endpoint", &full]).await;
+    let sync =
+        Sync::start(&cluster, &["--otlp-endpoint", &with_query, "--subscriptions-every-ms", "50"]).await;
     let (receiver, secret) = (Receiver::start().await, Receiver::secret());
     receiver.know(&secret);
     let webhook = json!({"url": receiver.url(), "secret": secret});
