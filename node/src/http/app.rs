@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use axum::http::HeaderValue;
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_http::{BODIES_BYTES, MemoryBudget};
 use holdfast_replica::{AddressOverrides, Replica};
 use holdfast_tls::Tls;
 use holdfast_trace::Tracer;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use super::body_budgets::BodyBudgets;
 use super::count_lookup::LookupLimiter;
+use super::dead_letter_share::DeadLetterShares;
 use super::forward::Forwarder;
 use super::metrics::Problems;
 use crate::auth::Auth;
@@ -32,9 +33,10 @@ struct Inner {
     forwarder: Forwarder,
     auth: Auth,
     request_timeout: Duration,
-    bodies: MemoryBudget,
+    bodies: BodyBudgets,
     backups: Arc<Semaphore>,
     lookups: LookupLimiter,
+    dead_letter_shares: DeadLetterShares,
     storage: Storage,
     is_draining: AtomicBool,
     problems: Problems,
@@ -58,7 +60,7 @@ impl App {
     ) -> Self {
         let feed = Feed::new(replica.clone(), feed);
         let forwarder = Forwarder::new(address_overrides, tls);
-        let (bodies, is_draining) = (MemoryBudget::new(BODIES_BYTES), AtomicBool::new(false));
+        let (bodies, is_draining) = (BodyBudgets::default(), AtomicBool::new(false));
         let own_address = HeaderValue::try_from(&replica.me().http).ok();
         let backups = Arc::new(Semaphore::new(BACKUPS));
         let problems = Problems::new();
@@ -71,6 +73,7 @@ impl App {
             bodies,
             backups,
             lookups: LookupLimiter::default(),
+            dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
             is_draining,
             problems,
@@ -146,8 +149,8 @@ impl App {
         self.0.request_timeout
     }
 
-    /// The memory budget for request bodies that are being read or processed.
-    pub(crate) fn bodies(&self) -> &MemoryBudget {
+    /// The memory budgets for request bodies that are being read or processed.
+    pub(crate) fn bodies(&self) -> &BodyBudgets {
         &self.0.bodies
     }
 
@@ -155,6 +158,11 @@ impl App {
     /// time or sequence number.
     pub(crate) fn lookups(&self) -> &LookupLimiter {
         &self.0.lookups
+    }
+
+    /// The admission state that limits each store to its share of the dead-letter queue.
+    pub(crate) fn dead_letter_shares(&self) -> &DeadLetterShares {
+        &self.0.dead_letter_shares
     }
 
     /// The shared flag that is set while disk space is low.

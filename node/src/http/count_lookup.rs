@@ -13,9 +13,9 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
 use super::App;
-use super::write_path::Attempt;
+use super::write_path::{Attempt, catch_up_as_leader};
 use crate::blocking::blocking;
-use crate::errors::{of_ledger_error, of_read_error, of_submit_error};
+use crate::errors::{of_ledger_error, of_submit_error};
 
 /// The maximum number of blocking threads that look-ups may occupy. Further requests wait without a thread, so that the rest of
 /// the pool stays available for disk I/O.
@@ -71,16 +71,9 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
 async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
     let replica = app.replica();
     let left = || deadline.saturating_duration_since(Instant::now());
-    let other_leader = || replica.leading().filter(|leader| leader.id != replica.me().id);
-    if let Some(leader) = other_leader() {
-        return Attempt::Elsewhere(leader);
-    }
     // The look-up must include every acknowledged write, or a valid `asOfSeq` would appear to be ahead.
-    if let Err(error) = replica.read_barrier(left()).await {
-        return Attempt::Refused(of_read_error(&error));
-    }
-    if let Some(leader) = other_leader() {
-        return Attempt::Elsewhere(leader);
+    if let Some(failed) = catch_up_as_leader(app, deadline).await {
+        return failed;
     }
     let looked_up = timeout_at(deadline, look_up(app, requests, deadline)).await;
     match looked_up.unwrap_or_else(|_| Err(timed_out())) {

@@ -1,9 +1,13 @@
 //! The node's HTTP API. `routes` holds the handlers, and the other modules hold what the handlers share: their state
 //! ([`App`]), the read path, the write path and forwarding to the leader. Those modules do not import `routes`.
 
+mod admin;
 mod app;
+mod body_budgets;
 mod count_lookup;
+mod dead_letter_share;
 mod forward;
+mod idempotency;
 mod metrics;
 mod read_path;
 mod reply;

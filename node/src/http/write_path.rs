@@ -13,7 +13,7 @@ use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header, json_error_code};
 use holdfast_http::body::{Classifier, has_content_type, json_object_with, read_body};
 use holdfast_http::response::{malformed, problem};
 use holdfast_http::{Delayed, MemoryPermit};
-use holdfast_model::{Actor, Command, Effect, Inventory, Key, Request as ModelRequest, fingerprint};
+use holdfast_model::{Effect, Inventory, Request as ModelRequest};
 use holdfast_replica::{AdminError, Member, SubmitError, Submitted};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
@@ -22,13 +22,14 @@ use tokio::time::{Instant, sleep, timeout_at};
 use uuid::Uuid;
 
 use super::forward::{Forwarded, not_taken, was_forwarded};
+pub use super::idempotency::keyed;
+use super::idempotency::{Aliases, Submission};
 use super::reply::of_reply;
-use super::{App, count_lookup};
-use crate::auth::{Audited, Caller, Principal, check_commands, needs_admin};
-use crate::errors::{of_admin_error, of_submit_error};
+use super::{App, admin, count_lookup, dead_letter_share};
+use crate::auth::{Audited, Principal, check_commands, needs_admin};
+use crate::errors::{of_admin_error, of_read_error, of_submit_error};
 
 /// Header names, built at compile time so that they are not parsed for each request.
-const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
 const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
 const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
 
@@ -61,7 +62,8 @@ impl BufferedRequest {
     pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
         let (parts, body) = request.into_parts();
         let head_read_at = Instant::now();
-        let (body, held) = read_body(app.bodies(), body, max_bytes, app.request_timeout()).await?;
+        let budget = app.bodies().for_body(&parts, &body);
+        let (body, held) = read_body(budget, body, max_bytes, app.request_timeout()).await?;
         Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
     }
 
@@ -126,61 +128,14 @@ pub fn is_octets(headers: &HeaderMap) -> bool {
     has_content_type(headers, OCTET_STREAM)
 }
 
-/// Wraps a command in a request for the state machine, with the idempotency key from the `Idempotency-Key` header if there is
-/// one.
-///
-/// # Errors
-/// If the idempotency key is invalid.
-pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<ModelRequest, Problem> {
-    let text = match parts.headers.get(IDEMPOTENCY_KEY) {
-        None => None,
-        Some(value) => Some(value.to_str().map_err(|_| bad_key())?),
-    };
-    request_for(command, route, text, Principal::of(parts))
-}
-
-/// Wraps a caller's command and idempotency key in a request for the state machine. Keys are scoped to the caller, so two callers
-/// can use the same text without colliding.
-///
-/// # Errors
-/// If the idempotency key is invalid.
-pub fn request_for(
-    command: Command,
-    route: &str,
-    key: Option<&str>,
-    caller: Option<&Caller>,
-) -> Result<ModelRequest, Problem> {
-    let actor = caller.map(|caller| caller.name.clone());
-    let key = match key {
-        None => None,
-        Some(text)
-            if text.is_empty()
-                || text.len() > 255
-                || text.bytes().any(|byte| !(0x20..0x7f).contains(&byte)) =>
-        {
-            return Err(bad_key());
-        }
-        // The fingerprint is taken before IDs are assigned, so that a retry without an ID has the same fingerprint.
-        Some(text) => {
-            let caller = actor.as_ref().map(Actor::as_str);
-            Some(Key::new(route, caller, text, fingerprint(&command)))
-        }
-    };
-    Ok(ModelRequest { command, key, actor })
-}
-
-fn bad_key() -> Problem {
-    malformed("Idempotency-Key must have 1 to 255 printable ASCII characters")
-}
-
 /// Executes one command and converts its reply into a response.
 pub async fn execute(
     app: &App,
     buffered: &BufferedRequest,
-    request: ModelRequest,
+    submission: Submission,
     created: bool,
 ) -> Response {
-    execute_all(app, buffered, vec![request], |submitted| of_reply(app, &submitted.replies[0], created)).await
+    execute_all(app, buffered, submission, |submitted| of_reply(app, &submitted.replies[0], created)).await
 }
 
 /// Executes commands in one log entry and builds the response with `answer`. Requests with admin-only commands are written to the
@@ -188,12 +143,12 @@ pub async fn execute(
 pub async fn execute_all(
     app: &App,
     buffered: &BufferedRequest,
-    requests: Vec<ModelRequest>,
+    submission: Submission,
     answer: impl FnOnce(Submitted) -> Response,
 ) -> Response {
-    let is_audited = requests.iter().any(|request| needs_admin(&request.command));
+    let is_audited = submission.requests.iter().any(|request| needs_admin(&request.command));
     let audited = is_audited.then(|| Audited::new(&buffered.parts));
-    let response = authorize_and_execute(app, buffered, requests, answer).await;
+    let response = authorize_and_execute(app, buffered, submission, answer).await;
     if let Some(audited) = audited {
         audited.write(&response);
     }
@@ -203,9 +158,10 @@ pub async fn execute_all(
 async fn authorize_and_execute(
     app: &App,
     buffered: &BufferedRequest,
-    mut requests: Vec<ModelRequest>,
+    submission: Submission,
     answer: impl FnOnce(Submitted) -> Response,
 ) -> Response {
+    let Submission { mut requests, aliases } = submission;
     if let Some(caller) = Principal::of(&buffered.parts)
         && let Err(refused) = check_commands(app.replica(), caller, &requests, app.request_timeout()).await
     {
@@ -219,12 +175,17 @@ async fn authorize_and_execute(
     let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
     let is_new = requests.iter().any(|request| request.command.properties().effect != Effect::Updates);
     let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
+    let needs_admission = aliases.is_quoted() || requests.iter().any(|request| needs_admin(&request.command));
+    if !needs_admission && !aliases.is_empty() {
+        app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
+    }
+    let aliases = &aliases;
     // An attempt takes the requests out, and puts them back if another node is the leader.
     let requests = &Mutex::new(requests);
     let traced = app.tracer().is_on().then_some(&buffered.parts.headers);
     let submit = |left: Duration| async move {
         let start = Instant::now();
-        if is_new && app.storage().is_low() && app.replica().leads() {
+        if is_new && app.storage().is_low() && app.replica().leads() && adds_state(app, requests) {
             let detail = "the leader is low on disk space: holds can be confirmed and released, but nothing new is accepted";
             return Attempt::Refused(Problem::new(ErrorCode::StorageLow, detail));
         }
@@ -233,6 +194,10 @@ async fn authorize_and_execute(
         }
         let committing = traced.filter(|_| app.replica().leads());
         let _span = committing.map(|headers| app.tracer().within(headers, SpanKind::Internal, "commit"));
+        if needs_admission {
+            let requests = requests.lock().clone();
+            return Box::pin(admit_and_submit(app, requests, aliases, start + left)).await;
+        }
         if has_late_count {
             let requests = requests.lock().clone();
             return Box::pin(count_lookup::submit(app, requests, start + left)).await;
@@ -248,6 +213,45 @@ async fn authorize_and_execute(
         Ok(submitted) => answer(submitted),
         Err(response) => response,
     }
+}
+
+fn adds_state(app: &App, requests: &Mutex<Vec<ModelRequest>>) -> bool {
+    let requests = requests.lock();
+    app.replica()
+        .read(|inventory| requests.iter().any(|request| admin::adds_state(inventory, &request.command)))
+}
+
+/// Proposes requests that the leader must first check against its up-to-date state: administrative commands, and commands with a
+/// quoted idempotency key.
+async fn admit_and_submit(
+    app: &App,
+    mut requests: Vec<ModelRequest>,
+    aliases: &Aliases,
+    deadline: Instant,
+) -> Attempt<Submitted> {
+    if let Some(failed) = catch_up_as_leader(app, deadline).await {
+        return failed;
+    }
+    app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
+    if requests.iter().any(dead_letter_share::stores_letter) {
+        dead_letter_share::submit(app, requests, deadline).await
+    } else {
+        admin::submit(app, requests, deadline).await
+    }
+}
+
+/// Waits until this node has applied every acknowledged write. Returns the failed attempt if that times out, or if another member
+/// is the leader.
+pub async fn catch_up_as_leader(app: &App, deadline: Instant) -> Option<Attempt<Submitted>> {
+    let replica = app.replica();
+    let other_leader = || replica.leading().filter(|leader| leader.id != replica.me().id);
+    if let Some(leader) = other_leader() {
+        return Some(Attempt::Elsewhere(leader));
+    }
+    if let Err(error) = replica.read_barrier(deadline.saturating_duration_since(Instant::now())).await {
+        return Some(Attempt::Refused(of_read_error(&error)));
+    }
+    other_leader().map(Attempt::Elsewhere)
 }
 
 /// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version

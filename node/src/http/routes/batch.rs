@@ -5,18 +5,19 @@ use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
     AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
-    OCTET_STREAM, Problem, WireBatch, check_post_url_in, header,
+    OCTET_STREAM, Problem, WireBatch, check_post_url_in,
 };
 use holdfast_http::response::{HandlerResult, json, malformed, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
-use holdfast_model::{Effect, Request as ModelRequest, codec};
+use holdfast_model::{Effect, codec};
 use holdfast_replica::Submitted;
 
 use super::calls::calls;
 use crate::auth::Principal;
 use crate::http::App;
+use crate::http::idempotency::{KeyText, Submission};
 use crate::http::reply::of_refusal;
-use crate::http::write_path::{BufferedRequest, execute_all, is_octets, request_for};
+use crate::http::write_path::{BufferedRequest, execute_all, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
@@ -28,7 +29,7 @@ const MAX_COMPACT_BYTES: usize = 16 << 20;
 /// The maximum size of a compact batch's prefix: one format byte, then the command count as a variable-length `u64`.
 const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
 
-/// The longest idempotency key of a whole batch, in bytes.
+/// The longest idempotency key of a whole batch, in bytes. It leaves space for the position that forms each command's key.
 const MAX_BATCH_KEY_BYTES: usize = 240;
 
 /// The routes for batches of commands and for combined requests, which embed many HTTP write requests in one.
@@ -43,19 +44,20 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
     let is_octets = is_octets(&buffered.parts.headers);
-    let requests = read_commands(&buffered, is_octets)?;
+    let submission = read_commands(&buffered, is_octets)?;
+    let requests = &submission.requests;
     if requests.is_empty() {
         buffered.validate_routing_headers(&app)?;
         let submitted = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
         return Ok(answer(&app, is_octets, &[], &submitted));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
-    let bytes = app.replica().read(|inventory| inventory.memory_bytes(&requests));
+    let bytes = app.replica().read(|inventory| inventory.memory_bytes(requests));
     if bytes > BODIES_BYTES {
         let detail = format!("the batch needs more than {BODIES_BYTES} bytes of memory: send fewer commands");
         return Err(Problem::new(ErrorCode::TooLarge, detail).into());
     }
-    let Some(_held) = app.bodies().take(bytes) else {
+    let Some(_held) = app.bodies().take_for_batch(requests, bytes) else {
         return Err(Problem::new(
             ErrorCode::Overloaded,
             "other requests are using the memory budget; retry later",
@@ -64,23 +66,27 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     };
     let created: Vec<bool> =
         requests.iter().map(|request| request.command.properties().effect == Effect::Creates).collect();
-    Ok(execute_all(&app, &buffered, requests, |submitted| answer(&app, is_octets, &created, &submitted))
+    Ok(execute_all(&app, &buffered, submission, |submitted| answer(&app, is_octets, &created, &submitted))
         .await)
 }
 
-fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Vec<ModelRequest>, Problem> {
+fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Submission, Problem> {
     let commands = if is_octets { decode_compact(&buffered.body)? } else { decode_json(buffered)? };
     if let Some(place) = commands.iter().position(|one| !one.command.properties().batchable) {
         return Err(malformed(format!("command {place} does not belong in a batch")));
     }
-    let key_of_batch = key_of(buffered)?;
-    let mut requests = Vec::with_capacity(commands.len());
+    let key_of_batch = KeyText::of_header(&buffered.parts, MAX_BATCH_KEY_BYTES)?;
+    let caller = Principal::of(&buffered.parts);
+    let mut submission = Submission::with_capacity(commands.len());
     for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
         // A command without its own idempotency key gets one derived from the batch's key and its position.
-        let key = idempotency_key.or_else(|| key_of_batch.map(|text| format!("{text}#{place}")));
-        requests.push(request_for(command, "batch", key.as_deref(), Principal::of(&buffered.parts))?);
+        let key = match idempotency_key {
+            Some(own) => Some(KeyText::literal(own)?),
+            None => key_of_batch.as_ref().map(|key| key.at(place)),
+        };
+        submission.push(command, "batch", key, caller);
     }
-    Ok(requests)
+    Ok(submission)
 }
 
 fn decode_json(buffered: &BufferedRequest) -> Result<Vec<BatchCommand>, Problem> {
@@ -113,19 +119,6 @@ fn declared_commands(body: &[u8]) -> Option<usize> {
 
 fn too_many_commands() -> Problem {
     Problem::new(ErrorCode::TooLarge, format!("a batch may have at most {MAX_BATCH_COMMANDS} commands"))
-}
-
-/// Returns the idempotency key of the whole batch, if any. The key must be short enough that each command's index in the batch
-/// can be appended to form that command's key.
-fn key_of(buffered: &BufferedRequest) -> Result<Option<&str>, Problem> {
-    let Some(value) = buffered.parts.headers.get(header::IDEMPOTENCY_KEY) else { return Ok(None) };
-    let text = value.to_str().ok().filter(|text| !text.is_empty() && text.len() <= MAX_BATCH_KEY_BYTES);
-    let wrong = || {
-        malformed(format!(
-            "the Idempotency-Key of a batch must have 1 to {MAX_BATCH_KEY_BYTES} printable ASCII characters"
-        ))
-    };
-    text.map(Some).ok_or_else(wrong)
 }
 
 fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {

@@ -102,6 +102,11 @@ impl DedupTable {
         (self.len() + 1) * RECORD_BYTES > cap_bytes || self.len() >= u64::from(u32::MAX)
     }
 
+    /// How many more records fit within the size limit.
+    pub fn free_slots(&self, cap_bytes: u64) -> u64 {
+        (cap_bytes / RECORD_BYTES).saturating_sub(self.len())
+    }
+
     /// Appends a record. Its id must be new, and it must not be older than the last record.
     pub fn push(&mut self, record: DedupRecord) {
         let id = record.id;

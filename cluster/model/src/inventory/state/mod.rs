@@ -6,6 +6,7 @@ mod count_lookup;
 mod memory;
 mod prefetch;
 mod read;
+mod usage;
 
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use prefetch::PREFETCH_REQUESTS;

@@ -1,0 +1,51 @@
+//! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
+
+use super::Inventory;
+use crate::inventory::dedup::DedupLookup;
+use crate::inventory::tables::registry::letter_bytes;
+use crate::{Key, LetterBody, StoreId};
+
+impl Inventory {
+    /// Whether the key table contains `key`, whichever request it was stored with.
+    #[must_use]
+    pub fn has_idempotency_key(&self, key: Key) -> bool {
+        !matches!(self.keys.look_up(key), DedupLookup::New)
+    }
+
+    /// How many more idempotency keys fit in the key table.
+    #[must_use]
+    pub fn free_key_slots(&self) -> u64 {
+        self.keys.free_slots(self.config.key_table_cap_bytes)
+    }
+
+    /// The number of dead letters, and the bytes that they count against their size limit. With a `store`, only its letters are
+    /// counted, which takes time proportional to their number.
+    #[must_use]
+    pub fn dead_letter_usage(&self, store: Option<&StoreId>) -> (u64, u64) {
+        if store.is_none() {
+            return (self.letters.len(), self.letter_bytes);
+        }
+        self.letters
+            .after(store, 0)
+            .fold((0, 0), |(count, bytes), letter| (count + 1, bytes + letter.bytes()))
+    }
+
+    /// The bytes that a dead letter with this body counts against the size limit of all dead letters.
+    #[must_use]
+    pub fn dead_letter_bytes(body: &LetterBody) -> u64 {
+        letter_bytes(body)
+    }
+
+    /// Whether `store` has at least one stock row.
+    #[must_use]
+    pub fn has_store(&self, store: &StoreId) -> bool {
+        self.stores.find(store.as_str()).is_some_and(|store| !self.rows.of_store(store).is_empty())
+    }
+
+    /// The number of stores that have at least one stock row.
+    #[must_use]
+    pub fn store_count(&self) -> u64 {
+        (0_u32..).take(self.stores.len()).filter(|&store| !self.rows.of_store(store).is_empty()).count()
+            as u64
+    }
+}

@@ -1,0 +1,174 @@
+//! Attaches idempotency keys to commands, for the handlers of write requests.
+//!
+//! `Idempotency-Key: "k1"` and `k1` are the same key. Releases before model version 3 hash the header as it was sent, so the key
+//! table may hold a key under either spelling. A request therefore carries both, and uses the one that is already stored.
+
+use axum::http::HeaderName;
+use axum::http::request::Parts;
+use holdfast_api::{Problem, header, quote_idempotency_key, unquote_idempotency_key};
+use holdfast_http::response::malformed;
+use holdfast_model::{Actor, Command, Inventory, Key, Request, fingerprint};
+use sha2::{Digest, Sha256};
+use uuid::{Builder, Uuid};
+
+use crate::auth::{Caller, Principal, needs_admin};
+
+/// The header's name, built at compile time so that it is not parsed for each request.
+const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static(header::IDEMPOTENCY_KEY);
+
+/// The maximum length of an idempotency key, without quotes and escapes.
+const MAX_KEY_BYTES: usize = 255;
+
+/// The first model version at which every member understands quoted keys. Before it, a key is stored as it was sent, so that a
+/// leader that runs an older release still recognizes a retry.
+const QUOTED_KEYS_VERSION: u32 = 3;
+
+/// The text of a valid idempotency key.
+pub struct KeyText {
+    sent: String,
+    /// The key's other spelling, if it has one.
+    alias: Option<String>,
+    is_quoted: bool,
+}
+
+impl KeyText {
+    /// Reads a request's `Idempotency-Key` header, if it has one.
+    ///
+    /// # Errors
+    /// Unless the key has 1 to `max_bytes` printable ASCII characters.
+    pub fn of_header(parts: &Parts, max_bytes: usize) -> Result<Option<Self>, Problem> {
+        let Some(value) = parts.headers.get(IDEMPOTENCY_KEY) else { return Ok(None) };
+        let sent = value.to_str().map_err(|_| invalid_key(max_bytes))?;
+        let unquoted = unquote_idempotency_key(sent);
+        validate(unquoted.as_deref().unwrap_or(sent), max_bytes)?;
+        let is_quoted = unquoted.is_some();
+        let alias = match unquoted {
+            // A key that looks like a quoted string has no bare spelling: that text spells a different key.
+            Some(key) => unquote_idempotency_key(&key).is_none().then_some(key),
+            None => Some(quote_idempotency_key(sent)),
+        };
+        Ok(Some(Self { sent: sent.to_owned(), alias, is_quoted }))
+    }
+
+    /// Wraps a key from a request body, where quotes have no special meaning.
+    ///
+    /// # Errors
+    /// If the key is invalid.
+    pub fn literal(sent: String) -> Result<Self, Problem> {
+        validate(&sent, MAX_KEY_BYTES)?;
+        Ok(Self { sent, alias: None, is_quoted: false })
+    }
+
+    /// Derives the key of the command at `position` from the key of its batch.
+    pub fn at(&self, position: usize) -> Self {
+        let derive = |text: &str| format!("{text}#{position}");
+        Self { sent: derive(&self.sent), alias: self.alias.as_deref().map(derive), is_quoted: self.is_quoted }
+    }
+}
+
+fn validate(key: &str, max_bytes: usize) -> Result<(), Problem> {
+    let is_valid =
+        (1..=max_bytes).contains(&key.len()) && key.bytes().all(|byte| (0x20..0x7f).contains(&byte));
+    if is_valid { Ok(()) } else { Err(invalid_key(max_bytes)) }
+}
+
+fn invalid_key(max_bytes: usize) -> Problem {
+    malformed(format!("Idempotency-Key must have 1 to {max_bytes} printable ASCII characters"))
+}
+
+/// The commands of one HTTP request, with their idempotency keys.
+pub struct Submission {
+    /// The requests for the state machine. Each has its key in the spelling that was sent.
+    pub requests: Vec<Request>,
+    /// The other spellings of those keys.
+    pub aliases: Aliases,
+}
+
+impl Submission {
+    /// Creates an empty submission for `commands` commands.
+    pub fn with_capacity(commands: usize) -> Self {
+        Self { requests: Vec::with_capacity(commands), aliases: Aliases::default() }
+    }
+
+    /// Appends a command. Keys are scoped to the route and the caller, so two callers can use the same text without colliding.
+    pub fn push(
+        &mut self,
+        mut command: Command,
+        route: &str,
+        text: Option<KeyText>,
+        caller: Option<&Caller>,
+    ) {
+        let actor = caller.map(|caller| caller.name.clone());
+        let mut key = None;
+        if let Some(text) = text {
+            // The fingerprint is taken before IDs are assigned, so that a retry without an ID has the same fingerprint.
+            let (scope, fingerprint) = (actor.as_ref().map(Actor::as_str), fingerprint(&command));
+            let sent = Key::new(route, scope, &text.sent, fingerprint);
+            let alias = text.alias.map(|alias| Key::new(route, scope, &alias, fingerprint));
+            if let Some(alias) = alias {
+                self.aliases.keys.push((self.requests.len(), alias));
+                self.aliases.is_quoted = text.is_quoted;
+            }
+            if needs_admin(&command) {
+                let bare = alias.filter(|_| text.is_quoted).unwrap_or(sent);
+                command.assign_ids(|| derived_id(bare));
+            }
+            key = Some(sent);
+        }
+        self.requests.push(Request { command, key, actor });
+    }
+}
+
+/// The ID of the subscription or dead letter that a request with this key creates. Every retry gets the same ID, so it creates
+/// nothing new even if the key table was too full to store the key.
+fn derived_id(key: Key) -> Uuid {
+    let mut hash = Sha256::new();
+    hash.update(key.id.to_le_bytes());
+    hash.update(key.fingerprint.to_le_bytes());
+    let hash: [u8; 32] = hash.finalize().into();
+    Builder::from_custom_bytes(std::array::from_fn(|index| hash[index])).into_uuid()
+}
+
+/// The spellings of a submission's idempotency keys that the client did not send.
+#[derive(Default)]
+pub struct Aliases {
+    /// Each alias, with the position of its request.
+    keys: Vec<(usize, Key)>,
+    is_quoted: bool,
+}
+
+impl Aliases {
+    /// Whether there is nothing to resolve.
+    pub fn is_empty(&self) -> bool {
+        self.keys.is_empty()
+    }
+
+    /// Whether the client sent the quoted spelling. Such a request must be resolved against up-to-date state, because otherwise a
+    /// retry could miss the quoted key of its first attempt and be applied again under the bare one.
+    pub fn is_quoted(&self) -> bool {
+        self.is_quoted
+    }
+
+    /// Gives each request the spelling of its key that the key table holds, or else the one under which new keys are stored.
+    pub fn resolve(&self, inventory: &Inventory, requests: &mut [Request]) {
+        let prefers_alias = self.is_quoted && inventory.model_version() >= QUOTED_KEYS_VERSION;
+        for &(position, alias) in &self.keys {
+            let key = &mut requests[position].key;
+            if (prefers_alias || inventory.has_idempotency_key(alias))
+                && !key.is_some_and(|sent| inventory.has_idempotency_key(sent))
+            {
+                *key = Some(alias);
+            }
+        }
+    }
+}
+
+/// Wraps a command in a submission, with the idempotency key from the `Idempotency-Key` header if there is one.
+///
+/// # Errors
+/// If the idempotency key is invalid.
+pub fn keyed(command: Command, route: &str, parts: &Parts) -> Result<Submission, Problem> {
+    let mut submission = Submission::with_capacity(1);
+    submission.push(command, route, KeyText::of_header(parts, MAX_KEY_BYTES)?, Principal::of(parts));
+    Ok(submission)
+}
