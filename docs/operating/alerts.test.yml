@@ -559,3 +559,109 @@ tests:
             exp_annotations:
               summary: "Refunds are outstanding for 4 orders."
               runbook: docs/operating/monitoring.md#alerts
+  - name: a certificate has 14 days and an hour left, and is renewed after two hours
+    interval: 1m
+    input_series:
+      - series: 'holdfast_certificate_expiry_timestamp_seconds{job="holdfast-node",instance="n1",usage="peer",file="peer/tls.crt",index="0",subject="n1"}'
+        values: '1213200x120 7776000x30'
+    alert_rule_test:
+      - alertname: HoldfastCertificateExpiring
+        eval_time: 55m
+      - alertname: HoldfastCertificateExpiring
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+              usage: peer
+              file: peer/tls.crt
+              index: "0"
+              subject: n1
+            exp_annotations:
+              summary: "Certificate n1 in peer/tls.crt on n1 expires within 14 days."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastCertificateExpiryImminent
+        eval_time: 90m
+      - alertname: HoldfastCertificateExpiring
+        eval_time: 130m
+  - name: a certificate has 2 days and an hour left
+    interval: 1m
+    input_series:
+      - series: 'holdfast_certificate_expiry_timestamp_seconds{job="holdfast-node",instance="n1",usage="peer",file="peer/tls.crt",index="0",subject="n1"}'
+        values: '176400x120'
+    alert_rule_test:
+      - alertname: HoldfastCertificateExpiryImminent
+        eval_time: 55m
+      - alertname: HoldfastCertificateExpiryImminent
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              job: holdfast-node
+              instance: n1
+              usage: peer
+              file: peer/tls.crt
+              index: "0"
+              subject: n1
+            exp_annotations:
+              summary: "Certificate n1 in peer/tls.crt on n1 expires within 2 days or has expired."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: one of three nodes serves the backups
+    interval: 1m
+    input_series:
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n1"}'
+        values: '0x240'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n2"}'
+        values: '0+60x240'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n3"}'
+        values: '60x240'
+    alert_rule_test:
+      - alertname: HoldfastBackupStale
+        eval_time: 230m
+      - alertname: HoldfastNoBackup
+        eval_time: 230m
+  - name: the node that served the backups goes down after three hours, and no other takes over
+    interval: 1m
+    input_series:
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n1"}'
+        values: '0x360'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n2"}'
+        values: '0+60x180 stale'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n3"}'
+        values: '60x360'
+    alert_rule_test:
+      - alertname: HoldfastBackupStale
+        eval_time: 280m
+      - alertname: HoldfastBackupStale
+        eval_time: 331m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "The last completed backup is 5h 30m 0s old."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastNoBackup
+        eval_time: 331m
+  - name: no backup was ever taken
+    interval: 1m
+    input_series:
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n1"}'
+        values: '0x150'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n2"}'
+        values: '0x150'
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n3"}'
+        values: '0x150'
+    alert_rule_test:
+      - alertname: HoldfastNoBackup
+        eval_time: 110m
+      - alertname: HoldfastNoBackup
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "No node reports a completed backup."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastBackupStale
+        eval_time: 130m

@@ -214,3 +214,36 @@ groups:
         annotations:
           summary: "Refunds are outstanding for {{ $value }} orders."
           runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastCertificateExpiring
+        expr: holdfast_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Certificate {{ $labels.subject }} in {{ $labels.file }} on {{ $labels.instance }} expires within 14 days."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastCertificateExpiryImminent
+        expr: holdfast_certificate_expiry_timestamp_seconds - time() < 2 * 86400
+        for: 10m
+        labels:
+          severity: page
+        annotations:
+          summary: "Certificate {{ $labels.subject }} in {{ $labels.file }} on {{ $labels.instance }} expires within 2 days or has expired."
+          runbook: docs/operating/monitoring.md#alerts
+      # Only the node that served a backup reports it. max_over_time keeps its value while that node is down.
+      - alert: HoldfastBackupStale
+        expr: time() - (max(max_over_time(holdfast_backup_last_success_timestamp_seconds[2h])) > 0) > 2 * 3600
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The last completed backup is {{ $value | humanizeDuration }} old."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastNoBackup
+        expr: max(max_over_time(holdfast_backup_last_success_timestamp_seconds[2h])) == 0
+        for: 2h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "No node reports a completed backup."
+          runbook: docs/operating/monitoring.md#alerts

@@ -37,6 +37,7 @@ pub fn text(counters: &Counters, times: &Histogram, gauges: &Gauges) -> String {
     out.gauge("holdfast_order_refunds_failing", "Refunds whose last attempt failed.", gauges.refunds_failing);
     out.histograms("holdfast_order_request_seconds", "Request duration, for all outcomes.")
         .seconds(&[], times);
+    holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()
 }

@@ -22,6 +22,7 @@ use crate::limits::{ACCEPT_RETRY_DELAY, LISTEN_BACKLOG, Limits, RESPONSES_BYTES}
 use crate::load_shedder::LoadShedder;
 use crate::memory_budget::MemoryBudget;
 use crate::response_budget::charge_response;
+use crate::tls_handshake::accept_tls;
 use crate::write_timeout::WriteTimeout;
 
 /// Binds a listener for client connections.
@@ -100,7 +101,7 @@ pub async fn serve<S>(
         };
         tokio::spawn(async move {
             // The connection is dropped if the TLS handshake fails or times out.
-            if let Ok(Ok(stream)) = timeout(IDLE_LIMIT, tls.accept(stream)).await {
+            if let Ok(Ok(Some(stream))) = timeout(IDLE_LIMIT, accept_tls(&tls, stream)).await {
                 serve_connection(stream, stops, limits.http1_fast_path, answer).await;
             }
             drop(permit);

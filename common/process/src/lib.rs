@@ -7,6 +7,8 @@
 #[cfg(feature = "daemon")]
 mod lifecycle;
 #[cfg(feature = "daemon")]
+mod log_filter;
+#[cfg(feature = "daemon")]
 mod logging;
 mod manual;
 #[cfg(feature = "daemon")]

@@ -8,6 +8,8 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, fmt};
 
+use crate::log_filter;
+
 /// How many daily log files are kept.
 const KEPT_DAYS: usize = 14;
 
@@ -40,8 +42,9 @@ impl LogOptions {
 /// Fails if the log level is invalid or the directory cannot be used.
 pub fn init(program: &str, options: &LogOptions) -> Result<WorkerGuard, String> {
     let LogOptions { dir, level, file_prefix, default_directives, final_directives } = options;
+    let chosen = log_filter::directives(level)?;
     let directives: Vec<&str> =
-        [*default_directives, Some(level.as_str()), *final_directives].into_iter().flatten().collect();
+        [*default_directives, Some(chosen.as_str()), *final_directives].into_iter().flatten().collect();
     let filter = EnvFilter::try_new(directives.join(","))
         .map_err(|error| format!("log_level must be a level or directives, got {level:?}: {error}"))?;
     // Create the directory first, or `tracing_appender` prints a complaint about it to standard error.

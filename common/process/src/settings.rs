@@ -92,7 +92,18 @@ pub fn listen_address(
     tls_flags: &str,
 ) -> Result<SocketAddr, ConfigError> {
     let Ok(address) = text.parse::<SocketAddr>() else {
-        return wrong(format!("{name} must be an IP address and a port, such as {example}, got {text:?}"));
+        let fix = match port_after_host_name(text) {
+            Some(port) => format!(
+                ": a process cannot listen on a host name; use --{flag} 127.0.0.1:{port} for this machine only, or --{flag} \
+                 0.0.0.0:{port} for all interfaces",
+                flag = name.replace('_', "-")
+            ),
+            None if text.contains("://") => ": leave out the scheme".to_owned(),
+            None => String::new(),
+        };
+        return wrong(format!(
+            "{name} must be an IP address and a port, such as {example}, got {text:?}{fix}"
+        ));
     };
     if address.port() == 0 {
         return wrong(format!("{name} needs a port other than 0, got {text:?}"));
@@ -104,6 +115,14 @@ pub fn listen_address(
         ));
     }
     Ok(address)
+}
+
+/// Returns the port if `text` is a host name and a port, such as `localhost:8082`.
+#[must_use]
+pub fn port_after_host_name(text: &str) -> Option<u16> {
+    let (host, port) = text.rsplit_once(':')?;
+    let is_name = host.contains(char::is_alphabetic) && !host.contains([':', '/']);
+    port.parse().ok().filter(|_| is_name)
 }
 
 /// Matches a command line against `command`. Exits the process for `--help` and `--version`.

@@ -7,6 +7,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::TlsError;
+use crate::expiry::{self, Usage};
 
 /// The file with this process's certificate, followed by any intermediates, in PEM form.
 pub const CERTIFICATE_FILE: &str = "tls.crt";
@@ -30,11 +31,15 @@ impl Files {
     /// # Errors
     /// Fails if one of them cannot be read.
     pub fn read(dir: &Path) -> Result<Self, TlsError> {
+        let read_file = |name: &str| {
+            let path = dir.join(name);
+            std::fs::read(&path).map_err(|error| TlsError::IncompleteDirectory { path, error })
+        };
         Ok(Self {
             dir: dir.to_owned(),
-            certificate: read(&dir.join(CERTIFICATE_FILE))?,
-            key: read(&dir.join(KEY_FILE))?,
-            authority: read(&dir.join(AUTHORITY_FILE))?,
+            certificate: read_file(CERTIFICATE_FILE)?,
+            key: read_file(KEY_FILE)?,
+            authority: read_file(AUTHORITY_FILE)?,
         })
     }
 
@@ -61,6 +66,12 @@ impl Files {
     /// Fails if there are none, or one is invalid.
     pub fn authorities(&self) -> Result<RootCertStore, TlsError> {
         roots(&self.authority, &self.dir.join(AUTHORITY_FILE))
+    }
+
+    /// Reports these certificates to the expiry metrics. Call it once they are in use.
+    pub fn record_expiry(&self, usage: Usage) {
+        expiry::record(usage, &self.dir.join(CERTIFICATE_FILE), &self.certificate);
+        expiry::record(usage, &self.dir.join(AUTHORITY_FILE), &self.authority);
     }
 
     /// The directory that the files were read from.

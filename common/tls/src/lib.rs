@@ -4,12 +4,15 @@
 //! The crate knows neither HTTP nor the peer protocol: it wraps a plain stream in TLS, or rejects it.
 
 mod error;
+mod expiry;
 mod files;
 mod reload;
 mod tls;
 mod trust;
+mod x509;
 
 pub use error::TlsError;
+pub use expiry::certificate_metrics;
 pub use files::{AUTHORITY_FILE, CERTIFICATE_FILE, KEY_FILE};
 pub use reload::watch_for_changes;
 pub use rustls::ClientConfig;

@@ -14,6 +14,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use crate::TlsError;
+use crate::expiry::Usage;
 use crate::files::Files;
 use crate::reload::watch_for_changes;
 
@@ -134,6 +135,10 @@ impl Current {
             server.send_tls13_tickets = 0;
             client.resumption = Resumption::disabled();
         }
+        files.record_expiry(match purpose {
+            Use::Clients => Usage::Server,
+            Use::Peers => Usage::Peer,
+        });
         Ok(Self { files, server: Arc::new(server), client: Arc::new(client) })
     }
 }

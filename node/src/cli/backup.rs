@@ -12,6 +12,9 @@ use serde_json::{Value, json};
 
 use crate::config::parse_members;
 
+/// How many API keys the warning of `restore` names. The JSON report lists all of them.
+const MAX_NAMED_KEYS: usize = 20;
+
 /// The arguments of `verify-backup`.
 #[derive(Debug, Args)]
 pub struct VerifyBackup {
@@ -70,7 +73,7 @@ impl VerifyBackup {
 }
 
 impl Restore {
-    /// Restores the backups and returns the report.
+    /// Restores the backups and returns the report. Warnings go to standard error, or into the report if that is JSON.
     ///
     /// # Errors
     /// Returns a one-line message if an argument is invalid, a file is unusable or the directories cannot be written.
@@ -90,8 +93,53 @@ impl Restore {
         let random = || uuid::Uuid::new_v4().as_u128();
         let restored =
             restore(&chain, target, &members, &self.into, random).map_err(|error| error.to_string())?;
-        Ok(if self.json { restored_json(&restored).to_string() } else { restored_text(&restored, &members) })
+        let warnings: Vec<String> = early_stop_warning(target, &restored)
+            .into_iter()
+            .chain([revoked_keys_warning(&restored)])
+            .collect();
+        if self.json {
+            return Ok(restored_json(&restored, self.seq, &warnings).to_string());
+        }
+        for warning in &warnings {
+            eprintln!("warning: {warning}");
+        }
+        Ok(restored_text(&restored, &members))
     }
+}
+
+/// Explains why the restored state is older than `target`, if it is.
+fn early_stop_warning(target: Target, restored: &Restored) -> Option<String> {
+    let seq = restored.seq;
+    match target {
+        Target::Seq(wanted) if seq < wanted => Some(format!(
+            "stopped at record {seq}, earlier than the requested record {wanted}: that record is one of several that were \
+             written atomically, and they are restored together or not at all"
+        )),
+        Target::Time(wanted) if restored.at < wanted => Some(format!(
+            "stopped at record {seq} ({}), earlier than the requested time {}: the backups have no change in between",
+            time::rfc3339(restored.at),
+            time::rfc3339(wanted)
+        )),
+        Target::Seq(_) | Target::Time(_) | Target::End => None,
+    }
+}
+
+/// Backups cannot show what was revoked after they end, so every restore gets this warning.
+fn revoked_keys_warning(restored: &Restored) -> String {
+    let keys = &restored.api_keys;
+    let advice = if keys.is_empty() {
+        "The restored state has no API keys, so start the nodes with --admin-key-file to require authentication".to_owned()
+    } else {
+        let named = keys[..keys.len().min(MAX_NAMED_KEYS)].join(", ");
+        let more = if keys.len() > MAX_NAMED_KEYS { " and more (see `holdfast key list`)" } else { "" };
+        format!(
+            "Before admitting clients, repeat each revocation with `holdfast key revoke NAME`. Valid keys: {named}{more}"
+        )
+    };
+    format!(
+        "API keys revoked since {} are valid again, and keys created since then are gone. {advice}",
+        time::rfc3339(restored.at)
+    )
 }
 
 fn checked_json(checked: &Checked) -> Value {
@@ -136,13 +184,16 @@ fn checked_text(checked: &Checked) -> String {
     text
 }
 
-fn restored_json(restored: &Restored) -> Value {
+fn restored_json(restored: &Restored, requested_seq: Option<u64>, warnings: &[String]) -> Value {
     json!({
         "clusterId": restored.cluster.to_string(),
         "epoch": restored.cluster.epoch(),
         "seq": restored.seq.0,
         "at": time::rfc3339(restored.at),
         "directories": restored.dirs,
+        "requestedSeq": requested_seq,
+        "apiKeys": restored.api_keys,
+        "warnings": warnings,
     })
 }
 

@@ -45,6 +45,8 @@ pub fn text(app: &App) -> String {
     state(&mut out, &stats);
     refusals(&mut out, app);
     feed(&mut out, app, &status);
+    backups(&mut out, app, &status);
+    holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()
 }
@@ -166,4 +168,12 @@ fn feed(out: &mut Text, app: &App, status: &Status) {
     out.gauge("holdfast_feed_subscribers", "Subscribers of the feed on this node.", subscribers);
     let lag = slowest.map_or(0, |seq| status.applied_seq.0.saturating_sub(seq.0));
     out.gauge("holdfast_feed_lag_records", "Records that the slowest subscriber has not read.", lag);
+}
+
+fn backups(out: &mut Text, app: &App, status: &Status) {
+    out.gauge(
+        "holdfast_backup_last_success_timestamp_seconds",
+        "Unix time at which a backup from this node was last completed, or 0 if none was. Take the maximum across nodes.",
+        app.last_backup().unix_seconds(status.cluster_id.as_deref().unwrap_or_default()),
+    );
 }

@@ -86,9 +86,10 @@ impl Backup {
         let since = self.since.as_deref().map(BackupHeader::of_file).transpose()?;
         let begun = Instant::now();
         let nodes = nodes(client, self.node.as_deref()).await;
-        let download = client.backup(&nodes, since.as_ref().map(BackupHeader::line)).await?;
+        let download = client.backup_to_confirm(&nodes, since.as_ref().map(BackupHeader::line)).await?;
         let node = download.node().to_owned();
         let size = write(download, &file, out).await?;
+        confirm(client, &node, out).await;
         report(out, &file, &node, size, begun.elapsed().as_secs_f64())
     }
 }
@@ -144,6 +145,15 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     asked.sort_by_key(|(_, status)| status.as_ref().is_ok_and(|status| status.role == "LEADER"));
     let nodes: Vec<String> = asked.into_iter().map(|(node, _)| node).collect();
     if nodes.is_empty() { client.endpoints().to_vec() } else { nodes }
+}
+
+/// Tells `node` that its backup is stored, which resets the backup age in its metrics. A failure does not affect the backup.
+async fn confirm(client: &Client, node: &str, out: &Output) {
+    if let Err(error) = client.confirm_backup(node).await {
+        out.failure(&Failure::Check(format!(
+            "the backup is stored, but the node's metrics will not show it: {error}"
+        )));
+    }
 }
 
 /// Writes `download` to a temporary file, fsyncs it and renames it to `path`, so that a file at `path` is always complete and

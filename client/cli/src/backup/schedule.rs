@@ -21,7 +21,7 @@ use super::header::{BackupHeader, MAX_HEADER_BYTES};
 use super::names::{BackupName, chains, outdated};
 use super::repository::{Repository, now};
 use super::writer_lock::LeaseObserver;
-use super::{nodes, verify_args};
+use super::{confirm, nodes, verify_args};
 use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
@@ -208,7 +208,8 @@ impl Writer<'_> {
     async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
-        let mut download = self.client.backup(&nodes, since.map(BackupHeader::line)).await?;
+        let mut download = self.client.backup_to_confirm(&nodes, since.map(BackupHeader::line)).await?;
+        let node = download.node().to_owned();
         let (start, head) = read_header(&mut download).await?;
         let name = BackupName::new(number, now(), &head).ok_or_else(|| invalid_backup(&download))?;
         let rest = stream::try_unfold(download, |mut download| async move {
@@ -220,6 +221,7 @@ impl Writer<'_> {
             self.place.remove(&name).await?;
             return Err(Failure::Check(format!("{name} failed verification and was removed")));
         }
+        confirm(self.client, &node, self.out).await;
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
         let text = format!("created {name}, up to record {seq}: {size} bytes in {seconds:.1} s");
         self.report(

@@ -32,6 +32,8 @@ pub struct Restored {
     pub at: UtcMillis,
     /// The data directory of each member.
     pub dirs: Vec<PathBuf>,
+    /// The names of the API keys that are valid in the restored state.
+    pub api_keys: Vec<String>,
 }
 
 /// Creates a data directory `into/node-ID` for each of `members`, all with the state at `target`. `random` generates the
@@ -82,7 +84,8 @@ pub fn restore(
         File::open(into)?.sync_all()?;
         dirs.push(dir);
     }
-    Ok(Restored { cluster, seq: frozen.last_seq(), at: at_utc(&state.inventory), dirs })
+    let api_keys = state.inventory.api_keys().iter().map(|key| key.name.to_string()).collect();
+    Ok(Restored { cluster, seq: frozen.last_seq(), at: at_utc(&state.inventory), dirs, api_keys })
 }
 
 /// Creates a ledger database in `dir` and fills it with the backup chain's ledger records, up to the restored `state`.

@@ -1,15 +1,18 @@
 //! `GET /cluster/backup`: streams a backup of this node. Nothing waits for the client, and at most a few mebibytes are
 //! buffered.
+//!
+//! A backup counts as completed in the metrics once it has been streamed to its end. That does not show that the client could
+//! store it, so a client may defer this and send `POST /cluster/backup/stored` instead.
 
 use axum::body::{Body, Bytes};
 use axum::extract::State;
+use axum::http::HeaderValue;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::http::request::Parts;
-use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
 use futures_util::stream;
-use holdfast_api::{ErrorCode, OCTET_STREAM, Problem};
-use holdfast_http::response::problem;
+use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, header};
+use holdfast_http::response::{json, problem};
 use holdfast_replica::backup::{Backup, BackupError};
 use tokio::sync::OwnedSemaphorePermit;
 
@@ -22,13 +25,28 @@ use crate::http::read_path::{await_consistency, parse_query};
 
 /// Streams a backup. The request is written to the audit log, because a backup contains everything, including webhook secrets.
 pub async fn backup(State(app): State<App>, parts: Parts) -> Response {
-    let response = begin(&app, &parts.uri).await.unwrap_or_else(|refused| problem(&refused));
+    let response = begin(&app, &parts).await.unwrap_or_else(|refused| problem(&refused));
     Audited::new(&parts).write(&response);
     response
 }
 
-async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
-    let params = parse_query(uri, &["since"])?;
+/// Records that the client has stored a backup.
+pub async fn backup_stored(State(app): State<App>, parts: Parts) -> Response {
+    let recorded = record_completion(&app).await;
+    let response = json(200, &serde_json::json!({"recorded": recorded}));
+    Audited::new(&parts).write(&response);
+    response
+}
+
+/// Returns false if this node belongs to no cluster, and so cannot have served a backup.
+async fn record_completion(app: &App) -> bool {
+    let Some(cluster) = app.replica().status().cluster_id else { return false };
+    let app = app.clone();
+    blocking(move || app.last_backup().record(&cluster)).await.is_ok()
+}
+
+async fn begin(app: &App, parts: &Parts) -> Result<Response, Problem> {
+    let params = parse_query(&parts.uri, &["since"])?;
     let since = params.text("since").map(str::to_owned);
     let room = app.admit_backup()?;
     await_consistency(app, &params).await?;
@@ -41,7 +59,9 @@ async fn begin(app: &App, uri: &Uri) -> Result<Response, Problem> {
         "streaming a backup"
     );
     let patience = SlowConsumerDetector::new(app.feed().options().stall);
-    let sent = BackupStream { app: app.clone(), backup: Some(backup), patience, _room: room };
+    let awaits_confirmation = parts.headers.contains_key(header::CONFIRM_BACKUP);
+    let sent =
+        BackupStream { app: app.clone(), backup: Some(backup), awaits_confirmation, patience, _room: room };
     let body = stream::unfold(sent, |mut sent| async move {
         let part = sent.next().await.transpose()?;
         Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was aborted")), sent))
@@ -58,6 +78,8 @@ struct BackupStream {
     app: App,
     /// The backup being read, or `None` after reading it has failed.
     backup: Option<Backup>,
+    /// Whether the client reports completion itself, once it has stored the backup.
+    awaits_confirmation: bool,
     patience: SlowConsumerDetector,
     _room: OwnedSemaphorePermit,
 }
@@ -74,6 +96,9 @@ impl BackupStream {
         }
         let part = blocking(move || backup.next_part().map(|part| (part, backup))).await.map_err(failed)?;
         let (part, backup) = part.map_err(std::io::Error::other)?;
+        if part.is_none() && !self.awaits_confirmation {
+            record_completion(&self.app).await;
+        }
         self.backup = Some(backup);
         self.patience.mark_yielded();
         Ok(part.map(Bytes::from))

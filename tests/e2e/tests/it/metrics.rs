@@ -127,7 +127,10 @@ fn watched(node: &str, order: &str, sync: &str) {
         let names = page.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let names = names.filter(|name| name.starts_with("holdfast_") || name.starts_with("process_"));
         for name in names {
-            let told = [node, order, sync].iter().any(|text| text.contains(&format!("\n{name}")));
+            // Without TLS the certificate metric is declared but has no samples. `operators` checks those.
+            let (sample, declared) = (format!("\n{name}"), format!("# TYPE {name} "));
+            let told =
+                [node, order, sync].iter().any(|text| text.contains(&sample) || text.contains(&declared));
             assert!(told || node.starts_with(name), "{file} asks for {name}");
         }
     }

@@ -29,7 +29,7 @@ async fn everything_works_over_tls_and_nothing_without_it() {
     start(&mut cluster).await;
     add_item(&cluster.follower_http().await, "A").await;
     let node = &cluster.nodes[0];
-    assert_eq!(Http::new(&node.http_address).get("/livez").await.status, 0, "plain HTTP is not spoken");
+    Http::new(&node.http_address).get("/livez").await.expect_problem(400, "malformed");
     let others = Certificates::make(&[node.host()]);
     let distrusting = Http::secure(&node.http_address, &others.ca());
     assert_eq!(distrusting.get("/livez").await.status, 0, "the node is known to another authority");
