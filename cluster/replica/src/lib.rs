@@ -22,7 +22,8 @@ pub mod workbench;
 
 pub use host::tcp::AddressOverrides;
 pub use host::{Host, Moment, ProductionHost, Random, wall_clock};
-pub use open::force_new_cluster;
+pub use membership::discovery::SEED_ID;
+pub use open::{automatic_node_id, force_new_cluster};
 pub use replica::Replica;
 pub use start::Parts;
 pub use storage::applied_state::ApplyObserver;

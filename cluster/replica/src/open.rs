@@ -8,13 +8,14 @@ use tokio::net::TcpListener;
 use crate::host::file_disk::FileDisk;
 use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 use crate::host::{ProductionHost, wall_clock};
+use crate::membership::discovery::automatic_id;
 use crate::replica::Replica;
 use crate::start::Parts;
 use crate::storage::LEDGER_DIR;
-use crate::storage::identity::DirLock;
+use crate::storage::identity::{DirLock, stored_node_id};
 use crate::storage::ledger::SledLocation;
 use crate::storage::log::Limits;
-use crate::types::{Member, Options, StartError};
+use crate::types::{Member, NodeId, Options, StartError};
 
 /// The maximum number of snapshot bytes that one peer message carries.
 const SNAPSHOT_PART_BYTES: usize = 1 << 20;
@@ -55,6 +56,17 @@ impl Replica<ProductionHost> {
         });
         Ok(replica)
     }
+}
+
+/// Returns the member id that is stored in `dir`, or a random one if there is none. Starting a replica stores it.
+///
+/// # Errors
+/// Fails if the directory or its identity file cannot be read.
+pub fn automatic_node_id(dir: &std::path::Path) -> Result<NodeId, StartError> {
+    let stored =
+        if dir.exists() { FileDisk::open(dir).and_then(|disk| stored_node_id(&disk)) } else { Ok(None) };
+    let stored = stored.map_err(|error| StartError(error.to_string()))?;
+    Ok(stored.unwrap_or_else(|| automatic_id(uuid::Uuid::new_v4().as_u64_pair().1)))
 }
 
 fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {

@@ -1,9 +1,5 @@
-# Three nodes on three machines. What keeps them to themselves comes first, from the top of the repository:
-#   node/packaging/make-secrets secrets holdfast,holdfast-1.holdfast-nodes,holdfast-2.holdfast-nodes,holdfast-3.holdfast-nodes
-#   kubectl create secret generic holdfast-server --from-file=secrets/server
-#   kubectl create secret generic holdfast-peer --from-file=secrets/peer
-#   kubectl create secret generic holdfast-admin --from-file=secrets/admin-key
-# cert-manager makes secrets of the same form as the first two; take another issuer for each.
+# Three nodes on three machines. ../README.md has the commands that create the secrets, and docs/operating/deploy.md those that
+# replace a volume or add a member. tests/e2e/tests/it/kubernetes.rs runs these settings and needs each on one line.
 apiVersion: v1
 kind: Service
 metadata:
@@ -62,10 +58,12 @@ metadata:
 spec:
   serviceName: holdfast-nodes
   replicas: 3
-  # A pod's number is its node's, which begin with 1. Needs Kubernetes 1.31.
+  # Needs Kubernetes 1.31. The ordinal is only a part of the address: a node's id is stored in its volume.
   ordinals: { start: 1 }
   # A new cluster comes to be only when all have answered: none waits for the one before it.
   podManagementPolicy: Parallel
+  # A new member is ready as a learner. This gives it time to be promoted before a rollout stops the next pod.
+  minReadySeconds: 10
   updateStrategy: { type: RollingUpdate }
   selector:
     matchLabels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: node }
@@ -76,26 +74,36 @@ spec:
       # Twice the drain timeout, and some more.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
+      # Service links would add variables named HOLDFAST_*.
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
+      # One member per machine. A spread constraint alone would put a majority on one machine if there are only two.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: node }
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: node }
       containers:
         - name: node
           image: holdfast:latest
+          # The default for this tag is Always, which ignores a locally loaded image and makes every restart need the registry.
+          imagePullPolicy: IfNotPresent
           env:
             - name: POD
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: HOLDFAST_ID
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+            - { name: HOLDFAST_DIR, value: /data }
             - { name: HOLDFAST_HTTP, value: "$(POD).holdfast-nodes:8082" }
             - { name: HOLDFAST_PEER, value: "$(POD).holdfast-nodes:8087" }
             - { name: HOLDFAST_LISTEN_HTTP, value: "0.0.0.0:8082" }
@@ -103,9 +111,9 @@ spec:
             - { name: HOLDFAST_TLS, value: /secrets/server }
             - { name: HOLDFAST_PEER_TLS, value: /secrets/peer }
             - { name: HOLDFAST_ADMIN_KEY_FILE, value: /secrets/admin/admin-key }
-            - name: HOLDFAST_CLUSTER
-              value: >-
-                1=holdfast-1.holdfast-nodes:8087/holdfast-1.holdfast-nodes:8082,2=holdfast-2.holdfast-nodes:8087/holdfast-2.holdfast-nodes:8082,3=holdfast-3.holdfast-nodes:8087/holdfast-3.holdfast-nodes:8082
+            - { name: HOLDFAST_SYNC_ADDRESS, value: "holdfast-sync:8083" }
+            # A new cluster is bootstrapped only if all of these are empty. Otherwise a pod with an empty volume joins.
+            - { name: HOLDFAST_SEEDS, value: "holdfast-1.holdfast-nodes:8087,holdfast-2.holdfast-nodes:8087,holdfast-3.holdfast-nodes:8087" }
           ports:
             - { name: http, containerPort: 8082 }
             - { name: peer, containerPort: 8087 }

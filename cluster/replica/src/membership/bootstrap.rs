@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use openraft::{AsyncRuntime, Raft};
 
+use super::discovery::{self, SEED_ID};
 use crate::host::disk::Disk as _;
 use crate::host::{Host, Random};
 use crate::raft::RaftNode;
@@ -19,10 +20,10 @@ use crate::transport::peer_client::{CallError, Peers};
 use crate::types::{ClusterId, Member, NodeId, Options, Peer, Types};
 
 /// The pause between rounds of probes or join requests.
-const RETRY_INTERVAL: Duration = Duration::from_millis(200);
+pub const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long one peer may take to respond.
-const RPC_TIMEOUT: Duration = Duration::from_secs(2);
+pub const RPC_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The result of probing all initial members once.
 enum ProbeOutcome {
@@ -188,7 +189,9 @@ pub async fn join<H: Host>(
 
 /// Bootstraps or joins a cluster if this member has none. Stops the replica if that can never succeed.
 pub async fn bootstrap_or_join<H: Host>(node: Arc<RaftNode<H>>, options: Options, random: Random) {
-    let outcome = if options.join.is_empty() {
+    let outcome = if options.cluster.first().is_some_and(|first| first.id == SEED_ID) {
+        discovery::run(&node, &options, &random).await
+    } else if options.join.is_empty() {
         bootstrap_with_peers(&node, &options, &random).await
     } else {
         let me = options.me.id;
@@ -221,6 +224,18 @@ async fn bootstrap_with_peers<H: Host>(
     let Some(members) = await_initial_members(&node.peers, &options.cluster, taken).await? else {
         return Ok(());
     };
+    create_cluster(node, members, random).await
+}
+
+/// Gives this member's directory a new cluster id, unless an interrupted bootstrap already has, and writes the first log entry.
+///
+/// # Errors
+/// Fails if the identity file or the entry cannot be written.
+pub async fn create_cluster<H: Host>(
+    node: &RaftNode<H>,
+    members: BTreeMap<NodeId, Peer>,
+    random: &Random,
+) -> Result<(), String> {
     if node.files.identity.cluster().is_none() {
         let (identity, cluster) = (node.files.identity.clone(), ClusterId(random()));
         node.files.disk.run(move || identity.found(cluster)).await.map_err(|error| error.to_string())?;

@@ -144,6 +144,14 @@ impl<D: Disk> Identity<D> {
     }
 }
 
+/// Returns the ID of the member that owns a directory, or `None` if it has no identity file.
+///
+/// # Errors
+/// Fails if the directory cannot be listed, or the identity file cannot be read or is corrupt.
+pub fn stored_node_id<D: Disk>(disk: &D) -> io::Result<Option<NodeId>> {
+    if disk.list()?.iter().any(|name| name == FILE) { Ok(Some(read(disk)?.node)) } else { Ok(None) }
+}
+
 /// Atomically replaces the identity file with the value that the `content` closure returns. The closure's argument says whether the
 /// file already exists. Other writers are excluded while the closure runs.
 fn write<D: Disk>(disk: &D, content: impl FnOnce(bool) -> io::Result<Content>) -> io::Result<()> {
