@@ -16,7 +16,7 @@ use futures_util::{FutureExt, future};
 use holdfast_api::{Order, Payment, RefundOrder, header, payment_state_name};
 use holdfast_sdk::model::{OrderId, PaymentId, PaymentState};
 use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
-use holdfast_tls::external_client_config;
+use holdfast_service::webhook::{WebhookClient, describe_error, retry_after};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -45,10 +45,24 @@ struct RetryState {
     next: Instant,
 }
 
+/// Why an attempt to process a refund failed.
+#[derive(Debug)]
+struct Failure {
+    reason: String,
+    /// The receiver's `Retry-After`, if it sent one.
+    retry_after: Option<Duration>,
+}
+
+impl From<String> for Failure {
+    fn from(reason: String) -> Self {
+        Self { reason, retry_after: None }
+    }
+}
+
 /// The background task that posts due refunds to the refund receiver and then marks them as refunded in the cluster.
 pub struct Refunds {
     client: Client,
-    http: reqwest::Client,
+    http: WebhookClient,
     settings: RefundSettings,
     counters: Arc<Counters>,
     failing_count: Arc<AtomicU64>,
@@ -66,15 +80,8 @@ impl Refunds {
         counters: Arc<Counters>,
         failing_count: Arc<AtomicU64>,
     ) -> Result<Self, String> {
-        let trusted =
-            external_client_config(settings.ca.as_deref()).map_err(|error| format!("refund_ca: {error}"))?;
-        let http = reqwest::Client::builder()
-            .use_preconfigured_tls(trusted)
-            .redirect(reqwest::redirect::Policy::none())
-            .no_proxy()
-            .timeout(settings.timeout)
-            .build()
-            .map_err(|error| format!("no HTTP client: {error}"))?;
+        let RefundSettings { egress, ca, timeout, .. } = &settings;
+        let http = WebhookClient::new("refund", egress, ca.as_deref(), *timeout, *timeout)?;
         Ok(Self { client, http, settings, counters, failing_count, failing: HashMap::new() })
     }
 
@@ -132,21 +139,22 @@ impl Refunds {
 
     /// Schedules retries of the refunds in `seen` that failed, and returns when to scan again. If the scan listed every due
     /// refund (`is_whole`), also drops the retry state of refunds that are no longer due.
-    fn note(&mut self, seen: Vec<(Due, Option<Result<(), String>>)>, is_whole: bool) -> Option<Instant> {
+    fn note(&mut self, seen: Vec<(Due, Option<Result<(), Failure>>)>, is_whole: bool) -> Option<Instant> {
         let mut failing = if is_whole { HashMap::new() } else { std::mem::take(&mut self.failing) };
         for (due, done) in seen {
             let before = self.failing.remove(&due).or_else(|| failing.remove(&due));
             match (done, before) {
                 (Some(Ok(())), _) => {}
                 (None, before) => failing.extend(before.map(|before| (due, before))),
-                (Some(Err(reason)), before) => {
+                (Some(Err(Failure { reason, retry_after })), before) => {
                     holdfast_metrics::one(&self.counters.failed_attempts);
                     let attempts = before.map_or(0, |before| before.attempts).saturating_add(1);
                     if attempts == 1 {
                         let Due { order, payment } = &due;
                         tracing::warn!(%order, %payment, reason, "a refund failed; retrying");
                     }
-                    failing.insert(due, RetryState { attempts, next: self.next_attempt(attempts) });
+                    failing
+                        .insert(due, RetryState { attempts, next: self.next_attempt(attempts, retry_after) });
                 }
             }
         }
@@ -158,10 +166,11 @@ impl Refunds {
     }
 
     /// Computes exponential backoff. Half of the delay is jitter, so that refunds that failed together do not retry together.
-    fn next_attempt(&self, attempts: u32) -> Instant {
+    /// `asked` is the receiver's `Retry-After`, which may lengthen the delay up to the maximum backoff.
+    fn next_attempt(&self, attempts: u32, asked: Option<Duration>) -> Instant {
         let doubled = self.settings.first_backoff.saturating_mul(1 << (attempts - 1).min(20));
-        let wait = doubled.min(self.settings.max_backoff);
-        Instant::now() + wait.mul_f64(0.5 + fastrand::f64() / 2.0)
+        let wait = doubled.min(self.settings.max_backoff).mul_f64(0.5 + fastrand::f64() / 2.0);
+        Instant::now() + wait.max(asked.unwrap_or_default()).min(self.settings.max_backoff)
     }
 }
 
@@ -202,21 +211,23 @@ fn announcement(order: &Order, payment: &Payment) -> Result<(Due, Value), String
 /// the two steps leaves the refund due, so it is posted again with the same idempotency key.
 async fn finish(
     client: &Client,
-    http: &reqwest::Client,
+    http: &WebhookClient,
     settings: &RefundSettings,
     counters: &Counters,
     due: &Due,
     told: Value,
-) -> Result<(), String> {
+) -> Result<(), Failure> {
     let Due { order, payment } = due;
-    let request = http.post(settings.url.clone()).header(header::IDEMPOTENCY_KEY, payment.as_str());
-    let answer = request.json(&told).send().await.map_err(|error| error.without_url().to_string())?;
+    let request = http.post(settings.url.as_str()).await?.header(header::IDEMPOTENCY_KEY, payment.as_str());
+    let answer = request.json(&told).send().await.map_err(|error| describe_error(&error))?;
     let status = answer.status();
     if !status.is_success() {
-        return Err(format!("the receiver answered {status}"));
+        // A 410 is retried like any other status, because the money is still owed.
+        let reason = format!("the receiver answered {status}");
+        return Err(Failure { reason, retry_after: retry_after(answer.headers()) });
     }
     // Read the whole body, because a truncated response may have come from a proxy rather than the receiver.
-    answer.bytes().await.map_err(|error| error.without_url().to_string())?;
+    answer.bytes().await.map_err(|error| describe_error(&error))?;
     holdfast_metrics::one(&counters.announced);
     let settled = client.refund_order(*order, &RefundOrder { payment_id: payment.clone() }).await;
     settled.map_err(|error| format!("the receiver accepted the refund, but settling it failed: {error}"))?;
@@ -287,6 +298,7 @@ mod tests {
         let settings = RefundSettings {
             url: "http://127.0.0.1:9/refunds".parse().unwrap(),
             ca: None,
+            egress: holdfast_service::webhook::Egress::default(),
             timeout: Duration::from_secs(1),
             first_backoff: Duration::from_millis(100),
             max_backoff: Duration::from_millis(1000),
@@ -299,8 +311,8 @@ mod tests {
         Due { order: OrderId::from_uuid(uuid::Uuid::from_u128(7)), payment: payment.parse().unwrap() }
     }
 
-    fn failed() -> Option<Result<(), String>> {
-        Some(Err("no".to_owned()))
+    fn failed() -> Option<Result<(), Failure>> {
+        Some(Err("no".to_owned().into()))
     }
 
     #[tokio::test]
@@ -315,6 +327,14 @@ mod tests {
         }
         assert!(refunds.note(vec![(due("p1"), Some(Ok(())))], true).is_none());
         assert!(refunds.failing.is_empty());
+    }
+
+    #[tokio::test]
+    async fn retry_after_lengthens_the_delay_up_to_the_maximum_backoff() {
+        let refunds = refunds();
+        let (before, asked) = (Instant::now(), Duration::from_millis(700));
+        assert!(refunds.next_attempt(1, Some(asked)) >= before + asked);
+        assert!(refunds.next_attempt(1, Some(Duration::MAX)) <= Instant::now() + Duration::from_secs(1));
     }
 
     #[tokio::test]

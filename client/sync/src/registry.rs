@@ -4,7 +4,7 @@
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
-    BatchCommand, DeadLetter, DeadLetterPage, MAX_BATCH_COMMANDS, NewSubscription, Problem,
+    BatchCommand, DeadLetter, DeadLetterPage, ErrorCode, MAX_BATCH_COMMANDS, NewSubscription, Problem,
     letter_status_name,
 };
 use holdfast_sdk::model::{
@@ -65,7 +65,34 @@ pub struct Undelivered {
     pub body: String,
 }
 
+/// The payload of the dead letter that marks a subscription as disabled.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Marker {
+    /// The subscription that is disabled while the letter exists.
+    pub disabled_subscription_id: SubscriptionId,
+}
+
 impl Letter {
+    /// Creates the dead letter that marks a subscription as disabled.
+    ///
+    /// # Panics
+    /// Never in practice: serializing an ID cannot fail.
+    pub fn marker(subscription: &Subscription) -> Self {
+        let marker = Marker { disabled_subscription_id: subscription.id };
+        Self {
+            id: marker_id(subscription),
+            store: subscription.store.clone(),
+            direction: Direction::ToStore,
+            reason: reason(&format!(
+                "subscription {} is disabled because its receiver answered 410 Gone; replay or delete this letter \
+                 to enable it",
+                subscription.id
+            )),
+            body: serde_json::to_vec(&marker).expect("an ID is text"),
+        }
+    }
+
     /// Creates the dead letter for a message whose delivery attempts are exhausted.
     ///
     /// # Panics
@@ -130,6 +157,12 @@ fn batch_len(letters: &[Letter]) -> usize {
 
 fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
     DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
+}
+
+/// The ID of a subscription's marker. It is storage format. It covers the URL, so that a subscription that is created again with
+/// the same ID for another receiver starts enabled.
+fn marker_id(subscription: &Subscription) -> DeadLetterId {
+    letter_id(&[format!("disabled {} {}", subscription.id, subscription.url).as_bytes()])
 }
 
 /// Turns any text into a valid failure reason for a dead letter, by replacing control characters and truncating it.
@@ -211,10 +244,35 @@ impl Registry {
         self.0.get_dead_letter(id).await
     }
 
+    /// Whether the cluster has the dead letter that marks the subscription as disabled.
+    pub async fn has_marker(&self, subscription: &Subscription) -> Result<bool, Error> {
+        match self.letter(marker_id(subscription)).await {
+            Ok(_) => Ok(true),
+            Err(error) if is_unknown_letter(&error) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Removes the subscription's marker, if it has one.
+    pub async fn remove_marker(&self, subscription: &Subscription) -> Result<(), Error> {
+        // Read first, so that the usual case writes no log entry and uses no idempotency key.
+        if !self.has_marker(subscription).await? {
+            return Ok(());
+        }
+        match self.remove_letter(marker_id(subscription)).await {
+            Err(error) if is_unknown_letter(&error) => Ok(()),
+            removed => removed,
+        }
+    }
+
     /// Removes a dead letter.
     pub async fn remove_letter(&self, id: DeadLetterId) -> Result<(), Error> {
         self.0.remove_dead_letter(id).await.map(drop)
     }
+}
+
+fn is_unknown_letter(error: &Error) -> bool {
+    error.problem().is_some_and(|problem| problem.code == ErrorCode::UnknownDeadLetter)
 }
 
 fn invalid_id(error: model::IdError) -> Error {

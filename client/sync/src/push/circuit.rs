@@ -47,6 +47,7 @@ mod tests {
             max_backoff: Duration::from_secs(1),
             batch: 1,
             ca: None,
+            egress: holdfast_service::webhook::Egress::default(),
         }
     }
 

@@ -12,12 +12,39 @@ use serde::Serialize;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Standing {
-    /// The last sequence number delivered to the receiver. Null while it awaits a reset.
+    /// The last sequence number delivered to the receiver. Null while it awaits a reset or is disabled.
     pub delivered_seq: Option<u64>,
     /// The number of failed attempts since the last successful delivery.
     pub failures: u32,
     /// The error from the last delivery attempt, if that attempt failed.
     pub last_error: Option<String>,
+    /// Whether delivery has stopped because the receiver answered 410 Gone. It resumes when the subscription is enabled.
+    pub disabled: bool,
+    /// Whether the subscription is disabled only in this process, because the cluster has not stored its marker yet.
+    #[serde(skip)]
+    pub is_marker_pending: bool,
+}
+
+impl Standing {
+    /// Marks the subscription as disabled. It then has no position, so it does not keep movements from being trimmed.
+    pub(super) fn disable(&mut self) {
+        let last_error = Some("it answered 410, which disabled the subscription".to_owned());
+        *self = Self { last_error, disabled: true, ..Self::default() };
+    }
+
+    /// Marks a disabled subscription as enabled.
+    pub(super) fn enable(&mut self) {
+        *self = Self::default();
+    }
+
+    /// Updates the status from whether the cluster has the marker that disables the subscription.
+    pub(super) fn follow_marker(&mut self, has_marker: bool) {
+        if has_marker {
+            self.disable();
+        } else if self.disabled && !self.is_marker_pending {
+            self.enable();
+        }
+    }
 }
 
 /// The delivery status of all subscriptions.
@@ -85,6 +112,12 @@ impl Delivered {
     /// The number of subscriptions.
     pub fn count(&self) -> u64 {
         self.inner.lock().stores.values().map(BTreeMap::len).sum::<usize>() as u64
+    }
+
+    /// The number of disabled subscriptions.
+    pub fn disabled(&self) -> u64 {
+        let inner = self.inner.lock();
+        inner.stores.values().flat_map(BTreeMap::values).filter(|standing| standing.disabled).count() as u64
     }
 
     /// The number of subscriptions whose last attempt failed.

@@ -1,7 +1,8 @@
-//! Delivers movements to stores by webhook. `run` keeps one worker task for each subscription in the cluster.
+//! Delivers movements to stores by webhook. `run` keeps one worker task for each enabled subscription in the cluster.
 
 mod circuit;
 mod delivered;
+mod disabled;
 mod message;
 mod sender;
 mod signature;
@@ -12,12 +13,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_sdk::Error;
 use holdfast_sdk::model::SubscriptionId;
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 
 pub use delivered::{Delivered, Standing};
+pub use disabled::{current_standing, disable, enable};
 pub use message::Message;
 pub use sender::Sender;
 pub use signature::Secret;
@@ -53,7 +56,14 @@ pub struct Shared {
 /// A worker's task, and the version of the subscription that it was started with.
 struct RunningWorker {
     subscription: Subscription,
-    task: JoinHandle<()>,
+    /// `None` while the subscription is disabled.
+    task: Option<JoinHandle<()>>,
+}
+
+impl RunningWorker {
+    fn is_active(&self) -> bool {
+        self.task.as_ref().is_some_and(|task| !task.is_finished())
+    }
 }
 
 /// Polls the cluster's webhook subscriptions at the interval `every`, or when `changed` is notified, and keeps one delivery
@@ -63,7 +73,7 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
     let mut was_reached = true;
     let mut stopping = stop.clone();
     while !*stop.borrow() {
-        match shared.registry.subscriptions(None).await {
+        match poll(&shared, &running).await {
             Ok(subscriptions) => {
                 was_reached = true;
                 reconcile(&shared, &mut running, subscriptions, &stop);
@@ -82,13 +92,40 @@ pub async fn run(shared: Arc<Shared>, every: Duration, changed: Arc<Notify>, sto
             _ = stopping.wait_for(|stop| *stop) => {}
         }
     }
-    for (_, worker) in running {
-        // A worker that panicked has nothing in flight, so its error is ignored.
-        let _ = worker.task.await;
+    for worker in running.into_values() {
+        if let Some(task) = worker.task {
+            // A worker that panicked has nothing in flight, so its error is ignored.
+            let _ = task.await;
+        }
     }
 }
 
-/// Stops the workers of removed or changed subscriptions, and starts the missing ones.
+/// Fetches the subscriptions, and finds out which of those without an active worker are disabled.
+async fn poll(
+    shared: &Shared,
+    running: &BTreeMap<SubscriptionId, RunningWorker>,
+) -> Result<Vec<Subscription>, Error> {
+    let subscriptions = shared.registry.subscriptions(None).await?;
+    for worker in running.values() {
+        let Subscription { id, store, url, .. } = &worker.subscription;
+        let is_deleted = shared.delivered.standing(store, *id).disabled
+            && !subscriptions.iter().any(|listed| listed.id == *id && listed.url == *url);
+        // The marker of a deleted subscription must not outlive it.
+        if is_deleted && let Err(error) = shared.registry.remove_marker(&worker.subscription).await {
+            tracing::warn!(subscription = %id, %error, "cannot remove the dead letter of a deleted subscription");
+        }
+    }
+    let mut inactive = Vec::new();
+    for subscription in &subscriptions {
+        if !running.get(&subscription.id).is_some_and(RunningWorker::is_active) {
+            inactive.push(subscription);
+        }
+    }
+    disabled::refresh(&shared.registry, &shared.delivered, &inactive).await?;
+    Ok(subscriptions)
+}
+
+/// Stops the workers of removed, changed or disabled subscriptions, and starts the missing ones.
 fn reconcile(
     shared: &Arc<Shared>,
     running: &mut BTreeMap<SubscriptionId, RunningWorker>,
@@ -98,10 +135,11 @@ fn reconcile(
     let wanted: BTreeMap<SubscriptionId, Subscription> =
         subscriptions.into_iter().map(|subscription| (subscription.id, subscription)).collect();
     running.retain(|id, worker| {
-        let stays =
-            wanted.get(id).is_some_and(|wanted| *wanted == worker.subscription) && !worker.task.is_finished();
-        if !stays {
-            worker.task.abort();
+        let stays = wanted.get(id).is_some_and(|wanted| *wanted == worker.subscription)
+            && worker.is_active()
+            && !shared.delivered.standing(&worker.subscription.store, *id).disabled;
+        if !stays && let Some(task) = &worker.task {
+            task.abort();
         }
         if !wanted.contains_key(id) {
             shared.delivered.forget(&worker.subscription.store, *id);
@@ -115,6 +153,9 @@ fn reconcile(
     });
     for (id, subscription) in wanted {
         running.entry(id).or_insert_with(|| {
+            if shared.delivered.standing(&subscription.store, id).disabled {
+                return RunningWorker { subscription, task: None };
+            }
             // Register the position before the worker starts. Otherwise the follower could trim entries that the receiver still
             // needs.
             let delivered_seq = shared.views.current().and_then(|view| view.position(id).ok()??.seq());
@@ -126,7 +167,7 @@ fn reconcile(
                 pause: None,
                 stop: stop.clone(),
             };
-            RunningWorker { subscription, task: tokio::spawn(worker.run()) }
+            RunningWorker { subscription, task: Some(tokio::spawn(worker.run())) }
         });
     }
 }
@@ -155,6 +196,7 @@ mod tests {
             max_backoff: Duration::from_secs(3600),
             batch: 1,
             ca: None,
+            egress: holdfast_service::webhook::Egress::default(),
         };
         let shared = Shared {
             views,
@@ -198,7 +240,7 @@ mod tests {
         shared.delivered.mark_loaded();
         assert_eq!(shared.delivered.upto(&subscription.store), 7);
         for worker in running.into_values() {
-            worker.task.await.unwrap();
+            worker.task.unwrap().await.unwrap();
         }
     }
 }

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use holdfast_api::header;
-use holdfast_tls::external_client_config;
-use reqwest::header::{CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
+use holdfast_service::webhook::{WebhookClient, describe_error, retry_after};
+use reqwest::StatusCode;
+use reqwest::header::{CONTENT_TYPE, USER_AGENT};
 
 use super::message::Message;
 use super::signature::{Secret, signatures};
@@ -19,7 +20,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The HTTP client for webhooks. Clones share its connections.
 #[derive(Debug, Clone)]
-pub struct Sender(reqwest::Client);
+pub struct Sender(WebhookClient);
 
 /// Why a delivery attempt failed.
 #[derive(Debug)]
@@ -28,28 +29,18 @@ pub struct DeliveryFailure {
     pub detail: String,
     /// The receiver's `Retry-After`, if it sent one.
     pub wait: Option<Duration>,
+    /// Whether the receiver answered 410 Gone, which asks the sender to disable the subscription.
+    pub is_gone: bool,
 }
 
 impl Sender {
-    /// Creates a sender with the configured timeout and CA certificates.
+    /// Creates a sender with the configured timeout, CA certificates, proxy and allow-list.
     ///
     /// # Errors
     /// Fails if the CA file cannot be used or the HTTP client cannot be created.
-    pub fn new(Webhooks { timeout, ca, .. }: &Webhooks) -> Result<Self, String> {
-        let trusted =
-            external_client_config(ca.as_deref()).map_err(|error| format!("webhook_ca: {error}"))?;
-        reqwest::Client::builder()
-            .use_preconfigured_tls(trusted)
-            // Redirects are not followed, because the signed message was meant for the subscribed URL. A receiver that moves must
-            // subscribe again.
-            .redirect(reqwest::redirect::Policy::none())
-            .no_proxy()
-            .tcp_nodelay(true)
-            .connect_timeout(CONNECT_TIMEOUT.min(*timeout))
-            .timeout(*timeout)
-            .build()
+    pub fn new(Webhooks { timeout, ca, egress, .. }: &Webhooks) -> Result<Self, String> {
+        WebhookClient::new("webhook", egress, ca.as_deref(), CONNECT_TIMEOUT.min(*timeout), *timeout)
             .map(Self)
-            .map_err(|error| format!("cannot create the HTTP client: {error}"))
     }
 
     /// Sends a message. It counts as delivered if the response is 2xx and is not truncated.
@@ -62,11 +53,10 @@ impl Sender {
         secrets: &[Secret],
         message: &Message,
     ) -> Result<(), DeliveryFailure> {
+        let request = self.0.post(url).await.map_err(no_response)?;
         let timestamp = u64::try_from(clock::now_ms() / 1000).unwrap_or_default();
         let body = message.body.clone().into_bytes();
-        let request = self
-            .0
-            .post(url)
+        let request = request
             .header(CONTENT_TYPE, "application/json")
             .header(USER_AGENT, concat!("holdfast-sync/", env!("CARGO_PKG_VERSION")))
             .header("webhook-id", &message.id)
@@ -80,10 +70,11 @@ impl Sender {
         let mut response = request.send().await.map_err(|error| failure(&error))?;
         let status = response.status();
         if !status.is_success() {
-            let wait =
-                response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
-            let detail = format!("it answered {}", status.as_u16());
-            return Err(DeliveryFailure { detail, wait: wait.map(Duration::from_secs) });
+            return Err(DeliveryFailure {
+                detail: format!("it answered {}", status.as_u16()),
+                wait: retry_after(response.headers()),
+                is_gone: status == StatusCode::GONE,
+            });
         }
         let mut read = 0;
         while let Some(chunk) = response.chunk().await.map_err(|error| failure(&error))? {
@@ -97,14 +88,9 @@ impl Sender {
 }
 
 fn failure(error: &reqwest::Error) -> DeliveryFailure {
-    let innermost =
-        std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();
-    let detail = if error.is_timeout() {
-        "no answer in time".to_owned()
-    } else if error.is_connect() {
-        format!("no connection: {}", innermost.map_or_else(String::new, ToString::to_string))
-    } else {
-        format!("it broke off: {}", innermost.map_or_else(String::new, ToString::to_string))
-    };
-    DeliveryFailure { detail, wait: None }
+    no_response(describe_error(error))
+}
+
+const fn no_response(detail: String) -> DeliveryFailure {
+    DeliveryFailure { detail, wait: None, is_gone: false }
 }

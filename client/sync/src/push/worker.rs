@@ -1,6 +1,7 @@
 //! The task that delivers one subscription's messages: one at a time, in order, with retries.
 //!
 //! A message whose attempts are exhausted becomes a dead letter. The receiver then gets a reset before any newer movement.
+//! A 410 response disables the subscription and ends the task. The position is kept, so delivery can resume from it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,6 +12,7 @@ use tokio::sync::watch;
 
 use super::Shared;
 use super::circuit::Circuit;
+use super::disabled::disable;
 use super::message::{Message, Recipient, movements, reset};
 use super::traces::spans;
 use crate::registry::{Letter, Subscription};
@@ -38,16 +40,16 @@ pub struct Worker {
 enum DeliveryAborted {
     /// All delivery attempts failed. If the message carried movements, it has been stored as a dead letter.
     GivenUp,
-    /// The service is shutting down, or the view has been replaced.
+    /// The service is shutting down, the view has been replaced, or the subscription has been disabled.
     Cancelled,
 }
 
 impl Worker {
-    /// Delivers messages until shutdown.
+    /// Delivers messages until shutdown, or until the subscription is disabled.
     pub async fn run(mut self) {
         let (store, mut views) = (self.subscription.store.clone(), self.shared.views.changes());
         let mut news = self.shared.wakers.listen(&store);
-        while !*self.stop.borrow() {
+        while !*self.stop.borrow() && !self.is_disabled() {
             views.borrow_and_update();
             news.borrow_and_update();
             let Some(view) = self.shared.views.current() else {
@@ -71,6 +73,10 @@ impl Worker {
                 }
             }
         }
+    }
+
+    fn is_disabled(&self) -> bool {
+        self.shared.delivered.standing(&self.subscription.store, self.subscription.id).disabled
     }
 
     /// Waits until the future `what` completes or the service shuts down, whichever comes first.
@@ -204,6 +210,11 @@ impl Worker {
             };
             attempts += 1;
             holdfast_metrics::one(&self.shared.counters.failed_attempts);
+            if failure.is_gone {
+                self.circuit = Circuit::default();
+                disable(&self.shared.registry, &self.shared.delivered, &self.subscription).await;
+                return Err(DeliveryAborted::Cancelled);
+            }
             let wait = self.circuit.failed(&self.shared.settings, failure.wait);
             if self.circuit.failures() == 1 {
                 let Subscription { id, store, .. } = &self.subscription;

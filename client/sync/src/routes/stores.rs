@@ -49,10 +49,14 @@ pub fn delivery_lag(app: &App, view: &Generation) -> u64 {
     all.values().filter_map(|(head, standings)| Some(behind(*head, delivered(standings)?))).max().unwrap_or(0)
 }
 
-/// Returns the lowest sequence number delivered among these webhook subscriptions. Returns `None` if there are none, or if any of
+/// Returns the lowest sequence number delivered among the enabled subscriptions. Returns `None` if there are none, or if any of
 /// them awaits a reset (a full copy of the store's rows).
 fn delivered(standings: &[Standing]) -> Option<u64> {
-    let each: Option<Vec<u64>> = standings.iter().map(|standing| standing.delivered_seq).collect();
+    let each: Option<Vec<u64>> = standings
+        .iter()
+        .filter(|standing| !standing.disabled)
+        .map(|standing| standing.delivered_seq)
+        .collect();
     each?.into_iter().min()
 }
 
@@ -68,9 +72,10 @@ fn body_of(store: &StoreId, head: Head, standings: &[Standing]) -> StoreBody {
         last_seq: head.last,
         kept: head.count,
         subscriptions: standings.len() as u64,
-        failing: failing.clone().count() as u64,
+        failing: failing.count() as u64,
+        disabled: standings.iter().filter(|standing| standing.disabled).count() as u64,
         delivered_seq,
         behind: delivered_seq.map(|delivered| behind(head, delivered)),
-        last_error: failing.clone().find_map(|standing| standing.last_error.clone()),
+        last_error: standings.iter().find_map(|standing| standing.last_error.clone()),
     }
 }

@@ -17,7 +17,7 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::body::{SubscriptionBody, Subscriptions};
-use crate::push::Secret;
+use crate::push::{self, Secret, Standing};
 use crate::registry::{Registry, Subscription};
 
 /// The maximum size of a request body, in bytes.
@@ -29,6 +29,7 @@ pub fn routes() -> Routes<App> {
         WebhookRoute::List => endpoint(list),
         WebhookRoute::Subscribe => endpoint(subscribe),
         WebhookRoute::Unsubscribe => endpoint(unsubscribe),
+        WebhookRoute::Enable => endpoint(enable),
     })
 }
 
@@ -39,8 +40,8 @@ pub struct Wanted {
     /// The URL that messages are posted to.
     #[serde(deserialize_with = "read_post_url")]
     url: WebhookUrl,
-    /// The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret, and the
-    /// other fields must match the existing ones.
+    /// The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret and enables
+    /// it, and the other fields must match the existing ones.
     subscription_id: Option<SubscriptionId>,
     /// The signing secret, generated if omitted. The previous secret stays valid alongside it.
     #[schemars(with = "Option<holdfast_sdk::model::Secret>")]
@@ -55,6 +56,7 @@ async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: R
     Params::of(&parts.uri, &[])?;
     let (body, _held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     let Wanted { url, subscription_id, secret, description } = json_object(&parts.headers, &body)?;
+    app.config.webhooks.egress.check(url.as_str()).map_err(|why| malformed(format!("url: {why}")))?;
     let secret: Secret =
         secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
     let is_new = match subscription_id {
@@ -76,8 +78,12 @@ async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: R
         description,
     };
     Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
+    if !is_new {
+        push::enable(&app.registry, &app.delivered, &subscription).await.map_err(of_cluster)?;
+    }
+    let standing = app.delivered.standing(&subscription.store, subscription.id);
     app.changed.notify_one();
-    let body = SubscriptionBody { secret: Some(secret.text()), ..shown(&app, subscription) };
+    let body = SubscriptionBody { secret: Some(secret.text()), ..shown(subscription, standing) };
     Ok(response::json(if is_new { 201 } else { 200 }, &body))
 }
 
@@ -90,21 +96,33 @@ async fn list(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> Ha
     let store: StoreId = id(&store)?;
     Params::of(&uri, &[])?;
     let found = app.registry.subscriptions(Some(&store)).await.map_err(of_cluster)?;
-    let subscriptions = found.into_iter().map(|subscription| shown(&app, subscription)).collect();
+    let mut subscriptions = Vec::with_capacity(found.len());
+    for subscription in found {
+        let standing = push::current_standing(&app.registry, &app.delivered, &subscription).await;
+        subscriptions.push(shown(subscription, standing.map_err(of_cluster)?));
+    }
     Ok(response::json(200, &Subscriptions { subscriptions }))
 }
 
-fn shown(app: &App, subscription: Subscription) -> SubscriptionBody {
-    let standing = app.delivered.standing(&subscription.store, subscription.id);
+fn shown(subscription: Subscription, standing: Standing) -> SubscriptionBody {
     SubscriptionBody {
         subscription_id: subscription.id.to_string(),
         store_id: subscription.store.to_string(),
         url: subscription.url,
         description: subscription.description,
         secret: None,
-        circuit: if standing.failures == 0 { "CLOSED" } else { "OPEN" },
+        circuit: if standing.failures == 0 && !standing.disabled { "CLOSED" } else { "OPEN" },
         standing,
     }
+}
+
+/// Finds the subscription that a request's path names.
+async fn named(app: &App, path: &(String, String), uri: &Uri) -> Result<Subscription, Problem> {
+    let (store, subscription): (StoreId, SubscriptionId) = (id(&path.0)?, id(&path.1)?);
+    Params::of(uri, &[])?;
+    find(app, &store, subscription).await?.ok_or_else(|| {
+        Problem::new(ErrorCode::UnknownSubscription, format!("{store} has no subscription {subscription}"))
+    })
 }
 
 async fn unsubscribe(
@@ -112,12 +130,18 @@ async fn unsubscribe(
     Path(path): Path<(String, String)>,
     parts: Parts,
 ) -> HandlerResult {
-    let (store, subscription): (StoreId, SubscriptionId) = (id(&path.0)?, id(&path.1)?);
-    Params::of(&parts.uri, &[])?;
-    let found = find(&app, &store, subscription).await?.ok_or_else(|| {
-        Problem::new(ErrorCode::UnknownSubscription, format!("{store} has no subscription {subscription}"))
-    })?;
+    let found = named(&app, &path, &parts.uri).await?;
     Registry::new(app.client_for(&parts.headers)).unsubscribe(found.id).await.map_err(of_cluster)?;
+    let standing = app.delivered.standing(&found.store, found.id);
     app.changed.notify_one();
-    Ok(response::json(200, &shown(&app, found)))
+    Ok(response::json(200, &shown(found, standing)))
+}
+
+async fn enable(State(app): State<App>, Path(path): Path<(String, String)>, uri: Uri) -> HandlerResult {
+    let found = named(&app, &path, &uri).await?;
+    // This uses the service's own key, because a caller that is limited to one store may not delete dead letters.
+    push::enable(&app.registry, &app.delivered, &found).await.map_err(of_cluster)?;
+    let standing = app.delivered.standing(&found.store, found.id);
+    app.changed.notify_one();
+    Ok(response::json(200, &shown(found, standing)))
 }
