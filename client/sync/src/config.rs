@@ -14,7 +14,7 @@ use holdfast_sdk::ApiKey;
 use holdfast_service::settings::{api_key, endpoints, http_address};
 use serde::Deserialize;
 
-use crate::sinks::Target;
+use crate::sinks::{Target, parse_all};
 
 /// The Holdfast sync service. It follows the cluster's feed, maintains a view of the stock, pushes movements to stores and
 /// forwards their events to the cluster.
@@ -38,7 +38,8 @@ settings! {
     /// Stop when standard input closes, so that the service does not outlive its parent process
     stop_when_stdin_closes;
 
-    /// Directory for the view. It can be deleted at any time, and the view is then rebuilt [default: holdfast-sync-data]
+    /// Directory for the view and the cursors of sinks. If it is deleted, the view is rebuilt and each sink asks its broker where
+    /// to continue [default: holdfast-sync-data]
     [value_name = "DIR"] dir: PathBuf = "HOLDFAST_SYNC_DIR";
     /// Address to listen on for clients [default: 127.0.0.1:8083]
     [value_name = "ADDRESS"] http: String = "HOLDFAST_SYNC_HTTP";
@@ -75,7 +76,8 @@ settings! {
     /// Interval for polling the cluster's list of subscriptions, in milliseconds [default: 2000]
     [value_name = "MS"] subscriptions_every_ms: u64 = "HOLDFAST_SYNC_SUBSCRIPTIONS_EVERY_MS";
     /// Brokers to publish the feed to, separated by spaces: nats://, amqp:// or kafka://HOST:PORT/NAME. Add +tls to the scheme
-    /// for TLS; see the documentation. Keep a URL that contains a password off the command line
+    /// for TLS. Options follow a question mark: sasl, creds, cert, key and id; see the documentation. Keep a URL that contains a
+    /// password off the command line
     [value_name = "URL", value_delimiter = ' '] sink: Vec<String> = "HOLDFAST_SYNC_SINK";
     /// File containing the CA certificates of the brokers [default: those that this machine trusts]
     [value_name = "FILE"] sink_ca: PathBuf = "HOLDFAST_SYNC_SINK_CA";
@@ -103,7 +105,7 @@ settings! {
 /// The validated settings of the sync service.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// The directory that holds the view.
+    /// The directory that holds the view and the cursors of sinks.
     pub dir: PathBuf,
     /// The address to listen on.
     pub http: SocketAddr,
@@ -248,12 +250,7 @@ fn webhooks(settings: &Settings) -> Result<Webhooks, ConfigError> {
 }
 
 fn sinks(settings: &Settings) -> Result<Vec<Target>, ConfigError> {
-    let sinks = settings.sink.iter().flatten().map(|text| match text.parse::<Target>() {
-        Ok(target) => Ok(Target { ca: settings.sink_ca.clone(), ..target }),
-        // The error omits the URL, which may contain a password.
-        Err(why) => wrong(format!("sink must be like nats://127.0.0.1:4222/holdfast, but {why}")),
-    });
-    sinks.collect()
+    parse_all(settings.sink.as_deref().unwrap_or_default(), settings.sink_ca.as_deref()).or_else(wrong)
 }
 
 fn outbox(keep: Option<u64>, max: Option<u64>) -> Result<Outbox, ConfigError> {

@@ -1,7 +1,7 @@
 //! The sync service. It maintains a view of the stock from the cluster's feed, pushes each store's movements to that store, and
 //! forwards store events to the cluster.
 //!
-//! The service makes no decisions about stock and holds only derived data, so its view can be deleted at any time.
+//! The service makes no decisions about stock and can rebuild its view at any time. Its only other state is each sink's cursor.
 
 mod app;
 mod body;

@@ -36,7 +36,9 @@ pub struct SinkMetrics {
     pub name: String,
     /// The number of feed records that the broker has acknowledged since this process started.
     pub records: u64,
-    /// The number of failures to connect or publish since this process started.
+    /// How many of those records matched no binding.
+    pub unroutable: u64,
+    /// The number of failures to connect, publish or store the cursor since this process started.
     pub failures: u64,
     /// The number of feed records that the local view has applied but the broker has not yet acknowledged.
     pub lag: u64,
@@ -117,6 +119,11 @@ fn write_sinks(out: &mut Text, sinks: &[SinkMetrics]) {
     };
     let records = out.counters("holdfast_sync_sink_records_total", "Records acknowledged by a broker.");
     write(records, |sink| sink.records);
+    let unroutable = out.counters(
+        "holdfast_sync_sink_unroutable_records_total",
+        "Records that RabbitMQ discarded because they matched no binding.",
+    );
+    write(unroutable, |sink| sink.unroutable);
     let failures =
         out.counters("holdfast_sync_sink_failures_total", "Failures to publish the feed to a broker.");
     write(failures, |sink| sink.failures);

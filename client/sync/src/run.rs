@@ -128,7 +128,11 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         sender: Sender::new(&config.webhooks)?,
         tracer: Tracer::start(config.otlp_endpoint.as_deref(), "holdfast-sync", config.http.to_string())?,
         counters: Arc::default(),
-        sinks: config.sinks.iter().map(|to| Arc::new(SinkStatus::new(to))).collect(),
+        sinks: config
+            .sinks
+            .iter()
+            .map(|to| SinkStatus::open(to, &config.dir).map(Arc::new))
+            .collect::<Result<_, _>>()?,
         streams: Arc::new(Semaphore::new(config.max_streams)),
         bodies: MemoryBudget::new(BODIES_BYTES),
         stop,

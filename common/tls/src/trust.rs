@@ -1,11 +1,14 @@
-//! Trusted certificate authorities for clients that present no certificate of their own.
+//! Trusted certificate authorities for clients, and the configuration for connecting to third-party servers.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rustls::{ClientConfig, RootCertStore};
+use rustls::client::WantsClientCert;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::{ClientConfig, ConfigBuilder, RootCertStore};
 
 use crate::TlsError;
 use crate::files::{AUTHORITY_FILE, read, roots};
@@ -75,8 +78,34 @@ impl Trust {
 /// # Errors
 /// Fails if the file cannot be read or contains no valid CA certificate.
 pub fn external_client_config(path: Option<&Path>) -> Result<ClientConfig, TlsError> {
+    trusting(external_roots(path)?, path.unwrap_or(Path::new(AUTHORITY_FILE)))
+}
+
+/// Like [`external_client_config`], for servers that require a client certificate. The certificate chain and the private key are
+/// in PEM form, and may be in the same file.
+///
+/// # Errors
+/// Fails if a file cannot be read or lacks its item, or if the key does not match the certificate.
+pub fn external_client_config_with_certificate(
+    ca: Option<&Path>,
+    certificate: &Path,
+    key: &Path,
+) -> Result<ClientConfig, TlsError> {
+    let missing = |path: &Path, what: &'static str| TlsError::Missing { path: path.to_owned(), what };
+    let pem = read(certificate)?;
+    let chain = CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>().unwrap_or_default();
+    if chain.is_empty() {
+        return Err(missing(certificate, "certificate"));
+    }
+    let private_key = PrivateKeyDer::from_pem_slice(&read(key)?).map_err(|_| missing(key, "private key"))?;
+    builder(external_roots(ca)?, certificate)?
+        .with_client_auth_cert(chain, private_key)
+        .map_err(|error| TlsError::Unusable { path: certificate.to_owned(), reason: error.to_string() })
+}
+
+fn external_roots(path: Option<&Path>) -> Result<RootCertStore, TlsError> {
     if let Some(path) = path {
-        return trusting(roots(&read(path)?, path)?, path);
+        return roots(&read(path)?, path);
     }
     let found = rustls_native_certs::load_native_certs();
     for error in found.errors {
@@ -84,12 +113,19 @@ pub fn external_client_config(path: Option<&Path>) -> Result<ClientConfig, TlsEr
     }
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(found.certs);
-    trusting(roots, Path::new(AUTHORITY_FILE))
+    Ok(roots)
 }
 
 fn trusting(roots: RootCertStore, path: &Path) -> Result<ClientConfig, TlsError> {
+    Ok(builder(roots, path)?.with_no_client_auth())
+}
+
+fn builder(
+    roots: RootCertStore,
+    path: &Path,
+) -> Result<ConfigBuilder<ClientConfig, WantsClientCert>, TlsError> {
     let config = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(versions(Use::Clients))
         .map_err(|error| TlsError::Unusable { path: path.to_owned(), reason: error.to_string() })?;
-    Ok(config.with_root_certificates(roots).with_no_client_auth())
+    Ok(config.with_root_certificates(roots))
 }

@@ -1,19 +1,22 @@
 //! Brokers that keep records, from Debian's packages, with a directory, an address and processes of their own.
 
+use std::path::Path;
 use std::process::Stdio;
 
 use amqprs::channel::{
     BasicGetArguments, ExchangeDeclareArguments, QueueBindArguments, QueueDeclareArguments,
 };
 use amqprs::connection::{Connection, OpenConnectionArguments};
+use amqprs::{FieldTable, FieldValue};
 use async_nats::jetstream;
 use serde_json::Value;
 use tempfile::TempDir;
-use tokio::io::{AsyncBufReadExt, BufReader, Lines};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, Command};
 
 use crate::distance::Distance;
+use crate::nats_operator;
 use crate::node::own_address;
 use crate::{Certificates, Sync, eventually};
 
@@ -72,38 +75,80 @@ async fn kill(child: &mut Option<Child>) {
     child.take().expect("it runs").kill().await.expect("a process of one's own can be killed");
 }
 
-fn text(path: &std::path::Path) -> String {
+fn text(path: &Path) -> String {
     path.to_str().expect("a path of plain characters").to_owned()
 }
 
-/// A NATS server with JetStream. It speaks TLS alone, and asks for a password.
+/// The options of a sink's URL that present the server's own certificate as a client certificate.
+fn client_certificate(certificates: &Certificates) -> String {
+    let dir = text(&certificates.server());
+    format!("cert={dir}/tls.crt&key={dir}/tls.key")
+}
+
+/// A NATS server with JetStream. It requires TLS, a client certificate, and either a password or a user JWT.
 pub struct NatsServer {
     address: String,
     certificates: Certificates,
+    /// The contents of a user's `.creds` file, if the server runs in operator mode.
+    creds: Option<String>,
     dir: TempDir,
     child: Option<Child>,
 }
 
 impl NatsServer {
-    /// Starts one; none, with a line that says so, when it is not installed.
+    /// Starts a server that requires a password. Returns `None`, and says so, if NATS is not installed.
     pub async fn start() -> Option<Self> {
+        let mut server = Self::prepare_server()?;
+        server.run().await;
+        Some(server)
+    }
+
+    /// Starts a server in operator mode, which requires a `.creds` file.
+    pub async fn start_with_creds() -> Option<Self> {
+        let mut server = Self::prepare_server()?;
+        let (config, creds) = nats_operator::generate();
+        std::fs::write(server.dir.path().join("nats.conf"), config).expect("the configuration is written");
+        std::fs::write(server.dir.path().join("user.creds"), &creds).expect("the credentials are written");
+        server.creds = Some(creds);
+        server.run().await;
+        Some(server)
+    }
+
+    /// Connects to JetStream.
+    pub async fn jetstream(&self) -> jetstream::Context {
+        let dir = self.certificates.server();
+        let (ca, certificate, key) = (self.certificates.ca(), dir.join("tls.crt"), dir.join("tls.key"));
+        let tls = holdfast_tls::external_client_config_with_certificate(Some(&ca), &certificate, &key);
+        let options = match &self.creds {
+            Some(creds) => async_nats::ConnectOptions::new().credentials(creds).expect("valid credentials"),
+            None => async_nats::ConnectOptions::with_user_and_password(USER.into(), PASSWORD[0].into()),
+        };
+        let options = options.require_tls(true).tls_client_config(tls.expect("valid certificates"));
+        jetstream::new(options.connect(&self.address).await.expect("a connection"))
+    }
+
+    fn prepare_server() -> Option<Self> {
         is_there("nats-server").then_some(())?;
         let host = own_address();
         let certificates = Certificates::make(std::slice::from_ref(&host));
         let dir = TempDir::with_prefix("holdfast-nats-").expect("a temporary directory");
-        let mut server = Self { address: format!("{host}:4222"), certificates, dir, child: None };
-        server.run().await;
-        Some(server)
+        Some(Self { address: format!("{host}:4222"), certificates, creds: None, dir, child: None })
     }
 
     async fn run(&mut self) {
         let (host, port) = self.address.split_once(':').expect("a host and a port");
         let certificates = self.certificates.server();
         let mut command = program("nats-server");
-        command.args(["--addr", host, "--port", port, "--jetstream", "--user", USER, "--pass", PASSWORD[0]]);
+        command.args(["--addr", host, "--port", port, "--jetstream"]);
+        if self.creds.is_some() {
+            command.arg("--config").arg(self.dir.path().join("nats.conf"));
+        } else {
+            command.args(["--user", USER, "--pass", PASSWORD[0]]);
+        }
         command.arg("--store_dir").arg(self.dir.path());
         command.arg("--tls").arg("--tlscert").arg(certificates.join("tls.crt"));
         command.arg("--tlskey").arg(certificates.join("tls.key"));
+        command.arg("--tlsverify").arg("--tlscacert").arg(self.certificates.ca());
         self.child = Some(command.spawn().expect("it starts"));
         answers(&self.address).await;
     }
@@ -111,7 +156,12 @@ impl NatsServer {
 
 impl Broker for NatsServer {
     fn flags(&self) -> Vec<String> {
-        let url = format!("nats+tls://{USER}:{}@{}/{NAME}", PASSWORD[1], self.address);
+        let sink = format!("{}/{NAME}?{}", self.address, client_certificate(&self.certificates));
+        let url = if self.creds.is_some() {
+            format!("nats+tls://{sink}&creds={}/user.creds", text(self.dir.path()))
+        } else {
+            format!("nats+tls://{USER}:{}@{sink}", PASSWORD[1])
+        };
         vec!["--sink".to_owned(), url, "--sink-ca".to_owned(), text(&self.certificates.ca())]
     }
 
@@ -121,12 +171,7 @@ impl Broker for NatsServer {
     }
 
     async fn published(&mut self) -> Vec<Published> {
-        let trusted =
-            holdfast_tls::external_client_config(Some(&self.certificates.ca())).expect("an authority");
-        let options = async_nats::ConnectOptions::with_user_and_password(USER.into(), PASSWORD[0].into());
-        let options = options.require_tls(true).tls_client_config(trusted);
-        let client = options.connect(&self.address).await.expect("a connection");
-        let stream = jetstream::new(client).get_stream(NAME).await.expect("a stream");
+        let stream = self.jetstream().await.get_stream(NAME).await.expect("a stream");
         let mut published = Vec::new();
         for number in 1..=stream.cached_info().state.last_sequence {
             let message = stream.get_raw_message(number).await.expect("a message");
@@ -137,7 +182,7 @@ impl Broker for NatsServer {
     }
 }
 
-/// A RabbitMQ server. It speaks TLS with the service, over a distance, and asks for a password.
+/// A RabbitMQ server. It speaks TLS with the service, over a distance, and requires a client certificate and a password.
 pub struct RabbitMqServer {
     host: String,
     way: Distance,
@@ -180,7 +225,8 @@ impl RabbitMqServer {
         let settings = format!(
             "listeners.tcp.1 = {host}:5672\nlisteners.ssl.1 = {host}:5671\ndefault_user = {USER}\n\
              default_pass = {}\nssl_options.cacertfile = {certificates}/ca.crt\n\
-             ssl_options.certfile = {certificates}/tls.crt\nssl_options.keyfile = {certificates}/tls.key\n",
+             ssl_options.certfile = {certificates}/tls.crt\nssl_options.keyfile = {certificates}/tls.key\n\
+             ssl_options.verify = verify_peer\nssl_options.fail_if_no_peer_cert = true\n",
             PASSWORD[0]
         );
         std::fs::write(self.dir.path().join("rabbitmq.conf"), settings).expect("settings are written");
@@ -206,6 +252,35 @@ impl RabbitMqServer {
         answers(&format!("{}:5671", self.host)).await;
     }
 
+    /// Creates the exchange and a queue that is bound to it with `pattern`.
+    pub async fn bind(&self, pattern: &str) {
+        let connection = self.connect().await;
+        let channel = connection.open_channel(None).await.expect("a channel");
+        let exchange = ExchangeDeclareArguments::new(NAME, "topic").durable(true).finish();
+        channel.exchange_declare(exchange).await.expect("an exchange");
+        let queue = QueueDeclareArguments::durable_client_named(NAME);
+        channel.queue_declare(queue).await.expect("a queue");
+        channel.queue_bind(QueueBindArguments::new(NAME, NAME, pattern)).await.expect("a binding");
+    }
+
+    /// Creates the cursor queue as RabbitMQ 4 does where quorum queues are the default, but with the given delivery limit.
+    pub async fn create_quorum_cursor_queue(&self, delivery_limit: i64) {
+        let mut arguments = FieldTable::new();
+        for (name, value) in [
+            ("x-queue-type", FieldValue::from("quorum")),
+            ("x-max-length", FieldValue::l(1)),
+            ("x-delivery-limit", FieldValue::l(delivery_limit)),
+        ] {
+            arguments.insert(name.try_into().expect("a short name"), value);
+        }
+        let connection = self.connect().await;
+        let channel = connection.open_channel(None).await.expect("a channel");
+        let queue = QueueDeclareArguments::durable_client_named(&format!("{NAME}.cursor"))
+            .arguments(arguments)
+            .finish();
+        channel.queue_declare(queue).await.expect("a quorum queue");
+    }
+
     async fn connect(&self) -> Connection {
         let options = OpenConnectionArguments::new(&self.host, 5672, USER, PASSWORD[0]);
         Connection::open(&options).await.expect("a connection")
@@ -224,7 +299,8 @@ impl Drop for RabbitMqServer {
 
 impl Broker for RabbitMqServer {
     fn flags(&self) -> Vec<String> {
-        let url = format!("amqp+tls://{USER}:{}@{}/%2F/{NAME}", PASSWORD[1], self.way.address);
+        let options = client_certificate(&self.certificates);
+        let url = format!("amqp+tls://{USER}:{}@{}/%2F/{NAME}?{options}", PASSWORD[1], self.way.address);
         vec!["--sink".to_owned(), url, "--sink-ca".to_owned(), text(&self.certificates.ca())]
     }
 
@@ -233,13 +309,7 @@ impl Broker for RabbitMqServer {
             sync.output().contains("no queue takes").then_some(())
         })
         .await;
-        let connection = self.connect().await;
-        let channel = connection.open_channel(None).await.expect("a channel");
-        let exchange = ExchangeDeclareArguments::new(NAME, "topic").durable(true).finish();
-        channel.exchange_declare(exchange).await.expect("it is there already");
-        let queue = QueueDeclareArguments::durable_client_named(NAME);
-        channel.queue_declare(queue).await.expect("a queue");
-        channel.queue_bind(QueueBindArguments::new(NAME, NAME, "#")).await.expect("it takes everything");
+        self.bind("#").await;
     }
 
     async fn crash(&mut self) {
@@ -283,6 +353,17 @@ impl KafkaMock {
             }
         };
         Some(Self { address, _said: said, _child: child })
+    }
+
+    /// Publishes one message per line of `lines` as another producer, with more flags for kcat.
+    pub async fn produce(&self, flags: &[&str], lines: &str) {
+        let mut command = program("kcat");
+        command.args(["-P", "-b", &self.address, "-t", NAME]).args(flags);
+        let mut child = command.stdin(Stdio::piped()).spawn().expect("kcat starts");
+        let mut stdin = child.stdin.take().expect("a pipe");
+        stdin.write_all(lines.as_bytes()).await.expect("kcat reads its input");
+        drop(stdin);
+        assert!(child.wait().await.expect("kcat ends").success(), "kcat {flags:?}");
     }
 }
 

@@ -5,6 +5,7 @@ mod events;
 mod feed;
 mod health;
 mod openapi;
+mod sinks;
 mod state;
 mod stores;
 mod subscriptions;
@@ -21,6 +22,7 @@ fn all() -> Routes<App> {
         .merge(subscriptions::routes())
         .merge(events::routes())
         .merge(dead_letters::routes())
+        .merge(sinks::routes())
         .merge(health::routes())
         .merge(openapi::routes())
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use axum::response::Response;
 use holdfast_api::openapi::{self, Document};
-use holdfast_api::routes::{DlqRoute, DocumentRoute, EventRoute, Route, ViewRoute, WebhookRoute};
+use holdfast_api::routes::{DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute};
 use holdfast_api::{EVENT_STREAM, ErrorCode as Code, header};
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
@@ -13,6 +13,7 @@ use holdfast_sdk::model::{ItemId, StoreId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
 
+use super::sinks::{NewCursor, SinkBody, SinkList};
 use super::subscriptions::Wanted;
 use crate::app::App;
 use crate::body::{
@@ -45,6 +46,7 @@ fn document() -> Document {
     describe_subscriptions(&mut document);
     describe_events(&mut document);
     describe_letters(&mut document);
+    describe_sinks(&mut document);
     openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
     document
@@ -156,6 +158,28 @@ fn describe_letters(document: &mut Document) {
                     Code::QuantityOutOfRange,
                     Code::SeqAhead,
                     Code::CursorCompacted,
+                ])
+                .refuses(CLUSTER),
+        };
+    }
+}
+
+fn describe_sinks(document: &mut Document) {
+    document.tag("Sinks");
+    for &route in SinkRoute::ALL {
+        match route {
+            SinkRoute::List => document
+                .operation(route, "sinks", "List the sinks with their cursors")
+                .answers::<SinkList>(200, "The sinks of this instance."),
+            SinkRoute::SetCursor => document
+                .operation(route, "setSinkCursor", "Set where a sink continues")
+                .takes::<NewCursor>()
+                .answers::<SinkBody>(200, "The sink, with the cursor that was stored.")
+                .refuses(&[
+                    Code::UnknownRoute,
+                    Code::CursorAhead,
+                    Code::CursorCompacted,
+                    Code::CursorOtherEpoch,
                 ])
                 .refuses(CLUSTER),
         };

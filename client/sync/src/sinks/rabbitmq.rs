@@ -1,7 +1,7 @@
 //! The RabbitMQ sink. Each record goes to a durable topic exchange, which routes it to the queues bound to its key.
 //!
-//! The cursor is kept in a queue of length one, `NAME.cursor`, and is written after the broker has confirmed the records. An
-//! unroutable record is stored nowhere, so it counts as a failure.
+//! Published messages cannot be read back, so a copy of the cursor goes to a queue of length one, `NAME.cursor`. The copy has a
+//! channel of its own and no confirms, so no policy or permission on that queue can stop the sink.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,16 +13,18 @@ use amqprs::channel::{
     ExchangeDeclareArguments, QueueDeclareArguments,
 };
 use amqprs::connection::{Connection, OpenConnectionArguments};
+use amqprs::security::SecurityCredentials;
 use amqprs::tls::TlsAdaptor;
 use amqprs::{Ack, BasicProperties, Cancel, CloseChannel, FieldTable, FieldValue, Nack, Return};
 use async_trait::async_trait;
 use holdfast_api::Cursor;
-use holdfast_tls::external_client_config;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::{Message, Sink, Target, root_cause};
+use super::options::Sasl;
+use super::sink::{Message, Sink, parse_cursor, root_cause};
+use super::target::Target;
 
 /// The default user and password, which RabbitMQ accepts only from localhost.
 const GUEST: &str = "guest";
@@ -33,7 +35,9 @@ const FLUSH_AFTER: Duration = Duration::from_millis(50);
 /// A channel that publishes to one exchange.
 pub struct RabbitMq {
     channel: Channel,
-    said: mpsc::UnboundedReceiver<PublishConfirm>,
+    /// The channel for the cursor queue. The broker may have closed it.
+    cursor_channel: Channel,
+    confirms: mpsc::UnboundedReceiver<PublishConfirm>,
     /// The delivery tag of the last message sent.
     sent: u64,
     /// The delivery tags that have not been confirmed yet.
@@ -46,77 +50,112 @@ pub struct RabbitMq {
 enum PublishConfirm {
     /// The message with this delivery tag is confirmed, and so are all earlier ones if `is_all` is set.
     Acked { number: u64, is_all: bool },
-    /// A message was rejected or unroutable, or the channel was closed, for the given reason.
+    /// A message matched no binding. Its confirm follows.
+    Unroutable,
+    /// A message was rejected, or the channel was closed, for the given reason.
     Refused(String),
 }
 
 impl Sink for RabbitMq {
-    async fn open(to: &Target) -> Result<(Self, Option<Cursor>), String> {
+    const NEEDS_BINDINGS: bool = true;
+
+    async fn open(to: &Target) -> Result<Self, String> {
         let connection = connect(to).await?;
         let fails = |error: amqprs::error::Error| root_cause(&error);
-        let channel = connection.open_channel(None).await.map_err(fails)?;
-        let (tell, said) = mpsc::unbounded_channel();
-        channel.register_callback(ConfirmListener(tell)).await.map_err(fails)?;
-        let exchange = ExchangeDeclareArguments::new(&to.name, "topic").durable(true).finish();
-        channel.exchange_declare(exchange).await.map_err(fails)?;
+        let exchange = to.name.clone();
+        // A failed declaration closes its channel. An existing exchange or queue is used as it is, whatever its arguments.
+        let passive = ExchangeDeclareArguments::new(&exchange, "topic").passive(true).finish();
+        let mut channel = connection.open_channel(None).await.map_err(fails)?;
+        if channel.exchange_declare(passive).await.is_err() {
+            channel = connection.open_channel(None).await.map_err(fails)?;
+            let durable = ExchangeDeclareArguments::new(&exchange, "topic").durable(true).finish();
+            let declared = channel.exchange_declare(durable).await;
+            declared.map_err(|_| {
+                format!("cannot create the exchange {exchange}; check the user's permissions")
+            })?;
+        }
+        let (sender, confirms) = mpsc::unbounded_channel();
+        channel.register_callback(ConfirmListener(sender)).await.map_err(fails)?;
+        channel.confirm_select(ConfirmSelectArguments::default()).await.map_err(fails)?;
+
         let mut one = FieldTable::new();
         one.insert("x-max-length".try_into().expect("a short name"), FieldValue::l(1));
         let queue =
-            QueueDeclareArguments::durable_client_named(&cursor_queue(&to.name)).arguments(one).finish();
-        channel.queue_declare(queue).await.map_err(fails)?;
-        let cursor = cursor(&channel, &to.name).await?;
-        channel.confirm_select(ConfirmSelectArguments::default()).await.map_err(fails)?;
-        let (sent, waiting, exchange) = (0, BTreeSet::new(), to.name.clone());
-        Ok((Self { channel, said, sent, waiting, exchange, _connection: connection }, cursor))
+            QueueDeclareArguments::durable_client_named(&cursor_queue(&exchange)).arguments(one).finish();
+        let mut cursor_channel = connection.open_channel(None).await.map_err(fails)?;
+        if cursor_channel.queue_declare(queue).await.is_err() {
+            cursor_channel = connection.open_channel(None).await.map_err(fails)?;
+        }
+        let (sent, waiting) = (0, BTreeSet::new());
+        Ok(Self { channel, cursor_channel, confirms, sent, waiting, exchange, _connection: connection })
     }
 
-    async fn publish(&mut self, _after: &Cursor, messages: Vec<Message>) -> Result<(), String> {
-        let last = messages.last().map(|message| message.cursor.clone());
+    /// Reads the copy of the cursor and requeues it. A quorum queue drops a message that is requeued too often, but the checkpoint
+    /// that follows replaces the message.
+    async fn recover(&mut self) -> Result<Option<Cursor>, String> {
+        let queue = cursor_queue(&self.exchange);
+        let found = self.cursor_channel.basic_get(BasicGetArguments::new(&queue)).await;
+        let found =
+            found.map_err(|_| format!("cannot read the queue {queue}; check the user's permissions"))?;
+        let Some((delivery, _, text)) = found else { return Ok(None) };
+        let requeue = BasicRejectArguments::new(delivery.delivery_tag(), true);
+        self.cursor_channel.basic_reject(requeue).await.map_err(|error| root_cause(&error))?;
+        Ok(parse_cursor(&text))
+    }
+
+    async fn publish(&mut self, _after: &Cursor, messages: Vec<Message>) -> Result<u64, String> {
         for Message { cursor, key, body } in messages {
             let to = BasicPublishArguments::new(&self.exchange, &key).mandatory(true).finish();
-            self.send(to, &cursor, body).await?;
+            self.channel
+                .basic_publish(properties(&cursor), body, to)
+                .await
+                .map_err(|error| root_cause(&error))?;
+            self.sent += 1;
+            self.waiting.insert(self.sent);
         }
+        let mut unroutable = 0;
         while !self.waiting.is_empty() {
-            let Ok(said) = timeout(FLUSH_AFTER, self.said.recv()).await else {
+            let Ok(confirm) = timeout(FLUSH_AFTER, self.confirms.recv()).await else {
                 self.flush().await?;
                 continue;
             };
-            match said {
+            match confirm {
                 Some(PublishConfirm::Acked { number, is_all: true }) => {
                     self.waiting = self.waiting.split_off(&(number + 1));
                 }
                 Some(PublishConfirm::Acked { number, is_all: false }) => drop(self.waiting.remove(&number)),
+                Some(PublishConfirm::Unroutable) => unroutable += 1,
                 Some(PublishConfirm::Refused(reason)) => return Err(reason),
                 None => return Err("the connection was lost".to_owned()),
             }
         }
-        // The cursor's confirm is awaited with the next batch. Losing the cursor only causes records to be published again.
-        if let Some(last) = last {
+        Ok(unroutable)
+    }
+
+    async fn checkpoint(&mut self, cursor: &Cursor) {
+        if self.cursor_channel.is_open() {
             let to = BasicPublishArguments::new("", &cursor_queue(&self.exchange));
-            self.send(to, &last, last.to_string().into_bytes()).await?;
+            // Losing the copy can only cause records to be published again.
+            let _ = self
+                .cursor_channel
+                .basic_publish(properties(cursor), cursor.to_string().into_bytes(), to)
+                .await;
         }
-        Ok(())
     }
 }
 
 impl RabbitMq {
-    async fn send(&mut self, to: BasicPublishArguments, id: &Cursor, body: Vec<u8>) -> Result<(), String> {
-        let mut properties = BasicProperties::default();
-        properties
-            .with_persistence(true)
-            .with_content_type("application/json")
-            .with_message_id(&id.to_string());
-        self.channel.basic_publish(properties, body, to).await.map_err(|error| root_cause(&error))?;
-        self.sent += 1;
-        self.waiting.insert(self.sent);
-        Ok(())
-    }
-
     /// Flushes buffered data by sending a redundant `confirm.select` that needs no reply.
     async fn flush(&self) -> Result<(), String> {
         let again = ConfirmSelectArguments::new(true);
         self.channel.confirm_select(again).await.map_err(|error| root_cause(&error))
     }
+}
+
+fn properties(id: &Cursor) -> BasicProperties {
+    let mut properties = BasicProperties::default();
+    properties.with_persistence(true).with_content_type("application/json").with_message_id(&id.to_string());
+    properties
 }
 
 fn cursor_queue(exchange: &str) -> String {
@@ -135,10 +174,12 @@ async fn connect(to: &Target) -> Result<Connection, String> {
         if let Some(virtual_host) = &to.virtual_host {
             options.virtual_host(virtual_host);
         }
-        if to.is_secure {
-            let trusted = external_client_config(to.ca.as_deref()).map_err(|error| error.to_string())?;
+        if to.options.sasl == Sasl::External {
+            options.credentials(SecurityCredentials::new_external());
+        }
+        if let Some(tls) = to.tls()? {
             let name = host.trim_start_matches('[').trim_end_matches(']').to_owned();
-            options.tls_adaptor(TlsAdaptor::new(TlsConnector::from(Arc::new(trusted)), name));
+            options.tls_adaptor(TlsAdaptor::new(TlsConnector::from(Arc::new(tls)), name));
         }
         match Connection::open(&options).await {
             Ok(connection) => return Ok(connection),
@@ -148,23 +189,13 @@ async fn connect(to: &Target) -> Result<Connection, String> {
     Err(failed)
 }
 
-/// Reads the stored feed cursor from the exchange's cursor queue, and requeues the message that holds it so that it stays stored.
-async fn cursor(channel: &Channel, exchange: &str) -> Result<Option<Cursor>, String> {
-    let found = channel.basic_get(BasicGetArguments::new(&cursor_queue(exchange))).await;
-    let Some((taken, _, text)) = found.map_err(|error| root_cause(&error))? else { return Ok(None) };
-    let back = BasicRejectArguments::new(taken.delivery_tag(), true);
-    channel.basic_reject(back).await.map_err(|error| root_cause(&error))?;
-    let cursor = str::from_utf8(&text).ok().and_then(|text| text.parse().ok());
-    cursor.map(Some).ok_or_else(|| "the message in the cursor queue is not a valid cursor".to_owned())
-}
-
 /// Forwards channel callbacks to the sink. It is dropped when the connection is lost, which closes the sink's receiver.
 struct ConfirmListener(mpsc::UnboundedSender<PublishConfirm>);
 
 impl ConfirmListener {
-    fn forward(&self, said: PublishConfirm) {
+    fn forward(&self, confirm: PublishConfirm) {
         // The send fails only if the sink has been dropped.
-        let _ = self.0.send(said);
+        let _ = self.0.send(confirm);
     }
 }
 
@@ -191,10 +222,7 @@ impl ChannelCallback for ConfirmListener {
         self.forward(PublishConfirm::Refused("the broker rejected a record (nack)".to_owned()));
     }
 
-    async fn publish_return(&mut self, _: &Channel, back: Return, _: BasicProperties, _: Vec<u8>) {
-        self.forward(PublishConfirm::Refused(format!(
-            "no queue takes the records; bind one to the exchange: {}",
-            back.reply_text()
-        )));
+    async fn publish_return(&mut self, _: &Channel, _: Return, _: BasicProperties, _: Vec<u8>) {
+        self.forward(PublishConfirm::Unroutable);
     }
 }

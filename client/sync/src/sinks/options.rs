@@ -1,0 +1,82 @@
+//! The options in the query of a sink's URL, and the files that they name.
+
+use std::path::{Path, PathBuf};
+
+use async_nats::ConnectOptions;
+use percent_encoding::percent_decode_str;
+
+/// A SASL mechanism.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum Sasl {
+    /// The user name and password, as they are.
+    #[default]
+    Plain,
+    /// SCRAM-SHA-256, for Kafka.
+    ScramSha256,
+    /// SCRAM-SHA-512, for Kafka.
+    ScramSha512,
+    /// The identity in the client certificate, for RabbitMQ.
+    External,
+}
+
+/// A sink's options. Files are read for each new connection, so they can be rotated without a restart.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Options {
+    /// Overrides the ID that is derived from the sink's address.
+    pub id: Option<String>,
+    /// The SASL mechanism.
+    pub sasl: Sasl,
+    /// The NATS credentials file, with a user JWT and an NKey seed.
+    pub creds: Option<PathBuf>,
+    /// The file with the client certificate and any intermediates.
+    pub cert: Option<PathBuf>,
+    /// The file with the client certificate's private key, if it is not in `cert`.
+    pub key: Option<PathBuf>,
+}
+
+impl Options {
+    /// Parses `name=value&name=value`. Errors omit the text, which may contain a misplaced password.
+    pub fn parse(query: &str) -> Result<Self, &'static str> {
+        let mut options = Self::default();
+        let mut names = Vec::new();
+        for pair in query.split('&').filter(|pair| !pair.is_empty()) {
+            let pair = pair.split_once('=').filter(|(_, value)| !value.is_empty());
+            let (name, value) = pair.ok_or("one of its options has no value")?;
+            let value =
+                percent_decode_str(value).decode_utf8().map_err(|_| "an option is not valid UTF-8")?;
+            let value = value.into_owned();
+            if names.contains(&name) {
+                return Err("it has an option twice");
+            }
+            names.push(name);
+            match name {
+                "id" => options.id = Some(value),
+                "sasl" => options.sasl = sasl(&value)?,
+                "creds" => options.creds = Some(value.into()),
+                "cert" => options.cert = Some(value.into()),
+                "key" => options.key = Some(value.into()),
+                _ => return Err("it has an option other than sasl, creds, cert, key and id"),
+            }
+        }
+        Ok(options)
+    }
+}
+
+fn sasl(name: &str) -> Result<Sasl, &'static str> {
+    match name.to_ascii_lowercase().as_str() {
+        "plain" => Ok(Sasl::Plain),
+        "scram-sha-256" => Ok(Sasl::ScramSha256),
+        "scram-sha-512" => Ok(Sasl::ScramSha512),
+        "external" => Ok(Sasl::External),
+        _ => Err("its sasl option is not plain, scram-sha-256, scram-sha-512 or external"),
+    }
+}
+
+/// Adds the credentials in a `.creds` file to the options of a NATS connection.
+///
+/// # Errors
+/// Fails if the file cannot be read, or lacks the JWT or the seed.
+pub fn with_creds(options: ConnectOptions, path: &Path) -> Result<ConnectOptions, String> {
+    let loaded = std::fs::read_to_string(path).and_then(|text| options.credentials(&text));
+    loaded.map_err(|error| format!("cannot use the NATS credentials in {}: {error}", path.display()))
+}
