@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_http::{Cors, DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
 use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_replica::{AddressOverrides, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
-use crate::auth::{AuthSettings, TokenSettings};
+use crate::auth::{AuthSettings, ClaimSettings, KeySource, TokenSettings, jwks_url};
 use crate::feed::FeedOptions;
 use crate::storage::Quota;
 
@@ -57,12 +57,33 @@ settings! {
     /// File containing the token issuer's keys as a JWK set. Setting it turns on authentication and lets callers present a JWT.
     /// Use the same keys on every node. The file is reloaded when it changes
     [value_name = "FILE"] jwks_file: PathBuf = "HOLDFAST_JWKS_FILE";
+    /// URL of the token issuer's JWK set, in place of --jwks-file. It must use https unless its host is loopback
+    [value_name = "URL"] jwks_url: String = "HOLDFAST_JWKS_URL";
+    /// File containing the CA certificates of the server at --jwks-url [default: those that this machine trusts]
+    [value_name = "FILE"] jwks_ca: PathBuf = "HOLDFAST_JWKS_CA";
+    /// Interval between downloads of --jwks-url, in seconds. A token with an unknown key also triggers one [default: 300]
+    [value_name = "SECONDS"] jwks_refresh_seconds: u64 = "HOLDFAST_JWKS_REFRESH_SECONDS";
     /// Required issuer of a JWT (the iss claim)
     [value_name = "ISSUER"] jwt_issuer: String = "HOLDFAST_JWT_ISSUER";
     /// Required audience of a JWT (the aud claim must be or contain it)
     [value_name = "AUDIENCE"] jwt_audience: String = "HOLDFAST_JWT_AUDIENCE";
     /// Clock skew tolerated between the JWT issuer and this node, in seconds [default: 30]
     [value_name = "SECONDS"] jwt_leeway_seconds: u64 = "HOLDFAST_JWT_LEEWAY_SECONDS";
+    /// Claims that hold a JWT's roles, separated by commas: names or dotted paths, such as realm_access.roles, scope or
+    /// https://shop.example/roles [default: roles]
+    [value_name = "PATHS"] jwt_roles_claim: String = "HOLDFAST_JWT_ROLES_CLAIM";
+    /// Prefix of Holdfast's roles in the roles claim, such as holdfast: for holdfast:sell. Values without it are ignored
+    [value_name = "PREFIX"] jwt_role_prefix: String = "HOLDFAST_JWT_ROLE_PREFIX";
+    /// Claim that holds the stores that a JWT is restricted to: a name or a dotted path [default: stores]
+    [value_name = "PATH"] jwt_stores_claim: String = "HOLDFAST_JWT_STORES_CLAIM";
+    /// Prefix of store IDs in the stores claim, such as store: for store:S1. Values without it are ignored
+    [value_name = "PREFIX"] jwt_store_prefix: String = "HOLDFAST_JWT_STORE_PREFIX";
+    /// Refuse a JWT without the stores claim, which otherwise has access to all stores. The value * in the claim grants all
+    /// stores [default: false]
+    [value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"] jwt_require_stores: bool = "HOLDFAST_JWT_REQUIRE_STORES";
+    /// Origins whose web pages may call this node (CORS), separated by commas, such as https://shop.example; * allows any.
+    /// CORS is off if not set
+    [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_CORS_ORIGINS";
     /// Rate limit for each authenticated caller on this node, in requests per second; unlimited if not set
     [value_name = "REQUESTS"] rate_limit: u32 = "HOLDFAST_RATE_LIMIT";
     /// Interval between the leader's heartbeats, in milliseconds [default: 50]
@@ -133,6 +154,8 @@ pub struct Config {
     pub peer_tls: Option<PathBuf>,
     /// Authentication settings. With neither an admin key nor JWT settings, the node starts with authentication off.
     pub auth: AuthSettings,
+    /// The origins whose web pages may call this node, or `None` to turn CORS off.
+    pub cors: Option<Cors>,
     /// How long a request may take, in milliseconds.
     pub request_timeout_ms: u64,
     /// How long the node waits for in-flight requests at shutdown, in milliseconds.
@@ -228,6 +251,7 @@ impl Config {
             tls: settings.tls,
             peer_tls: settings.peer_tls,
             auth,
+            cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
             request_timeout_ms: in_range(
                 "request_timeout_ms",
                 settings.request_timeout_ms.unwrap_or(5000),
@@ -282,14 +306,58 @@ fn auth(settings: &Settings) -> Result<AuthSettings, ConfigError> {
 
 fn tokens(settings: &Settings) -> Result<Option<TokenSettings>, ConfigError> {
     let leeway = in_range("jwt_leeway_seconds", settings.jwt_leeway_seconds.unwrap_or(30), 0, 600)?;
-    let Settings { jwks_file: keys, jwt_issuer: issuer, jwt_audience: audience, .. } = settings;
-    match (keys.clone(), issuer.clone(), audience.clone()) {
-        (None, None, None) => Ok(None),
+    let claims = claims(settings)?;
+    match (key_source(settings)?, settings.jwt_issuer.clone(), settings.jwt_audience.clone()) {
+        (None, None, None) if claims.is_none() => Ok(None),
+        (None, None, None) => wrong(
+            "the jwt_ settings for roles and stores need jwks_file or jwks_url, jwt_issuer and jwt_audience"
+                .to_owned(),
+        ),
         (Some(keys), Some(issuer), Some(audience)) => {
-            Ok(Some(TokenSettings { keys, issuer, audience, leeway }))
+            Ok(Some(TokenSettings { keys, issuer, audience, leeway, claims: claims.unwrap_or_default() }))
         }
-        _ => wrong("jwks_file, jwt_issuer and jwt_audience must be given together".to_owned()),
+        _ => wrong("jwks_file or jwks_url, jwt_issuer and jwt_audience must be given together".to_owned()),
     }
+}
+
+fn key_source(settings: &Settings) -> Result<Option<KeySource>, ConfigError> {
+    let Some(url) = &settings.jwks_url else {
+        if settings.jwks_ca.is_some() || settings.jwks_refresh_seconds.is_some() {
+            return wrong(
+                "jwks_ca and jwks_refresh_seconds apply only to jwks_url, which is not set".to_owned(),
+            );
+        }
+        return Ok(settings.jwks_file.clone().map(KeySource::File));
+    };
+    if settings.jwks_file.is_some() {
+        return wrong("set jwks_file or jwks_url, not both".to_owned());
+    }
+    let url = jwks_url(url).map_err(|reason| ConfigError(format!("jwks_url {reason}")))?;
+    let seconds = in_range("jwks_refresh_seconds", settings.jwks_refresh_seconds.unwrap_or(300), 1, 86_400)?;
+    Ok(Some(KeySource::Url { url, ca: settings.jwks_ca.clone(), refresh: Duration::from_secs(seconds) }))
+}
+
+/// Returns where tokens carry roles and stores, or `None` if the settings leave all of that at its default.
+fn claims(settings: &Settings) -> Result<Option<ClaimSettings>, ConfigError> {
+    let defaults = ClaimSettings::default();
+    let claims = ClaimSettings {
+        roles: settings.jwt_roles_claim.as_deref().map_or_else(|| defaults.roles.clone(), list),
+        role_prefix: settings.jwt_role_prefix.clone().unwrap_or_default(),
+        stores: settings.jwt_stores_claim.as_deref().unwrap_or(&defaults.stores).trim().to_owned(),
+        store_prefix: settings.jwt_store_prefix.clone().unwrap_or_default(),
+        require_stores: settings.jwt_require_stores.unwrap_or(false),
+    };
+    if claims.roles.is_empty() {
+        return wrong("jwt_roles_claim must name a claim, such as realm_access.roles".to_owned());
+    }
+    // A list would match no claim, and a token without the claim may get every store.
+    if claims.stores.is_empty() || claims.stores.contains(',') {
+        return wrong(format!(
+            "jwt_stores_claim must name one claim, such as stores, got {:?}",
+            claims.stores
+        ));
+    }
+    Ok((claims != defaults).then_some(claims))
 }
 
 fn admin_key(path: &Path) -> Result<SecretHash, ConfigError> {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use holdfast_http::{Limits, connections_within_reach, listen, serve};
+use holdfast_http::{Limits, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_replica::Replica;
 use holdfast_tls::{Tls, Use};
@@ -35,10 +35,10 @@ pub async fn run(config: Config) -> Outcome {
     };
     let auth = match Auth::open(config.auth.clone()) {
         Ok(auth) => auth,
-        Err(error) => return Outcome::CannotStart(format!("jwks_file: {error}")),
+        Err(error) => return Outcome::CannotStart(error),
     };
     if let Some(tokens) = auth.tokens() {
-        tokio::spawn(tokens.clone().watch_for_changes());
+        tokens.start();
     }
     let (tls, peer_tls) = match certificates(&config) {
         Ok(opened) => opened,
@@ -78,7 +78,8 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.feed.stall * CLOSE_AFTER_STALLS,
         http1_fast_path: config.http1_fast_path,
     };
-    let serving = tokio::spawn(serve(listener, tls, app(&service), limits, async {
+    let routes = with_cors(app(&service), config.cors);
+    let serving = tokio::spawn(serve(listener, tls, routes, limits, async {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.await;
     }));

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser, ValueEnum};
 use holdfast_api::check_post_url;
-use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_http::{Cors, DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
@@ -58,6 +58,9 @@ settings! {
     [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_ORDER_API_KEY_FILE";
     /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_ORDER_TLS";
+    /// Origins whose web pages may call this service (CORS), separated by commas, such as https://shop.example; * allows any.
+    /// CORS is off if not set
+    [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_ORDER_CORS_ORIGINS";
     /// Seconds allowed for payment, if the order sets no TTL [default: 900]
     [value_name = "SECONDS"] order_ttl_seconds: u64 = "HOLDFAST_ORDER_ORDER_TTL_SECONDS";
     /// Seconds until a hold without an order expires, if the request sets no TTL [default: 900]
@@ -106,6 +109,8 @@ pub struct Config {
     pub api_key: Option<ApiKey>,
     /// The directory of server certificates, if TLS is on.
     pub tls: Option<PathBuf>,
+    /// The origins whose web pages may call this service, or `None` to turn CORS off.
+    pub cors: Option<Cors>,
     /// How long an order waits for payment before it expires, if the request sets no TTL.
     pub order_ttl_seconds: u64,
     /// How long a hold that belongs to no order lasts before it expires, if the request sets no TTL.
@@ -175,6 +180,7 @@ impl Config {
             ca: settings.ca.clone(),
             api_key: api_key(settings.api_key_file.as_deref())?,
             tls: settings.tls.clone(),
+            cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
             order_ttl_seconds: ttl("order_ttl_seconds", settings.order_ttl_seconds)?,
             hold_ttl_seconds: ttl("hold_ttl_seconds", settings.hold_ttl_seconds)?,
             late_payments: settings.late_payments.unwrap_or(LatePayments::Sell),
@@ -246,6 +252,7 @@ mod tests {
         for (args, parts) in [
             (&["--http", "nowhere"][..], &["http", "127.0.0.1:8081", "nowhere"][..]),
             (&["--http", "10.0.0.1:8081"], &["http", "loopback", "--insecure-listen-any"]),
+            (&["--cors-origins", "shop.example"], &["cors_origins", "https://shop.example"]),
             (&["--endpoints", ","], &["endpoints", "at least one"]),
             (&["--order-ttl-seconds", "0"], &["order_ttl_seconds", "1 to"]),
             (&["--hold-ttl-seconds", "99999999999"], &["hold_ttl_seconds", "1 to"]),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
 use holdfast_metrics::Histogram;
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
@@ -42,7 +42,8 @@ pub async fn run(config: Config) -> Outcome {
     tracing::info!(http = %config.http, refunds = refunds.is_some(), "started");
     let limits =
         Limits { connections: connections_within_reach(config.max_connections), ..Limits::default() };
-    let mut serving = tokio::spawn(serve(listener, tls, router(&app), limits, async move {
+    let routes = with_cors(router(&app), config.cors.clone());
+    let mut serving = tokio::spawn(serve(listener, tls, routes, limits, async move {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.wait_for(|stop| *stop).await;
     }));

@@ -12,15 +12,16 @@ use axum::http::{HeaderMap, HeaderValue};
 use axum::middleware::Next;
 use axum::response::Response;
 use holdfast_api::access::{self, Access, Judged, Need};
-use holdfast_api::{ErrorCode, Problem, WhoAmI};
+use holdfast_api::routes::TicketCheckRoute;
+use holdfast_api::{ErrorCode, Problem, WhoAmI, ticket};
 use holdfast_http::response::problem;
 use holdfast_http::{RateLimitStatus, RateLimiter};
 use holdfast_sdk::model::Roles;
-use holdfast_sdk::{Client, Error};
+use holdfast_sdk::{Client, Error, Relay};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 
-use crate::of_cluster;
+use crate::{of_cluster, successful_body};
 
 /// How long a caller's identity is cached. A revoked key can keep working here for this long.
 const CACHE_TTL: Duration = Duration::from_secs(5);
@@ -31,8 +32,31 @@ const STALE_CACHE_TTL: Duration = Duration::from_secs(300);
 /// The maximum number of cached callers. Callers that do not fit are authenticated by the cluster on every request.
 const MAX_CACHED_CALLERS: usize = 20_000;
 
-/// The SHA-256 of an `Authorization` header, used as the cache key.
+/// The time limit for checking a feed ticket with the cluster. It outlasts an election.
+const TICKET_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The SHA-256 of a credential, used as the cache key.
 type CredentialHash = [u8; 32];
+
+/// What a request authenticates with.
+#[derive(Clone, Copy)]
+enum Credential<'a> {
+    /// The `Authorization` header.
+    Header(&'a HeaderValue),
+    /// A feed ticket from the query.
+    Ticket(&'a str),
+}
+
+impl Credential<'_> {
+    /// The cache key. It includes the kind, so that a cached ticket is not accepted as a header on another route.
+    fn hash(self) -> CredentialHash {
+        let (kind, bytes) = match self {
+            Self::Header(value) => (b"header", value.as_bytes()),
+            Self::Ticket(text) => (b"ticket", text.as_bytes()),
+        };
+        Sha256::new().chain_update(kind).chain_update(bytes).finalize().into()
+    }
+}
 
 /// Authenticates, authorizes and rate-limits a service's callers. Clones share one cache.
 #[derive(Clone)]
@@ -75,7 +99,11 @@ impl Callers {
         if access.need == Need::Nothing {
             return (Ok(()), None);
         }
-        let caller = match self.caller(&parts.headers).await {
+        let authenticated = match ticket::find(access, parts.uri.query()) {
+            Some(text) => self.authenticate(Credential::Ticket(text)).await,
+            None => self.caller(&parts.headers).await,
+        };
+        let caller = match authenticated {
             Ok(caller) => caller,
             Err(refused) => return (Err(refused), None),
         };
@@ -97,7 +125,7 @@ impl Callers {
     async fn caller(&self, headers: &HeaderMap) -> Result<WhoAmI, Problem> {
         let mut values = headers.get_all(AUTHORIZATION).iter();
         match (values.next(), values.next()) {
-            (Some(shown), None) => self.authenticate(shown).await,
+            (Some(shown), None) => self.authenticate(Credential::Header(shown)).await,
             _ => {
                 let detail = "send credentials in exactly one header, as Authorization: Bearer KEY";
                 Err(Problem::new(ErrorCode::Unauthenticated, detail))
@@ -105,14 +133,14 @@ impl Callers {
         }
     }
 
-    async fn authenticate(&self, shown: &HeaderValue) -> Result<WhoAmI, Problem> {
-        let mark: CredentialHash = Sha256::digest(shown.as_bytes()).into();
+    async fn authenticate(&self, credential: Credential<'_>) -> Result<WhoAmI, Problem> {
+        let mark = credential.hash();
         let known = self.known().get(&mark).cloned();
         if let Some(known) = known.as_ref().filter(|known| known.is_valid(CACHE_TTL)) {
             return Ok(known.caller.clone());
         }
         let at = Instant::now();
-        match self.0.client.on_behalf(Some(shown)).who_am_i().await {
+        match self.identify(credential).await {
             Ok(caller) => {
                 self.remember(mark, CachedCaller { at, caller: caller.clone() });
                 Ok(caller)
@@ -128,6 +156,17 @@ impl Callers {
                 Err(of_cluster(error))
             }
         }
+    }
+
+    /// Requests the identity behind a credential from the cluster.
+    async fn identify(&self, credential: Credential<'_>) -> Result<WhoAmI, Error> {
+        let text = match credential {
+            Credential::Header(value) => return self.0.client.on_behalf(Some(value)).who_am_i().await,
+            Credential::Ticket(text) => text,
+        };
+        let path = format!("{}?{}={text}", TicketCheckRoute::Get.access().path, ticket::PARAMETER);
+        let answer = self.0.client.on_behalf(None).relay(&Relay::get(path, TICKET_CHECK_TIMEOUT)).await?;
+        serde_json::from_slice(&successful_body(answer)?).map_err(|error| Error::Protocol(error.to_string()))
     }
 
     fn remember(&self, mark: CredentialHash, caller: CachedCaller) {

@@ -7,5 +7,5 @@ pub mod settings;
 mod tls;
 
 pub use callers::{Callers, require_access};
-pub use errors::of_cluster;
+pub use errors::{of_cluster, successful_body};
 pub use tls::certificates;

@@ -221,6 +221,10 @@ route_table! {
             Create: ("POST", "/keys", ADMIN, AllStores),
             Revoke: ("DELETE", "/keys/{name}", ADMIN, AllStores),
         }
+        /// The route that checks a feed ticket. It is public, because the ticket in its query is the credential.
+        TicketCheckRoute {
+            Get: ("GET", "/feed/ticket", PUBLIC, NoStore),
+        }
         /// The dashboard's static files. They are public: the page fetches its data with its user's credentials.
         DashboardRoute {
             Page: ("GET", "/", PUBLIC, NoStore),
@@ -253,6 +257,10 @@ route_table! {
         }
     }
     both {
+        /// The route that issues a feed ticket. The sync service relays it to the cluster.
+        TicketRoute {
+            Issue: ("POST", "/feed/tickets", READ, NoStore),
+        }
         /// Routes for health probes and metrics, which every server has.
         HealthRoute {
             Live: ("GET", "/livez", PUBLIC, NoStore),

@@ -12,6 +12,7 @@
 mod arrival;
 pub mod body;
 mod connection;
+mod cors;
 mod descriptors;
 mod fallback;
 #[cfg(test)]
@@ -29,6 +30,7 @@ mod routes;
 mod write_timeout;
 
 pub use arrival::Delayed;
+pub use cors::{Cors, with_cors};
 pub use descriptors::{RESERVED_DESCRIPTORS, connections_within_reach};
 pub use fallback::{as_problem, with_fallbacks, with_problems};
 pub use limits::{

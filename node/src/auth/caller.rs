@@ -2,14 +2,31 @@
 
 use std::convert::Infallible;
 use std::sync::Arc;
+use std::time::SystemTime;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
+use holdfast_api::WhoAmI;
 use holdfast_api::access::Judged;
-use holdfast_model::{Actor, ApiKeyView, Role, Roles, StoreId};
+use holdfast_model::{Actor, ApiKeyView, Role, Roles, SecretHash, StoreId};
+use serde::{Deserialize, Serialize};
 
 /// The actor name of requests that use the key in `--admin-key-file`.
 const ADMINISTRATOR: &str = "administrator";
+
+/// The SHA-256 of the key that signed a JWT.
+pub type Fingerprint = [u8; 32];
+
+/// What a caller authenticated with. A feed ticket records it, and is valid only as long as it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Credential {
+    /// The key in `--admin-key-file`.
+    AdminKey,
+    /// The API key whose secret has this hash.
+    ApiKey(SecretHash),
+    /// A JWT that was signed with this key.
+    Token(Fingerprint),
+}
 
 /// An authenticated caller and its permissions.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,8 +37,10 @@ pub struct Caller {
     pub roles: Roles,
     /// The stores that the caller may access, or `None` for all.
     pub stores: Option<Arc<[StoreId]>>,
-    /// When the caller's JWT expires, including the leeway, in Unix seconds. API keys do not expire.
-    pub until: Option<u64>,
+    /// When the caller's ticket or JWT (including the leeway) expires, in Unix milliseconds. API keys do not expire.
+    pub until_ms: Option<u64>,
+    /// What the caller authenticated with.
+    pub credential: Credential,
 }
 
 impl Caller {
@@ -32,7 +51,15 @@ impl Caller {
     #[must_use]
     pub fn administrator() -> Self {
         let name = Actor::new(ADMINISTRATOR).expect("a name");
-        Self { name, roles: Roles::of(&[Role::Admin]).expect("a role"), stores: None, until: None }
+        let roles = Roles::of(&[Role::Admin]).expect("a role");
+        Self { name, roles, stores: None, until_ms: None, credential: Credential::AdminKey }
+    }
+
+    /// Returns the caller that presented the API key whose secret has the hash `secret`.
+    #[must_use]
+    pub fn of_api_key(key: ApiKeyView, secret: SecretHash) -> Self {
+        let (stores, credential) = (key.stores.map(Into::into), Credential::ApiKey(secret));
+        Self { name: key.name, roles: key.roles, stores, until_ms: None, credential }
     }
 
     /// Borrows the caller's permissions for an authorization check.
@@ -42,10 +69,10 @@ impl Caller {
     }
 }
 
-impl From<ApiKeyView> for Caller {
-    fn from(key: ApiKeyView) -> Self {
-        Self { name: key.name, roles: key.roles, stores: key.stores.map(Into::into), until: None }
-    }
+/// The current Unix time in milliseconds.
+pub fn now_ms() -> u64 {
+    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(now.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// Extracts the authenticated caller for a handler. It holds `None` if authentication is off or the route is public.
@@ -57,6 +84,20 @@ impl Principal {
     #[must_use]
     pub fn of(parts: &Parts) -> Option<&Caller> {
         parts.extensions.get::<Caller>()
+    }
+
+    /// The caller's identity as the API returns it. Without authentication, everyone is an anonymous administrator.
+    #[must_use]
+    pub fn describe(self) -> WhoAmI {
+        match self.0 {
+            Some(caller) => WhoAmI {
+                name: Some(caller.name),
+                roles: caller.roles.list(),
+                stores: caller.stores.map(|stores| stores.to_vec()),
+                expires_in_ms: caller.until_ms.map(|until_ms| until_ms.saturating_sub(now_ms())),
+            },
+            None => WhoAmI { name: None, roles: vec![Role::Admin], stores: None, expires_in_ms: None },
+        }
     }
 }
 

@@ -5,12 +5,15 @@ use std::time::Duration;
 
 use holdfast_api::Problem;
 use holdfast_api::access::Judged;
+use holdfast_http::response::malformed;
 use holdfast_model::{
-    Command, HoldId, Inventory, OrderId, Request as ModelRequest, Role, StoreId, Target, TransferId,
+    ApiKeyAction, Command, HoldId, Inventory, OrderId, Request as ModelRequest, Role, StoreId, Target,
+    TransferId,
 };
 use holdfast_replica::Replica;
 
 use super::Caller;
+use super::jwt::ESCAPED_PREFIX;
 use crate::errors::of_read_error;
 
 /// Checks that the caller is authorized to execute every command in `requests`.
@@ -26,6 +29,7 @@ pub async fn check_commands(
 ) -> Result<(), Problem> {
     for request in requests {
         caller.judged().needs_role(request.command.properties().role)?;
+        check_key_name(&request.command)?;
     }
     if caller.stores.is_none() {
         return Ok(());
@@ -38,6 +42,20 @@ pub async fn check_commands(
     replica.read(|inventory| {
         requests.iter().try_for_each(|request| check_stores(caller.judged(), &request.command, inventory))
     })
+}
+
+/// Refuses to create an API key that could share its actor, and so its idempotency keys, with a token's escaped subject.
+fn check_key_name(command: &Command) -> Result<(), Problem> {
+    match command {
+        Command::ApiKey { name, action: ApiKeyAction::Create { .. } }
+            if name.as_str().starts_with(ESCAPED_PREFIX) =>
+        {
+            Err(malformed(format!(
+                "names that start with {ESCAPED_PREFIX} are reserved for the subjects of tokens"
+            )))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Whether a command requires the admin role.

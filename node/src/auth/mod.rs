@@ -8,6 +8,7 @@ mod audited;
 mod caller;
 mod commands;
 mod jwt;
+mod ticket;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -18,6 +19,7 @@ use axum::http::StatusCode;
 use axum::http::header::AUTHORIZATION;
 use axum::response::Response;
 use holdfast_api::access::{self, Need, Scope};
+use holdfast_api::ticket::{FeedTicket, NewFeedTicket, find as find_ticket};
 use holdfast_api::{ErrorCode, Problem, header};
 use holdfast_http::{RateLimitStatus, RateLimiter};
 use holdfast_model::{Actor, SecretHash};
@@ -25,9 +27,11 @@ use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
+use self::caller::Credential;
 pub use self::caller::{Caller, Principal};
 pub use self::commands::{check_commands, may_see, needs_admin};
-pub use self::jwt::{TokenSettings, Tokens};
+pub use self::jwt::{ClaimSettings, KeySource, TokenSettings, Tokens, jwks_url};
+use self::ticket::{TicketKey, revoked};
 
 use crate::errors::of_read_error;
 
@@ -48,6 +52,8 @@ pub struct Auth {
     /// The hash of the key in `--admin-key-file`. Unlike other API keys, it is not part of the replicated state.
     admin: Option<SecretHash>,
     tokens: Option<Tokens>,
+    /// The key that seals feed tickets. It is derived from the admin key, so there is none without that.
+    ticket_key: Option<TicketKey>,
     rate_limiter: Option<RateLimiter>,
     unknown: RateLimiter,
     looks: SecretReadLog,
@@ -75,14 +81,15 @@ impl Auth {
     /// Loads the JWT keys, if any. Authentication is on if an admin key or JWT settings are given.
     ///
     /// # Errors
-    /// Returns a message if the JWK set is unusable.
+    /// Returns a message if the JWK set file or its CA file is unusable.
     pub fn open(settings: AuthSettings) -> Result<Self, String> {
         let AuthSettings { admin_key: admin, tokens, rate_limit } = settings;
         let tokens = tokens.map(Tokens::open).transpose()?;
         let is_on = AtomicBool::new(admin.is_some() || tokens.is_some());
         let (rate_limiter, unknown) =
             (rate_limit.map(RateLimiter::new), RateLimiter::new(UNKNOWN_KEYS_PER_SECOND));
-        Ok(Self { admin, tokens, rate_limiter, unknown, looks: SecretReadLog::default(), is_on })
+        let ticket_key = admin.map(TicketKey::new);
+        Ok(Self { admin, tokens, ticket_key, rate_limiter, unknown, looks: SecretReadLog::default(), is_on })
     }
 
     /// The JWT validator, if JWTs are accepted.
@@ -120,7 +127,12 @@ impl Auth {
         if access.need == Need::Nothing {
             return (Ok(()), None);
         }
-        let caller = match self.caller(replica, request.headers()).await {
+        let authenticated = match find_ticket(access, request.uri().query()) {
+            // Boxed, because tickets are rare and every request pays for the size of this future.
+            Some(ticket) => Box::pin(self.ticket_holder(replica, ticket)).await,
+            None => self.caller(replica, request.headers()).await,
+        };
+        let caller = match authenticated {
             Ok(caller) => caller,
             Err(refused) => return (Err(refused), None),
         };
@@ -162,15 +174,26 @@ impl Auth {
     async fn caller(&self, replica: &Replica, headers: &HeaderMap) -> Result<Caller, Problem> {
         let shown = bearer(headers)?;
         if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_jwt(shown)) {
-            return tokens.caller(shown);
+            return Box::pin(tokens.caller(shown)).await;
         }
         let secret = hash(shown);
         if self.admin == Some(secret) {
             return Ok(Caller::administrator());
         }
-        let look = || replica.read(|inventory| inventory.api_key(&secret)).map(Caller::from);
+        let caller = self.api_key(replica, secret).await?;
+        caller.ok_or_else(|| unauthenticated("the credentials are unknown or no longer valid"))
+    }
+
+    /// Looks up an API key by the hash of its secret.
+    ///
+    /// # Errors
+    /// Fails if an unknown key cannot be checked with the cluster.
+    async fn api_key(&self, replica: &Replica, secret: SecretHash) -> Result<Option<Caller>, Problem> {
+        let look = || {
+            replica.read(|inventory| inventory.api_key(&secret)).map(|key| Caller::of_api_key(key, secret))
+        };
         if let Some(caller) = look() {
-            return Ok(caller);
+            return Ok(Some(caller));
         }
         // This node may lag behind the one that created the key, so look again after a read barrier. The rate limit keeps a
         // client that guesses keys from loading the cluster with barriers.
@@ -179,7 +202,54 @@ impl Auth {
             return Err(Problem::new(ErrorCode::RateLimited, detail));
         }
         replica.read_barrier(KEY_LOOKUP_TIMEOUT).await.map_err(|error| of_read_error(&error))?;
-        look().ok_or_else(|| unauthenticated("the credentials are unknown or no longer valid"))
+        Ok(look())
+    }
+
+    /// Issues a feed ticket to `caller`, which is `None` if authentication is off.
+    ///
+    /// # Errors
+    /// Fails if this node has no admin key, or if the request exceeds a limit or the caller's scope.
+    pub fn issue_ticket(
+        &self,
+        caller: Option<&Caller>,
+        wanted: NewFeedTicket,
+    ) -> Result<FeedTicket, Problem> {
+        let detail = match (caller, &self.ticket_key) {
+            (Some(caller), Some(key)) => return key.issue(caller, wanted),
+            (None, _) => "authentication is off, so the feeds need no ticket",
+            (Some(_), None) => {
+                "tickets are sealed with the admin key: start every node with the same --admin-key-file"
+            }
+        };
+        Err(Problem::new(ErrorCode::SecurityOff, detail))
+    }
+
+    /// Authenticates the holder of a feed ticket.
+    ///
+    /// # Errors
+    /// Fails if the ticket is invalid or has expired, or if the credential that requested it is no longer valid or cannot be
+    /// checked.
+    pub async fn ticket_holder(&self, replica: &Replica, text: &str) -> Result<Caller, Problem> {
+        let Some(ticket_key) = &self.ticket_key else {
+            return Err(unauthenticated(
+                "this node was started without --admin-key-file, so it accepts no tickets",
+            ));
+        };
+        let ticket = ticket_key.open(text)?;
+        let credential = ticket.credential;
+        let api_key = match credential {
+            // The ticket would not have opened under another admin key.
+            Credential::AdminKey => None,
+            Credential::ApiKey(secret) => Some(self.api_key(replica, secret).await?.ok_or_else(revoked)?),
+            Credential::Token(signing_key) => {
+                let tokens = self.tokens.as_ref().ok_or_else(revoked)?;
+                if !tokens.has_key(signing_key).await? {
+                    return Err(revoked());
+                }
+                None
+            }
+        };
+        ticket.into_caller(api_key)
     }
 }
 

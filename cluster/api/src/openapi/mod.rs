@@ -15,6 +15,7 @@ mod registry;
 mod routes;
 mod schema;
 mod stock;
+mod tickets;
 
 pub use answers::{DeadLetterRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
 pub use cluster::{describe_cluster, describe_settings};
@@ -28,6 +29,7 @@ pub use registry::describe_registry;
 pub use routes::routes_in;
 pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, utc};
 pub use stock::{describe_holds_of_a_row, describe_stock};
+pub use tickets::describe_tickets;
 
 use crate::ErrorCode;
 use crate::routes::{DocumentRoute, HealthRoute, Route};
@@ -51,6 +53,8 @@ pub fn node() -> Document {
     describe_settings(&mut document);
     describe_cluster(&mut document);
     describe_keys(&mut document);
+    describe_tickets(&mut document);
+    tickets::describe_ticket_check(&mut document);
     describe_itself(&mut document);
     document
 }

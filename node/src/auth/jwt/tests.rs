@@ -2,7 +2,11 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use futures_util::FutureExt;
+use holdfast_api::ErrorCode;
+use holdfast_model::{Role, StoreId};
 use jsonwebtoken::get_current_timestamp;
+use ring::hmac;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::json;
 use tempfile::NamedTempFile;
@@ -42,7 +46,9 @@ fn keys() -> Value {
         {"kty": "OKP", "kid": "EdDSA", "crv": "Ed25519", "x": encode(edwards().public_key())},
         {"kty": "RSA", "kid": "letters", "use": "enc", "n": MODULUS, "e": "AQAB"},
         {"kty": "RSA", "kid": "PS256", "alg": "PS256", "n": MODULUS, "e": "AQAB"},
-        {"kty": "EC", "kid": "ES256", "crv": "P-256", "x": encode([1; 32]), "y": encode([2; 32])},
+        {"kty": "EC", "kid": "ES384", "crv": "P-384", "x": encode([1; 48]), "y": encode([2; 48])},
+        {"kty": "RSA", "kid": "wrapping", "key_ops": ["wrapKey"], "n": MODULUS, "e": "AQAB"},
+        {"kty": "AKP", "kid": "future", "alg": "ML-DSA-44", "pub": "AQAB"},
     ]})
 }
 
@@ -50,7 +56,8 @@ fn open(keys: &Value) -> Result<(Tokens, NamedTempFile), String> {
     let file = NamedTempFile::new().unwrap();
     std::fs::write(&file, keys.to_string()).unwrap();
     let (issuer, audience) = ("https://id.example".to_owned(), "holdfast".to_owned());
-    let settings = TokenSettings { keys: file.path().to_owned(), issuer, audience, leeway: 30 };
+    let keys = KeySource::File(file.path().to_owned());
+    let settings = TokenSettings { keys, issuer, audience, leeway: 30, claims: ClaimSettings::default() };
     Tokens::open(settings).map(|tokens| (tokens, file))
 }
 
@@ -98,10 +105,14 @@ fn one_of_each() -> [String; 3] {
     ]
 }
 
+fn authenticate(tokens: &Tokens, token: &str) -> Result<Caller, Problem> {
+    tokens.caller(token).now_or_never().expect("keys from a file need no download")
+}
+
 #[track_caller]
 fn assert_refused(tokens: &Tokens, token: &str, because: &str) {
     assert!(Tokens::is_jwt(token), "{token}");
-    let refused = tokens.caller(token).expect_err(because);
+    let refused = authenticate(tokens, token).expect_err(because);
     assert_eq!(refused.code, ErrorCode::Unauthenticated, "{refused:?}");
     assert!(refused.detail.contains(because), "{because}: {}", refused.detail);
 }
@@ -110,7 +121,7 @@ fn assert_refused(tokens: &Tokens, token: &str, because: &str) {
 fn a_token_of_each_algorithm_is_good_with_its_key_and_not_when_it_was_changed() {
     let (tokens, _file) = open(&keys()).unwrap();
     for good in one_of_each() {
-        let caller = tokens.caller(&good).unwrap();
+        let caller = authenticate(&tokens, &good).unwrap();
         assert_eq!((caller.name.as_str(), caller.roles.list()), ("jwt:alice", vec![Role::Sell]));
         let parts: Vec<&str> = good.split('.').collect();
         let changed = encode(claims(json!({"roles": ["admin"]})).to_string());
@@ -138,7 +149,7 @@ fn the_algorithm_is_the_key_s_and_not_what_the_token_says() {
             "algorithm",
         );
     }
-    for other in ["nobody", "letters", "PS256", "ES256"] {
+    for other in ["nobody", "letters", "PS256", "ES384", "wrapping", "future"] {
         assert_refused(&tokens, &says("HS256", other, SECRET), "kid");
     }
     assert_refused(
@@ -162,9 +173,9 @@ fn what_a_token_says_must_be_there_and_right() {
         (json!({"aud": null}), "aud"),
         (json!({"aud": ["other", "another"]}), "audience"),
         (json!({"sub": null}), "sub"),
-        (json!({"sub": "alice bob"}), "sub"),
-        (json!({"roles": "admin"}), "cannot be read"),
-        (json!({"stores": "S1"}), "cannot be read"),
+        (json!({"roles": {"admin": true}}), "cannot be read"),
+        (json!({"stores": [1]}), "cannot be read"),
+        (json!({"stores": ["S/1"]}), "cannot be read"),
     ] {
         assert_refused(&tokens, &signed(&claims(other)), because);
     }
@@ -184,10 +195,10 @@ fn roles_and_stores_are_what_the_token_says_and_clocks_may_differ_a_little() {
     let exp = get_current_timestamp() - 5;
     let more =
         json!({"exp": exp, "aud": ["other", "holdfast"], "roles": ["stock", "cook"], "stores": ["S1"]});
-    let caller = tokens.caller(&signed(&claims(more))).unwrap();
-    assert_eq!((caller.roles.list(), caller.until), (vec![Role::Stock], Some(exp + 30)));
+    let caller = authenticate(&tokens, &signed(&claims(more))).unwrap();
+    assert_eq!((caller.roles.list(), caller.until_ms), (vec![Role::Stock], Some((exp + 30) * 1000)));
     assert_eq!(caller.stores.as_deref(), Some(&[StoreId::new("S1").unwrap()][..]));
-    let nobody = tokens.caller(&signed(&claims(json!({"roles": ["cook"]}))));
+    let nobody = authenticate(&tokens, &signed(&claims(json!({"roles": ["cook"]}))));
     assert_eq!(nobody.unwrap_err().code, ErrorCode::Forbidden);
 }
 
@@ -195,13 +206,13 @@ fn roles_and_stores_are_what_the_token_says_and_clocks_may_differ_a_little() {
 fn new_keys_take_the_place_of_the_old_ones_unless_they_cannot_be_used() {
     let (tokens, file) = open(&keys()).unwrap();
     let good = signed(&claims(json!({})));
-    assert_eq!(tokens.reload(), Ok(false));
+    assert_eq!(tokens.keys.reload(file.path()), Ok(false));
     std::fs::write(&file, "{").unwrap();
-    assert!(tokens.reload().is_err());
-    tokens.caller(&good).expect("the old ones stay");
+    assert!(tokens.keys.reload(file.path()).is_err());
+    authenticate(&tokens, &good).expect("the old ones stay");
     let other = json!({"keys": [{"kty": "oct", "kid": "new", "k": encode([1; 32])}]});
     std::fs::write(&file, other.to_string()).unwrap();
-    assert_eq!(tokens.reload(), Ok(true));
+    assert_eq!(tokens.keys.reload(file.path()), Ok(true));
     assert_refused(&tokens, &good, "kid");
 }
 
@@ -221,4 +232,24 @@ fn keys_that_cannot_be_used_are_told_without_what_they_are() {
         let error = open(&keys).err().expect(because);
         assert!(error.contains(because) && !error.contains("a-secret"), "{because}: {error}");
     }
+}
+
+#[test]
+fn a_published_set_skips_defective_keys_and_secrets() {
+    let signed_modulus = [vec![0], URL_SAFE_NO_PAD.decode(MODULUS).unwrap()].concat();
+    let set = json!({"keys": [
+        {"kty": "oct", "kid": "secret", "k": encode(SECRET)},
+        {"kty": "RSA", "kid": "short", "n": encode([1; 128]), "e": "AQAB"},
+        {"kty": "RSA", "kid": "incomplete"},
+        "not a key",
+        {"kty": "RSA", "kid": "good", "n": encode(signed_modulus), "e": "AQAB", "x5c": ["MIIC"]},
+    ]});
+    let published = jwks::parse(set.to_string().as_bytes(), jwks::Origin::Url).unwrap();
+    assert_eq!(published.iter().map(|key| key.id.as_deref()).collect::<Vec<_>>(), [Some("good")]);
+    let (tokens, _file) = open(&keys()).unwrap();
+    let fingerprint = published[0].fingerprint;
+    assert!(
+        tokens.keys.cached(&|key: &Key| key.fingerprint == fingerprint).is_some(),
+        "the sign byte is dropped"
+    );
 }

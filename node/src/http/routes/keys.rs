@@ -1,15 +1,13 @@
 //! Handlers for `/keys`, which manages API keys, and for `/whoami`.
 
-use std::time::SystemTime;
-
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::KeyRoute;
-use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, WhoAmI, header};
+use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, header};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Actor, ApiKeyAction, Command, Role};
+use holdfast_model::{Actor, ApiKeyAction, Command};
 use uuid::Uuid;
 
 use crate::auth::{Principal, hash};
@@ -33,22 +31,7 @@ pub fn routes() -> Routes<App> {
 
 async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
     parse_query(&uri, &[])?;
-    let body = match asker.0 {
-        Some(caller) => WhoAmI {
-            name: Some(caller.name),
-            roles: caller.roles.list(),
-            stores: caller.stores.map(|stores| stores.to_vec()),
-            expires_in_ms: caller.until.map(ms_until),
-        },
-        None => WhoAmI { name: None, roles: vec![Role::Admin], stores: None, expires_in_ms: None },
-    };
-    Ok(json(200, &body))
-}
-
-/// Milliseconds from now until a Unix time in seconds.
-fn ms_until(second: u64) -> u64 {
-    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    second.saturating_mul(1000).saturating_sub(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
+    Ok(json(200, &asker.describe()))
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
