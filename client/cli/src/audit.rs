@@ -7,13 +7,14 @@ use clap::Args;
 use comfy_table::Table;
 use futures_util::future::join_all;
 use holdfast_sdk::Client;
-use holdfast_sdk::api::Audit;
+use holdfast_sdk::api::{Audit, Status};
 use serde_json::{Value, json};
 
 use crate::CliResult;
 use crate::failure::Failure;
+use crate::members::{NodeResponse, check_access, discover, fetch_statuses, statuses_of};
 use crate::output::Output;
-use crate::status::{NodeResponse, fetch_statuses, short_digest};
+use crate::status::short_digest;
 use crate::tables::{numbers, table};
 
 /// How often the nodes are polled while waiting for them to converge.
@@ -32,6 +33,9 @@ pub struct AuditArgs {
     /// Maximum seconds to wait for all nodes to reach the same applied index, which may not happen while writes continue
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     within: u64,
+    /// Audit only the nodes in --endpoints instead of all members, such as when the others are unreachable from here
+    #[arg(long)]
+    only_endpoints: bool,
 }
 
 /// The state on which the nodes have converged.
@@ -46,9 +50,17 @@ pub struct Agreement {
 
 impl AuditArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let nodes = client.endpoints().len();
-        let agreed = agree(client, nodes, self.within).await;
-        let audited = audit_all(client).await;
+        let endpoints = if self.only_endpoints { client.endpoints().to_vec() } else { member_endpoints(client).await };
+        let nodes = endpoints.len();
+        let statuses = async || match self.only_endpoints {
+            true => statuses_of(client, &endpoints).await,
+            false => fetch_statuses(client).await,
+        };
+        let agreed = converge(client, statuses, nodes, self.within).await;
+        if let Err(failure @ Failure::Sdk(_)) = agreed {
+            return Err(failure);
+        }
+        let audited = audit_each(client, &endpoints).await;
         if out.is_json() {
             out.json(&value(&audited, agreed.as_ref().ok()))?;
         } else {
@@ -59,16 +71,17 @@ impl AuditArgs {
     }
 }
 
-/// Runs the audit on all endpoints concurrently.
+/// Runs the audit on all members concurrently.
 pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
-    let audit = |endpoint: &String| {
-        let endpoint = endpoint.clone();
-        async move {
-            let audit = client.audit_of(&endpoint).await;
-            (endpoint, audit)
-        }
-    };
-    join_all(client.endpoints().iter().map(audit)).await
+    audit_each(client, &member_endpoints(client).await).await
+}
+
+async fn member_endpoints(client: &Client) -> Vec<String> {
+    discover(client).await.into_iter().map(|(endpoint, _)| endpoint).collect()
+}
+
+async fn audit_each(client: &Client, endpoints: &[String]) -> Vec<NodeResponse<Audit>> {
+    join_all(endpoints.iter().map(async |endpoint| (endpoint.clone(), client.audit_of(endpoint).await))).await
 }
 
 /// Waits until at least `nodes` nodes respond and all responding nodes have the same applied index.
@@ -76,10 +89,20 @@ pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
 /// # Errors
 /// Fails if that does not happen in `within` seconds, or if the nodes' digests differ at that index.
 pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreement, Failure> {
+    converge(client, async || fetch_statuses(client).await, nodes, within).await
+}
+
+async fn converge(
+    client: &Client,
+    fetch: impl AsyncFn() -> Vec<NodeResponse<Status>>,
+    nodes: usize,
+    within: u64,
+) -> Result<Agreement, Failure> {
     let deadline = Instant::now() + Duration::from_secs(within);
     loop {
-        let statuses: Vec<_> =
-            fetch_statuses(client).await.into_iter().filter_map(|(_, status)| status.ok()).collect();
+        let responses = fetch().await;
+        check_access(client, &responses)?;
+        let statuses: Vec<_> = responses.into_iter().filter_map(|(_, status)| status.ok()).collect();
         let applied: Vec<u64> = statuses.iter().map(|status| status.applied_index).collect();
         let are_even = applied.windows(2).all(|pair| pair[0] == pair[1]);
         if statuses.len() >= nodes.max(1) && are_even {
@@ -117,7 +140,8 @@ pub fn show(out: &Output, audited: &[NodeResponse<Audit>], agreed: Option<&Agree
     out.line(&audit_table(audited).to_string())?;
     match agreed {
         Some(Agreement { nodes, applied_index, digest }) => {
-            out.line(&format!("{nodes} nodes agree at index {applied_index}: digest {digest}"))
+            let subject = if *nodes == 1 { "1 node is".to_owned() } else { format!("{nodes} nodes agree") };
+            out.line(&format!("{subject} at index {applied_index}: digest {digest}"))
         }
         None => Ok(()),
     }
@@ -143,7 +167,7 @@ pub fn check(audited: &[NodeResponse<Audit>], at_least: usize) -> CliResult {
         let missing = audited.iter().filter_map(|(endpoint, audit)| Some((endpoint, audit.as_ref().err()?)));
         let missing: Vec<String> =
             missing.map(|(endpoint, error)| format!("\n  {endpoint}: {error}")).collect();
-        return Err(Failure::Check(format!("not every node could be audited:{}", missing.concat())));
+        return Err(Failure::Check(format!("not every node could be audited (--only-endpoints skips members that are not in --endpoints):{}", missing.concat())));
     }
     Ok(())
 }

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::CliResult;
 use crate::audit::{Agreement, agree};
 use crate::failure::Failure;
+use crate::members::discover;
 use crate::output::Output;
 use crate::status::status_with_leader;
 use crate::tables::{numbers, one_row, table};
@@ -54,7 +55,7 @@ pub enum ClusterCommand {
     },
     /// Take a snapshot now, on all nodes or the given ones
     Snapshot {
-        /// Node addresses, as host:port. Defaults to all endpoints
+        /// Node addresses, as host:port. Defaults to all reachable members
         nodes: Vec<String>,
     },
     /// Wait until the nodes have applied the same log entries and have equal digests
@@ -150,8 +151,15 @@ fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     Ok(all.into_iter().filter(|(name, _)| names.is_empty() || names.contains(name)).collect())
 }
 
+/// The members that are endpoints or reachable from here.
+async fn default_nodes(client: &Client) -> Vec<String> {
+    let mut members = discover(client).await;
+    members.retain(|(endpoint, status)| status.is_ok() || client.endpoints().contains(endpoint));
+    members.into_iter().map(|(endpoint, _)| endpoint).collect()
+}
+
 async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> CliResult {
-    let nodes = if nodes.is_empty() { client.endpoints().to_vec() } else { nodes };
+    let nodes = if nodes.is_empty() { default_nodes(client).await } else { nodes };
     let mut taken: Vec<Value> = Vec::new();
     for node in &nodes {
         let index = client.snapshot_of(node).await?["snapshotIndex"].clone();

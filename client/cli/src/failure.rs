@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::path::Path;
 
 use holdfast_sdk::Error;
-use holdfast_sdk::api::Problem;
+use holdfast_sdk::api::{ErrorCode, Problem};
 use serde_json::{Value, json};
 
 /// The exit code when the cluster refused the request or a check failed.
@@ -88,6 +88,9 @@ impl Failure {
 /// Formats a refusal, followed by the lines that lacked stock.
 fn refused(problem: &Problem) -> String {
     let mut text = format!("{}: {}", problem.code.as_str(), problem.detail);
+    if problem.code == ErrorCode::Unauthenticated {
+        text.push_str("; pass a valid API key with --api-key-file or HOLDFAST_API_KEY");
+    }
     let lines = problem.more.get("lines").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     for line in lines.iter().take(MAX_LISTED_LINES) {
         let name = |field: &str| line[field].as_str().unwrap_or("?").to_owned();

@@ -117,7 +117,7 @@ impl Lag {
         readers: &mut JoinSet<()>,
         hook: &mut Option<SubscriptionId>,
     ) -> Result<Vec<(&'static str, ArrivalTimes)>, Failure> {
-        let status = client.status_of(&client.endpoints()[0]).await?;
+        let status = crate::status::status_with_leader(client).await?;
         let leader = status.leader.map(|leader| leader.http);
         let leader = leader.ok_or_else(|| Failure::Check("the cluster has no leader".to_owned()))?;
         let follower = status.members.into_iter().map(|member| member.http).find(|http| *http != leader);

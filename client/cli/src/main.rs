@@ -17,6 +17,7 @@ mod input;
 mod key;
 mod lag;
 mod ledger;
+mod members;
 mod movements;
 mod orders;
 mod output;
@@ -54,7 +55,7 @@ const EXIT_CODES: &str = "Exit codes:
 #[derive(Debug, Parser)]
 #[command(name = "holdfast", version = holdfast_sdk::api::VERSION, after_help = EXIT_CODES, max_term_width = 110)]
 struct Cli {
-    /// Comma-separated client addresses of the cluster's nodes, as host:port
+    /// Comma-separated client addresses of some of the cluster's nodes, as host:port. The other members are discovered
     #[arg(
         long,
         global = true,

@@ -1,56 +1,42 @@
-//! `holdfast status`: shows the state of each node. Other subcommands use its helpers to query all nodes or find the leader.
+//! `holdfast status`: shows the state of each node. Other subcommands use it to find the leader.
 
 use comfy_table::Table;
-use futures_util::future::join_all;
 use holdfast_sdk::api::{MemberState, Status};
 use holdfast_sdk::{Client, Error};
 use serde_json::{Value, json};
 
 use crate::CliResult;
 use crate::failure::Failure;
+use crate::members::{NodeResponse, check_access, discover, fetch_statuses};
 use crate::output::Output;
 use crate::tables::table;
 
 /// The number of digest digits shown, which is enough to see that two digests differ.
 const DIGEST_DIGITS: usize = 12;
 
-/// An endpoint and the result of a request to it.
-pub type NodeResponse<T> = (String, Result<T, Error>);
-
-/// Requests the status of all endpoints concurrently.
-pub async fn fetch_statuses(client: &Client) -> Vec<NodeResponse<Status>> {
-    let ask = |endpoint: &String| {
-        let endpoint = endpoint.clone();
-        async move {
-            let status = client.status_of(&endpoint).await;
-            (endpoint, status)
-        }
-    };
-    join_all(client.endpoints().iter().map(ask)).await
-}
-
-/// Returns the status of the first node that reports a current leader.
+/// Returns the status of the most up-to-date node that reports a current leader.
 pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
+    let nodes = discover(client).await;
+    check_access(client, &nodes)?;
     let mut last = Error::Unavailable { detail: "no leader is known".to_owned(), problem: None };
-    for (_, status) in fetch_statuses(client).await {
-        match status {
-            Ok(status) if status.leader.is_some() => return Ok(status),
-            Ok(_) => {}
-            Err(error) => last = error,
-        }
-    }
-    Err(last.into())
+    let statuses = nodes.into_iter().filter_map(|(_, status)| status.map_err(|error| last = error).ok());
+    let newest = statuses.filter(|it| it.leader.is_some()).max_by_key(|it| (it.term, it.applied_index));
+    newest.ok_or_else(|| last.into())
 }
 
 /// Prints each node's status. Fails if a node does not respond or has stopped, or if there is no leader.
 pub async fn status(client: &Client, out: &Output) -> CliResult {
     let nodes = fetch_statuses(client).await;
+    if !out.is_json() {
+        check_access(client, &nodes)?;
+    }
     let values = nodes.iter().map(|(endpoint, status)| match status {
         Ok(status) => json!({"endpoint": endpoint, "status": status}),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
     });
     let value = json!({"leader": leader(&nodes), "nodes": values.collect::<Vec<Value>>()});
     out.print(&value, |_| status_table(&nodes))?;
+    check_access(client, &nodes)?;
     check(nodes)
 }
 
@@ -71,7 +57,7 @@ fn check(nodes: Vec<NodeResponse<Status>>) -> CliResult {
             }
             Ok(_) => {}
             Err(error) if answered == 0 => return Err(error.into()),
-            Err(_) => faults.push(format!("{endpoint} does not respond")),
+            Err(error) => faults.push(format!("{endpoint} does not respond ({error})")),
         }
     }
     if !has_leader {
@@ -87,7 +73,7 @@ fn status_table(nodes: &[NodeResponse<Status>]) -> Table {
     let last = nodes.iter().filter_map(|(_, status)| Some(status.as_ref().ok()?.last_log_index)).max();
     for (endpoint, status) in nodes {
         let Ok(status) = status else {
-            table.add_row(vec!["?".to_owned(), endpoint.clone(), "does not answer".to_owned()]);
+            table.add_row(vec!["?".to_owned(), endpoint.clone(), "no response".to_owned()]);
             continue;
         };
         table.add_row(vec![

@@ -8,6 +8,7 @@ use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTE
 use reqwest::{Method, RequestBuilder, StatusCode};
 
 use crate::coalescer;
+use crate::nodes::Target;
 use crate::transport::Transport;
 
 /// The cap on a node's `Retry-After`, so that a response cannot put a client to sleep for hours.
@@ -74,6 +75,8 @@ pub enum Attempt {
     Redirect(String),
     /// The request was not applied and may be retried. `wait` is the delay that the node requested before a retry, if any.
     NotAccepted { detail: String, problem: Option<Box<Problem>>, wait: Option<Duration> },
+    /// The request was not sent, because the client's TLS settings do not suit the node.
+    TlsMismatch(String),
     /// The request was sent and may or may not have been applied.
     Unknown(String),
     /// The response violates the API contract, or the request could not be built.
@@ -93,6 +96,8 @@ pub struct RawResponse {
 pub enum TransportError {
     /// The connection failed, so the request was not sent.
     NotSent(String),
+    /// The TLS handshake failed because of the client's settings, so the request was not sent.
+    TlsMismatch(String),
     /// The request could not be built.
     InvalidRequest(String),
     /// The request may have reached the node.
@@ -100,26 +105,28 @@ pub enum TransportError {
 }
 
 /// Sends a request to one node and classifies the response, which must arrive within `timeout`.
-pub async fn attempt(transport: &Transport, node: &str, call: &Call<'_>, timeout: Duration) -> Attempt {
-    let sent = match send_coalesced(transport, node, call, timeout).await {
+pub async fn attempt(transport: &Transport, target: &Target, call: &Call<'_>, timeout: Duration) -> Attempt {
+    let node = &target.address;
+    let sent = match send_coalesced(transport, target, call, timeout).await {
         Some(sent) => sent,
-        None => send_direct(transport, node, call, timeout).await,
+        None => send_direct(transport, target, call, timeout).await,
     };
     match sent {
         Ok(reply) => classify_response(node, reply, transport.is_on_behalf()),
         Err(TransportError::NotSent(detail)) => {
             Attempt::NotAccepted { detail: format!("{node}: {detail}"), problem: None, wait: None }
         }
+        Err(TransportError::TlsMismatch(detail)) => Attempt::TlsMismatch(format!("{node}: {detail}")),
         Err(TransportError::InvalidRequest(detail)) => Attempt::InvalidResponse(format!("{node}: {detail}")),
         Err(TransportError::Unknown(detail)) => Attempt::Unknown(format!("{node}: {detail}")),
     }
 }
 
 /// The redirect, timeout and idempotency key headers of a request.
-fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
+fn control_headers(target: &Target, call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
     let mut headers = Vec::with_capacity(4);
     if call.method != Method::GET {
-        headers.push((header::REDIRECT, "1".to_owned()));
+        headers.push((header::REDIRECT, if target.forwards { "0" } else { "1" }.to_owned()));
         headers.push((header::TIMEOUT_MS, header::timeout_ms(timeout).to_string()));
     }
     if let Some(key) = call.key {
@@ -132,7 +139,7 @@ fn control_headers(call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, Str
 /// write must be sent directly: it is not eligible, coalescing is off, or the node does not support coalescing.
 async fn send_coalesced(
     transport: &Transport,
-    node: &str,
+    target: &Target,
     call: &Call<'_>,
     timeout: Duration,
 ) -> Option<Result<RawResponse, TransportError>> {
@@ -142,23 +149,23 @@ async fn send_coalesced(
         return None;
     }
     let mut headers: Vec<(String, String)> =
-        control_headers(call, timeout).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+        control_headers(target, call, timeout).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
     if let Some(span) = transport.traceparent().and_then(|span| span.to_str().ok()) {
         headers.push((header::TRACEPARENT.to_owned(), span.to_owned()));
     }
     let (method, path) = (call.method.to_string(), call.path.to_owned());
     let call = WireCall { method, path, headers, body: String::from_utf8(body.to_vec()).ok()? };
-    coalescer.send(transport, node, call, timeout).await
+    coalescer.send(transport, &target.address, call, timeout).await
 }
 
 async fn send_direct(
     transport: &Transport,
-    node: &str,
+    target: &Target,
     call: &Call<'_>,
     timeout: Duration,
 ) -> Result<RawResponse, TransportError> {
-    let mut request = transport.request(call.method.clone(), node, call.path).timeout(timeout);
-    for (name, value) in control_headers(call, timeout) {
+    let mut request = transport.request(call.method.clone(), &target.address, call.path).timeout(timeout);
+    for (name, value) in control_headers(target, call, timeout) {
         request = request.header(name, value);
     }
     send(match &call.payload {
@@ -172,6 +179,7 @@ async fn send_direct(
 /// Sends a request and reads the whole response.
 pub async fn send(request: RequestBuilder) -> Result<RawResponse, TransportError> {
     let mut response = request.send().await.map_err(|error| match error {
+        error if tls_advice(&error).is_some() => TransportError::TlsMismatch(cause(&error)),
         error if error.is_connect() => TransportError::NotSent(cause(&error)),
         error if error.is_builder() => TransportError::InvalidRequest(cause(&error)),
         error => TransportError::Unknown(cause(&error)),
@@ -258,6 +266,34 @@ pub(crate) fn cause(error: &reqwest::Error) -> String {
     if error.is_timeout() {
         "the request timed out".to_owned()
     } else {
-        innermost.map_or_else(String::new, ToString::to_string)
+        let cause = innermost.map_or_else(String::new, ToString::to_string);
+        match tls_advice(error) {
+            Some(advice) => format!("{cause}: {advice}"),
+            None => cause,
+        }
+    }
+}
+
+/// Names the fix if a TLS handshake failed for a reason that a retry will not change.
+pub(crate) fn tls_advice(error: &reqwest::Error) -> Option<&'static str> {
+    use rustls::CertificateError::{BadSignature, NotValidForName, NotValidForNameContext, UnknownIssuer};
+    let first: &(dyn std::error::Error + 'static) = error;
+    // `io::Error::source` skips the error that it wraps.
+    let mut chain = std::iter::successors(Some(first), |&error| match error.downcast_ref::<std::io::Error>() {
+        Some(io) => io.get_ref().map(|inner| inner as _),
+        None => error.source(),
+    });
+    match chain.find_map(|error| error.downcast_ref::<rustls::Error>()).filter(|_| error.is_connect())? {
+        rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature) => {
+            Some("set --ca to the CA certificate that signed the server's certificate")
+        }
+        rustls::Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. }) => {
+            Some("connect by a name that is in the server's certificate, or add this one to it")
+        }
+        rustls::Error::InvalidCertificate(_) => Some("replace the server's certificate, or correct this clock"),
+        rustls::Error::InvalidMessage(_) => {
+            Some("this port does not use TLS; unset --ca (HOLDFAST_CA), or start the server with --tls")
+        }
+        _ => None,
     }
 }

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep};
 use crate::Error;
 use crate::attempt::{Answer, Attempt, Call, Payload, attempt};
 use crate::fast_path::{FastPath, FastPathResult, hold_result};
-use crate::nodes::Nodes;
+use crate::nodes::{Nodes, Target};
 use crate::transport::Transport;
 
 /// The upper bound of the random delay before the first retry. It doubles with each retry.
@@ -96,12 +96,13 @@ pub struct Client {
 
 #[derive(Debug)]
 struct Inner {
-    nodes: Nodes,
+    nodes: Arc<Nodes>,
     options: Options,
 }
 
 impl Client {
-    /// Creates a client for the nodes at `endpoints`, each `host:port`. It does not connect until the first request.
+    /// Creates a client for the nodes at `endpoints`, each `host:port`. It does not connect until the first request. The
+    /// endpoints are seeds: the client discovers the other members from them.
     ///
     /// # Errors
     /// Fails if `endpoints` is empty, an endpoint is not a valid address, or the CA file or API key cannot be used.
@@ -109,7 +110,7 @@ impl Client {
         endpoints: impl IntoIterator<Item = impl AsRef<str>>,
         options: Options,
     ) -> Result<Self, Error> {
-        let nodes = Nodes::new(endpoints)?;
+        let nodes = Arc::new(Nodes::new(endpoints)?);
         let transport = Transport::new(&options)?;
         Ok(Self { inner: Arc::new(Inner { nodes, options }), transport, key: None, fast_path: None })
     }
@@ -168,7 +169,7 @@ impl Client {
     /// # Errors
     /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn of(&self, endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let (nodes, options) = (Nodes::new(endpoints)?, self.inner.options.clone());
+        let (nodes, options) = (Arc::new(Nodes::new(endpoints)?), self.inner.options.clone());
         Ok(Self {
             inner: Arc::new(Inner { nodes, options }),
             transport: self.transport.clone(),
@@ -180,7 +181,7 @@ impl Client {
     /// The endpoints that this client was created with.
     #[must_use]
     pub fn endpoints(&self) -> &[String] {
-        self.inner.nodes.all()
+        self.inner.nodes.seeds()
     }
 
     /// Whether the client is configured with neither TLS nor an API key.
@@ -189,15 +190,15 @@ impl Client {
         self.inner.options.ca.is_none() && self.inner.options.api_key.is_none()
     }
 
-    pub(crate) fn nodes(&self) -> &Nodes {
-        &self.inner.nodes
+    /// Returns the error if every endpoint has failed, none has ever responded, and the TLS settings are a cause. Retrying is then
+    /// pointless.
+    #[must_use]
+    pub fn tls_error(&self) -> Option<Error> {
+        self.inner.nodes.tls_error()
     }
 
-    /// Remembers the leader that a response named. An invalid address is ignored.
-    pub(crate) fn record_leader(&self, leader: Option<&str>) {
-        if let Some(leader) = leader.and_then(|leader| crate::nodes::address(leader).ok()) {
-            self.inner.nodes.set_leader(&leader);
-        }
+    pub(crate) fn nodes(&self) -> &Arc<Nodes> {
+        &self.inner.nodes
     }
 
     pub(crate) fn transport(&self) -> &Transport {
@@ -219,10 +220,15 @@ impl Client {
         node: &str,
         call: &Call<'_>,
     ) -> Result<T, Error> {
-        match attempt(&self.transport, node, call, self.inner.options.call_timeout).await {
+        let target = Target { address: node.to_owned(), forwards: false };
+        match attempt(&self.transport, &target, call, self.inner.options.call_timeout).await {
             Attempt::Done { answer, .. } => parse(&answer.body),
             Attempt::Refused { problem, .. } => Err(Error::Refused(problem)),
             Attempt::NotAccepted { detail, problem, .. } => Err(Error::Unavailable { detail, problem }),
+            Attempt::TlsMismatch(detail) => {
+                self.nodes().tls_mismatch(node, detail.clone());
+                Err(Error::Unavailable { detail, problem: None })
+            }
             Attempt::Unknown(detail) if call.method == Method::GET => {
                 Err(Error::Unavailable { detail, problem: None })
             }
@@ -303,14 +309,15 @@ impl Client {
             "the node is overloaded".clone_into(&mut seen.detail);
             return Err(seen.into_error(false));
         }
+        // Set once redirects go in a circle, as they do when a port mapping hides the leader's address behind another node.
+        let mut must_forward = false;
         loop {
-            let node = nodes.target();
+            let mut target = nodes.target();
+            target.forwards |= must_forward;
+            let node = &target.address;
             let left = deadline.saturating_duration_since(Instant::now());
-            match attempt(&self.transport, &node, call, left.min(options.attempt_timeout)).await {
-                Attempt::Done { answer, leader } => {
-                    self.record_leader(leader.as_deref());
-                    return Ok(FinalResponse::Done(answer));
-                }
+            match self.attempt(&target, call, left.min(options.attempt_timeout)).await {
+                Attempt::Done { answer, .. } => return Ok(FinalResponse::Done(answer)),
                 Attempt::Refused { problem, answer } => {
                     return match seen.unknown {
                         Some(detail) if !call.method.is_safe() && problem.code.is_about_caller() => {
@@ -322,29 +329,30 @@ impl Client {
                 Attempt::InvalidResponse(detail) => return Err(Error::Protocol(detail)),
                 Attempt::Redirect(leader) => {
                     seen.detail = format!("{node}: redirected to the leader {leader}");
-                    if leader == node {
-                        nodes.failed(&node);
-                    } else {
-                        nodes.set_leader(&leader);
-                        if pace.follow() {
-                            continue;
-                        }
+                    must_forward |= leader == *node;
+                    nodes.redirected(node, leader);
+                    if pace.follow() {
+                        continue;
                     }
+                    must_forward = true;
                 }
                 Attempt::NotAccepted { detail, problem, wait } => {
-                    nodes.failed(&node);
+                    nodes.failed(node);
                     seen.detail = detail;
                     seen.problem = problem.or(seen.problem);
                     seen.asked_wait = wait;
                 }
+                Attempt::TlsMismatch(detail) => seen.detail = detail,
                 Attempt::Unknown(detail) => {
-                    nodes.failed(&node);
                     if !call.is_repeatable {
                         return Err(Error::OutcomeUnknown(detail));
                     }
                     seen.unknown = Some(detail.clone());
                     seen.detail = detail;
                 }
+            }
+            if let Some(error) = nodes.tls_error().filter(|_| seen.unknown.is_none()) {
+                return Err(error);
             }
             if !pace.wait(seen.asked_wait.take()).await {
                 return Err(seen.into_error(call.method == Method::GET));

@@ -48,7 +48,7 @@ impl RequestCoalescer {
 
     /// Sends the writes queued for `lane` (one node and credential) in coalesced requests, until that queue is empty.
     async fn drain(&self, transport: &Transport, lane: &Lane) {
-        while let Some((waiting, callers)) = self.0.next(lane).await {
+        while let Some((waiting, mut callers)) = self.0.next(lane).await {
             let (calls, timeouts): (Vec<_>, Vec<_>) = waiting.into_iter().map(with_time_left).unzip();
             let timeout = timeouts.into_iter().max().unwrap_or_default();
             let body = Bytes::from(codec::encode(&WireCalls(calls)));
@@ -56,7 +56,17 @@ impl RequestCoalescer {
                 .request(Method::POST, &lane.0, CALLS_PATH)
                 .header(CONTENT_TYPE, OCTET_STREAM)
                 .body(body);
-            match send(request.timeout(timeout)).await {
+            let abandoned = async {
+                for caller in &mut callers {
+                    caller.closed().await;
+                }
+            };
+            let response = tokio::select! {
+                response = send(request.timeout(timeout)) => response,
+                // Closing the connection keeps the node from applying writes that their callers have retried elsewhere.
+                () = abandoned => continue,
+            };
+            match response {
                 // An older release lacks this route. Dropping the senders makes each caller send its write directly.
                 Ok(reply) if reply.status == StatusCode::NOT_FOUND => drop(callers),
                 Ok(reply) if reply.status == StatusCode::OK => {

@@ -12,8 +12,9 @@ use holdfast_model::{Command, Outcome, Refusal, Reply, codec};
 use reqwest::Method;
 use tokio::time::Instant;
 
-use crate::attempt::{Attempt, Call, Payload, attempt};
+use crate::attempt::{Attempt, Call, Payload};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
+use crate::nodes::Target;
 use crate::{Client, Error};
 
 /// The maximum number of lines in a hold that is sent on the fast path (coalesced binary batches). A larger hold would delay the
@@ -45,11 +46,12 @@ impl FastPath {
         command: Command,
         timeout: Duration,
     ) -> FastPathResult {
-        let lane = (client.nodes().target(), client.transport().credential().cloned());
+        let target = client.nodes().target();
+        let lane = (target.address, client.transport().credential().cloned());
         let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
         if is_first {
             let (path, client) = (self.clone(), client.within(None));
-            tokio::spawn(async move { path.drain(&client, &lane).await });
+            tokio::spawn(async move { path.drain(&client, &lane, target.forwards).await });
         }
         match tokio::time::timeout(timeout, answered).await {
             Ok(tried) => tried.unwrap_or(FastPathResult::NotDone),
@@ -58,12 +60,13 @@ impl FastPath {
     }
 
     /// Sends the commands queued for `lane` (one node and credential) in batches, until that queue is empty.
-    async fn drain(&self, client: &Client, lane: &Lane) {
+    async fn drain(&self, client: &Client, lane: &Lane, forwards: bool) {
+        let target = Target { address: lane.0.clone(), forwards };
         while let Some((commands, callers)) = self.0.next(lane).await {
             // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
             let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
             let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
-            if timeout.is_zero() {
+            if timeout.is_zero() || client.nodes().is_unreachable(&lane.0) {
                 distribute(callers, [], || FastPathResult::NotDone);
                 continue;
             }
@@ -71,9 +74,8 @@ impl FastPath {
             let commands: Vec<_> = commands.into_iter().map(request).collect();
             let payload = Payload::Octets(codec::encode_fast(&commands).into());
             let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable: true };
-            match attempt(client.transport(), &lane.0, &call, timeout).await {
-                Attempt::Done { answer, leader } => {
-                    client.record_leader(leader.as_deref());
+            match client.attempt(&target, &call, timeout).await {
+                Attempt::Done { answer, .. } => {
                     let read = codec::decode_fast(&answer.body).map(|read: WireReplies| read.0);
                     let (replies, missing) = decoded_responses(read);
                     distribute(callers, replies.into_iter().map(FastPathResult::Done), || {
@@ -88,7 +90,7 @@ impl FastPath {
                     distribute(callers, [], || FastPathResult::Overloaded(wait));
                 }
                 // One command may have caused the refusal of the whole batch, so each caller retries on the ordinary route.
-                Attempt::Redirect(_) | Attempt::NotAccepted { .. } | Attempt::Refused { .. } => {
+                Attempt::Redirect(_) | Attempt::TlsMismatch(_) | Attempt::NotAccepted { .. } | Attempt::Refused { .. } => {
                     distribute(callers, [], || FastPathResult::NotDone);
                 }
             }

@@ -1,6 +1,8 @@
 //! The change feed as a stream that survives node failures. It reconnects to the next node, resumes from its cursor and drops
 //! duplicates, so the caller sees each record once.
 
+use std::time::Duration;
+
 use futures_util::stream::{self, Stream};
 use holdfast_api::{Cursor, ErrorCode, FeedLine, Problem, Record};
 use holdfast_model::{ItemId, StoreId};
@@ -10,6 +12,12 @@ use crate::client::Backoff;
 use crate::lines::{LineStream, OpenResult};
 use crate::pages::parameter;
 use crate::{Client, Error};
+
+/// A node that sends nothing for this long is considered dead. A healthy node sends a bookmark after three idle seconds.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The time limit for opening the feed. It grows by this much for each round over all nodes, up to the attempt timeout.
+const OPEN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Selects feed records. An empty list matches everything.
 #[derive(Debug, Clone, Default)]
@@ -122,7 +130,8 @@ impl Client {
             is_filtered: !(filter.stores.is_empty() && filter.items.is_empty() && filter.kinds.is_empty()),
             query: query(filter),
             after,
-            turn: fastrand::usize(..self.endpoints().len()),
+            node: None,
+            failures: 0,
             open: None,
             pace: None,
             is_over: false,
@@ -149,7 +158,10 @@ struct Subscription {
     /// Everything up to this cursor has been delivered. Without a starting cursor, it is `None` until a node reports its
     /// position.
     after: Option<Cursor>,
-    turn: usize,
+    /// The node that was tried last.
+    node: Option<String>,
+    /// The number of attempts that have failed since the feed was last opened.
+    failures: usize,
     open: Option<OpenStream>,
     /// The backoff for the current outage, or `None` while the feed is being served.
     pace: Option<Backoff>,
@@ -211,13 +223,20 @@ impl Subscription {
     }
 
     async fn connect(&mut self) -> Result<(), FeedError> {
-        let endpoints = self.client.endpoints();
-        let node = endpoints[self.turn % endpoints.len()].clone();
+        let candidates = self.client.nodes().candidates();
+        let last = candidates.iter().position(|node| Some(node) == self.node.as_ref());
+        let turn = last.map_or_else(|| fastrand::usize(..candidates.len()), |last| (last + 1) % candidates.len());
+        let node = self.node.insert(candidates[turn].clone()).clone();
         let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
         let path = format!("/feed{after}{}", self.query).replacen('&', "?", 1);
-        let time_limit = self.client.options().attempt_timeout;
-        match LineStream::open(self.client.transport(), &node, &path, time_limit).await {
+        let rounds = u32::try_from(1 + self.failures / candidates.len()).unwrap_or(u32::MAX);
+        let time_limit = OPEN_TIMEOUT.saturating_mul(rounds).min(self.client.options().attempt_timeout);
+        match LineStream::open(self.client.transport(), &node, &path, time_limit, IDLE_TIMEOUT).await {
             OpenResult::Open(lines) => {
+                self.failures = 0;
+                if lines.is_from_node() {
+                    self.client.track_membership();
+                }
                 self.open = Some(OpenStream { lines, is_greeted: false });
                 Ok(())
             }
@@ -225,6 +244,11 @@ impl Subscription {
                 Some(error) => Err(error),
                 None => self.failed(format!("{node}: {}", problem.detail), Some(problem)).await,
             },
+            OpenResult::TlsMismatch(detail) => {
+                self.client.nodes().tls_mismatch(&node, detail.clone());
+                self.failed(detail, None).await?;
+                self.client.tls_error().map_or(Ok(()), |error| Err(error.into()))
+            }
             OpenResult::Failed(detail) => self.failed(detail, None).await,
         }
     }
@@ -232,7 +256,7 @@ impl Subscription {
     /// Backs off and moves on to the next node. Fails if the outage has lasted for the call timeout.
     async fn failed(&mut self, detail: String, problem: Option<Box<Problem>>) -> Result<(), FeedError> {
         self.open = None;
-        self.turn += 1;
+        self.failures += 1;
         let client = &self.client;
         let pace = self.pace.get_or_insert_with(|| Backoff::within(client.options().call_timeout));
         if pace.wait(None).await {

@@ -4,6 +4,9 @@
 //! client finds the new one. It retries only requests that are safe to retry: a write carries its own ID or an idempotency key,
 //! generated once and reused for every attempt, so it takes effect once even if it is sent twice.
 //!
+//! The endpoints are seeds. The client follows the cluster's membership in the background, and has a seed forward its writes if
+//! the leader's own address is unreachable, as it is behind a port mapping or a load balancer.
+//!
 //! A write that identifies a hold, a transfer, an order or a store event is idempotent through that ID and is sent without a key.
 //! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
 //! of a hold or receiving *part* of a transfer.
@@ -15,6 +18,7 @@ mod calls;
 mod client;
 mod coalescer;
 mod coalescing_queue;
+mod discovery;
 mod error;
 mod fast_path;
 mod feed;

@@ -3,27 +3,25 @@
 use std::time::Duration;
 
 use bytes::BytesMut;
-use holdfast_api::{NDJSON, Problem};
+use holdfast_api::{NDJSON, Problem, header};
 use reqwest::header::ACCEPT;
 use reqwest::{Method, Response};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
-use crate::attempt::cause;
+use crate::attempt::{cause, tls_advice};
 use crate::transport::Transport;
 
 /// The maximum length of one JSON line, in bytes. The limit is generous, since a record holds only a few short strings.
 const MAX_LINE_BYTES: usize = 1 << 20;
-
-/// A node that sends nothing for this long is considered dead. A healthy node sends a heartbeat (a bookmark) after three idle
-/// seconds.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The result of opening a stream.
 pub enum OpenResult {
     Open(LineStream),
     /// The node returned an error response, with this problem document.
     Refused(Box<Problem>),
+    /// The client's TLS settings do not suit the node, for the given reason.
+    TlsMismatch(String),
     /// The request failed for the given reason.
     Failed(String),
 }
@@ -35,21 +33,26 @@ pub struct LineStream {
     buffer: BytesMut,
     /// The length of the prefix of `buffer` that is known to contain no newline.
     searched: usize,
+    /// A node that sends nothing for this long is considered dead.
+    idle_timeout: Duration,
 }
 
 impl LineStream {
-    /// Requests a stream from `node`. The response must start within `time_limit`.
-    pub async fn open(transport: &Transport, node: &str, path: &str, time_limit: Duration) -> OpenResult {
+    /// Requests a stream from `node`. The response must start within `time_limit`, and may then pause for `idle_timeout`.
+    pub async fn open(transport: &Transport, node: &str, path: &str, time_limit: Duration, idle_timeout: Duration) -> OpenResult {
         let request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON).send();
         let response = match timeout(time_limit, request).await {
             Ok(Ok(response)) => response,
+            Ok(Err(error)) if tls_advice(&error).is_some() => {
+                return OpenResult::TlsMismatch(format!("{node}: {}", cause(&error)));
+            }
             Ok(Err(error)) => return OpenResult::Failed(format!("{node}: {}", cause(&error))),
             Err(_) => return OpenResult::Failed(format!("{node}: the request timed out")),
         };
         let status = response.status();
         if status.is_success() {
             let node = node.to_owned();
-            return OpenResult::Open(Self { node, response, buffer: BytesMut::new(), searched: 0 });
+            return OpenResult::Open(Self { node, response, buffer: BytesMut::new(), searched: 0, idle_timeout });
         }
         match timeout(time_limit, response.bytes()).await {
             Ok(Ok(body)) => match serde_json::from_slice(&body) {
@@ -77,7 +80,7 @@ impl LineStream {
             if self.searched > MAX_LINE_BYTES {
                 return Err(self.failed("a line of the stream is too long"));
             }
-            match timeout(IDLE_TIMEOUT, self.response.chunk()).await {
+            match timeout(self.idle_timeout, self.response.chunk()).await {
                 Ok(Ok(Some(bytes))) => self.buffer.extend_from_slice(&bytes),
                 Ok(Ok(None)) if self.buffer.is_empty() => return Ok(None),
                 Ok(Ok(None)) => return Err(self.failed("the stream ended within a line")),
@@ -85,6 +88,11 @@ impl LineStream {
                 Err(_) => return Err(self.failed("the stream timed out waiting for data")),
             }
         }
+    }
+
+    /// Whether the response has a header that only a Holdfast node sends.
+    pub fn is_from_node(&self) -> bool {
+        self.response.headers().contains_key(header::APPLIED_SEQ)
     }
 
     /// Prefixes an error message with the node's address.

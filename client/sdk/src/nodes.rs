@@ -1,16 +1,79 @@
-//! Chooses the node for the client's next request: the leader if one is known, otherwise round robin. It does no I/O.
+//! Chooses the node for the client's next request: the leader if it is known and reachable, otherwise round robin. The configured
+//! endpoints are seeds, to which `discovery` adds the cluster's current members. This module does no I/O.
+//!
+//! Behind a port mapping or a load balancer, the addresses that members advertise are unreachable. Requests then go to a seed,
+//! which is asked to forward them to the leader.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
+
+use holdfast_api::Topology;
+use parking_lot::Mutex;
+use tokio::time::Instant;
 
 use crate::Error;
 
-/// A cluster's endpoints and its last known leader.
+/// How long an unreachable node is left alone before it is probed again. A seed also gets requests again after this time.
+const UNREACHABLE_COOLDOWN: Duration = Duration::from_secs(2);
+
+/// Where to send a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Target {
+    pub address: String,
+    /// Whether a node that is not the leader should forward a write instead of responding with a redirect.
+    pub forwards: bool,
+}
+
+/// A cluster's seeds, members and leader, as far as one client knows them.
 #[derive(Debug)]
 pub struct Nodes {
-    endpoints: Vec<String>,
-    leader: Mutex<Option<String>>,
-    turn: AtomicUsize,
+    seeds: Vec<String>,
+    state: Mutex<State>,
+    /// The term of `State::topology`, which every request reads.
+    term: AtomicU64,
+    is_tracked: AtomicBool,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// The leader, or the node that forwards to it.
+    preferred: Option<String>,
+    /// Whether the leader's advertised address is unreachable.
+    forwards: bool,
+    turn: usize,
+    /// The newest view of the cluster, and when a node last reported its term.
+    topology: Option<(Topology, Instant)>,
+    health: HashMap<String, Health>,
+    /// Whether any node has ever responded, which shows that the client's TLS settings can work.
+    has_connected: bool,
+    /// The last failure of a TLS handshake that the client's settings caused.
+    tls_mismatch: Option<String>,
+}
+
+#[derive(Debug, Default)]
+struct Health {
+    reach: Reach,
+    /// The member that last responded at this address.
+    node_id: Option<u64>,
+    /// When the last probe started.
+    probed_at: Option<Instant>,
+    is_probing: bool,
+}
+
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+enum Reach {
+    #[default]
+    Untried,
+    Up,
+    /// The last request or probe failed at this time.
+    Down(Instant),
+}
+
+impl Reach {
+    fn is_cooling_down(self) -> bool {
+        matches!(self, Self::Down(since) if since.elapsed() < UNREACHABLE_COOLDOWN)
+    }
 }
 
 impl Nodes {
@@ -19,42 +82,219 @@ impl Nodes {
     /// # Errors
     /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn new(endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let endpoints =
-            endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
-        if endpoints.is_empty() {
+        let seeds = endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
+        if seeds.is_empty() {
             return Err(Error::Invalid("no endpoint was given".to_owned()));
         }
-        Ok(Self { endpoints, leader: Mutex::default(), turn: AtomicUsize::default() })
+        Ok(Self { seeds, state: Mutex::default(), term: AtomicU64::new(0), is_tracked: AtomicBool::new(false) })
     }
 
     /// The configured endpoints.
-    pub fn all(&self) -> &[String] {
-        &self.endpoints
+    pub fn seeds(&self) -> &[String] {
+        &self.seeds
     }
 
     /// The node to send the next request to.
-    pub fn target(&self) -> String {
-        let leader = self.leader.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        leader.unwrap_or_else(|| {
-            let turn = self.turn.fetch_add(1, Ordering::Relaxed);
-            self.endpoints[turn % self.endpoints.len()].clone()
-        })
+    pub fn target(&self) -> Target {
+        let mut state = self.state.lock();
+        let address = state.preferred.clone().unwrap_or_else(|| {
+            let mut candidates = state.candidates(&self.seeds);
+            let turn = state.turn % candidates.len();
+            state.turn += 1;
+            candidates.swap_remove(turn)
+        });
+        Target { address, forwards: state.forwards }
     }
 
-    /// Records the leader that a node reported.
-    pub fn set_leader(&self, leader: &str) {
-        let mut known = self.leader.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.as_deref() != Some(leader) {
-            *known = Some(leader.to_owned());
+    /// The nodes that may serve a stream, seeds first. The list is never empty.
+    pub fn candidates(&self) -> Vec<String> {
+        self.state.lock().candidates(&self.seeds)
+    }
+
+    /// Records that `node` served a request, and the leader that it named.
+    pub fn served(&self, node: &str, leader: Option<&str>) {
+        let mut state = self.state.lock();
+        if !state.forwards && leader == Some(node) && state.preferred.as_deref() == leader && state.has_connected {
+            return;
         }
+        state.mark_up(node);
+        if let Some(leader) = leader.and_then(|leader| address(leader).ok()) {
+            state.follow(&self.seeds, leader, Some(node));
+        }
+    }
+
+    /// Records that `node` redirected a request to `leader`.
+    pub fn redirected(&self, node: &str, leader: String) {
+        let mut state = self.state.lock();
+        state.mark_up(node);
+        state.follow(&self.seeds, leader, Some(node));
     }
 
     /// Records that `node` did not accept a request. The leader is forgotten only if it is that node.
     pub fn failed(&self, node: &str) {
-        let mut known = self.leader.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.as_deref() == Some(node) {
-            *known = None;
+        self.state.lock().preferred.take_if(|preferred| preferred == node);
+    }
+
+    /// Records that `node` did not respond.
+    pub fn unreachable(&self, node: &str) {
+        self.state.lock().mark_down(node);
+    }
+
+    /// Whether `node` failed to respond a moment ago.
+    pub fn is_unreachable(&self, node: &str) -> bool {
+        self.state.lock().reach(node).is_cooling_down()
+    }
+
+    /// Records that the client's TLS settings do not suit `node`, for the reason `detail`.
+    pub fn tls_mismatch(&self, node: &str, detail: String) {
+        let mut state = self.state.lock();
+        state.mark_down(node);
+        state.tls_mismatch = Some(detail);
+    }
+
+    /// Returns the error if the client's TLS settings make retrying pointless: every seed has failed, and none ever responded.
+    pub fn tls_error(&self) -> Option<Error> {
+        let state = self.state.lock();
+        let have_failed = self.seeds.iter().all(|seed| matches!(state.reach(seed), Reach::Down(_)));
+        let detail = state.tls_mismatch.clone().filter(|_| have_failed && !state.has_connected)?;
+        Some(Error::Unavailable { detail, problem: None })
+    }
+
+    /// The highest Raft term that a probe has reported, or 0 if none has.
+    pub fn term(&self) -> u64 {
+        self.term.load(Ordering::Relaxed)
+    }
+
+    /// Returns true, and switches to the new leader, if probes after `since` show that a request is waiting for the wrong node.
+    /// `term` is the term that was known when the request was sent to `node`.
+    pub fn fail_over(&self, node: &str, term: u64, since: Instant) -> bool {
+        let mut state = self.state.lock();
+        let Some((topology, _)) = state.topology.as_ref().filter(|(_, seen)| *seen >= since) else { return false };
+        let leader = topology.members.iter().find(|(id, _)| Some(*id) == topology.leader_id);
+        let Some((id, leader)) = leader.filter(|(_, leader)| leader != node).cloned() else { return false };
+        let has_changed = term > 0 && topology.term > term;
+        // `node` may be a second address of the leader.
+        let is_leader = state.health.get(node).is_some_and(|health| health.node_id == Some(id));
+        let has_route = state.reach(&leader) == Reach::Up || state.seed_of(&self.seeds, &leader).is_some();
+        let is_superseded = has_changed || (has_route && !is_leader);
+        if is_superseded {
+            state.follow(&self.seeds, leader, None);
         }
+        is_superseded
+    }
+
+    /// Returns the addresses for which a probe is due, and marks them as being probed. A node is probed at most every `interval`,
+    /// or every `timeout` while its last probe is in flight.
+    pub fn begin_probes(&self, interval: Duration, timeout: Duration) -> Vec<String> {
+        let mut state = self.state.lock();
+        let mut addresses = state.known(&self.seeds);
+        addresses.retain(|address| {
+            let health = state.health.entry(address.clone()).or_default();
+            let pause = if health.is_probing { timeout } else { interval };
+            let is_due = !health.reach.is_cooling_down() && health.probed_at.is_none_or(|at| at.elapsed() >= pause);
+            if is_due {
+                (health.probed_at, health.is_probing) = (Some(Instant::now()), true);
+            }
+            is_due
+        });
+        addresses
+    }
+
+    /// Records a probe's response. A node of an older release, or one without a cluster, sends no topology.
+    pub fn probed(&self, node: &str, topology: Option<Topology>) {
+        let mut state = self.state.lock();
+        let Some(mut new) = topology else { return state.mark_up(node) };
+        let known = state.topology.take();
+        if known.as_ref().is_some_and(|(known, _)| known.epoch != new.epoch) && !self.seeds.iter().any(|seed| seed == node) {
+            // Another cluster has taken over a member's address. Only a seed can announce a restore.
+            state.topology = known;
+            return state.mark_down(node);
+        }
+        state.mark_up(node);
+        state.health.entry(node.to_owned()).or_default().node_id = Some(new.node_id);
+        match known.filter(|(known, _)| known.epoch == new.epoch) {
+            Some(known) if known.0.term > new.term => {
+                state.topology = Some(known);
+                return;
+            }
+            Some((known, _)) if known.term == new.term => {
+                // A term has one leader, which not every member knows yet.
+                let leader_id = known.leader_id.or(new.leader_id);
+                new = if known.applied_index > new.applied_index { known } else { new };
+                new.leader_id = leader_id;
+            }
+            Some(_) | None => {}
+        }
+        self.term.store(new.term, Ordering::Relaxed);
+        state.topology = Some((new, Instant::now()));
+    }
+
+    /// Returns true for the one caller that must start the background probes.
+    pub fn start_tracking(&self) -> bool {
+        !self.is_tracked.load(Ordering::Relaxed) && !self.is_tracked.swap(true, Ordering::Relaxed)
+    }
+
+    /// Records that the background probes have stopped.
+    pub fn stop_tracking(&self) {
+        self.is_tracked.store(false, Ordering::Relaxed);
+    }
+}
+
+impl State {
+    fn reach(&self, node: &str) -> Reach {
+        self.health.get(node).map_or(Reach::Untried, |health| health.reach)
+    }
+
+    fn members(&self) -> impl Iterator<Item = &(u64, String)> {
+        self.topology.iter().flat_map(|(topology, _)| &topology.members)
+    }
+
+    /// The seeds, followed by the members that are not seeds.
+    fn known(&self, seeds: &[String]) -> Vec<String> {
+        let members = self.members().filter_map(|(_, member)| address(member).ok());
+        seeds.iter().cloned().chain(members.filter(|member| !seeds.contains(member))).collect()
+    }
+
+    /// The known nodes that are worth a request, or all of them if none is. A member must have responded to a probe.
+    fn candidates(&self, seeds: &[String]) -> Vec<String> {
+        let known = self.known(seeds);
+        let is_usable = |node: &&String| match self.reach(node) {
+            Reach::Up => true,
+            reach => seeds.contains(node) && !reach.is_cooling_down(),
+        };
+        let usable: Vec<String> = known.iter().filter(is_usable).cloned().collect();
+        if usable.is_empty() { known } else { usable }
+    }
+
+    /// A reachable seed at which the member that advertises `advertised` has responded.
+    fn seed_of<'a>(&self, seeds: &'a [String], advertised: &str) -> Option<&'a str> {
+        let (id, _) = self.members().find(|(_, member)| member == advertised)?;
+        let leads_to_member = |health: &Health| health.reach == Reach::Up && health.node_id == Some(*id);
+        seeds.iter().find(|seed| self.health.get(*seed).is_some_and(leads_to_member)).map(String::as_str)
+    }
+
+    /// Sends further requests to `leader`. If its address is unreachable, they go to a seed that leads to it, or else to `via`.
+    fn follow(&mut self, seeds: &[String], leader: String, via: Option<&str>) {
+        let reach = self.reach(&leader);
+        // Only a probe brings back a member that is not a seed, so that no request pays for a connection timeout.
+        self.forwards = if seeds.contains(&leader) { reach.is_cooling_down() } else { matches!(reach, Reach::Down(_)) };
+        self.preferred =
+            if self.forwards { self.seed_of(seeds, &leader).or(via).map(str::to_owned) } else { Some(leader) };
+    }
+
+    fn mark_up(&mut self, node: &str) {
+        self.has_connected = true;
+        self.mark(node, Reach::Up);
+    }
+
+    fn mark_down(&mut self, node: &str) {
+        self.preferred.take_if(|preferred| preferred == node);
+        self.mark(node, Reach::Down(Instant::now()));
+    }
+
+    fn mark(&mut self, node: &str, reach: Reach) {
+        let health = self.health.entry(node.to_owned()).or_default();
+        (health.reach, health.is_probing) = (reach, false);
     }
 }
 
@@ -97,15 +337,68 @@ mod tests {
         }
     }
 
+    fn next(nodes: &Nodes) -> (String, bool) {
+        let Target { address, forwards } = nodes.target();
+        (address, forwards)
+    }
+
+    /// The view of member `node_id` in a cluster whose member N advertises `nN:1`.
+    fn view(node_id: u64, term: u64, leader: u64, members: &[u64]) -> Option<Topology> {
+        let mut topology = Topology::new("e".to_owned(), node_id, term, term);
+        topology.leader_id = Some(leader);
+        topology.members = members.iter().map(|&id| (id, format!("n{id}:1"))).collect();
+        Some(topology)
+    }
+
     #[test]
     fn the_leader_is_asked_while_it_is_known_and_each_in_turn_otherwise() {
         let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
-        assert_eq!([nodes.target(), nodes.target(), nodes.target()], ["a:1", "b:2", "a:1"]);
-        nodes.set_leader("c:3");
+        assert_eq!([next(&nodes).0, next(&nodes).0, next(&nodes).0], ["a:1", "b:2", "a:1"]);
+        nodes.redirected("a:1", "c:3".to_owned());
         nodes.failed("a:1");
-        assert_eq!([nodes.target(), nodes.target()], ["c:3", "c:3"]);
+        assert_eq!([next(&nodes).0, next(&nodes).0], ["c:3", "c:3"]);
         nodes.failed("c:3");
-        assert_eq!(nodes.target(), "b:2");
+        assert_eq!(next(&nodes).0, "b:2");
+    }
+
+    #[test]
+    fn an_unreachable_leader_is_reached_by_forwarding_until_a_probe_gets_through() {
+        let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
+        nodes.unreachable("n2:1");
+        nodes.redirected("a:1", "n2:1".to_owned());
+        assert_eq!(next(&nodes), ("a:1".to_owned(), true));
+        nodes.probed("b:2", view(2, 1, 2, &[1, 2]));
+        nodes.served("a:1", Some("n2:1"));
+        assert_eq!(next(&nodes), ("b:2".to_owned(), true), "this seed is the leader");
+        nodes.probed("n2:1", view(2, 1, 2, &[1, 2]));
+        nodes.served("b:2", Some("n2:1"));
+        assert_eq!(next(&nodes), ("n2:1".to_owned(), false));
+    }
+
+    #[test]
+    fn members_replace_seeds_but_a_stale_view_or_another_cluster_does_not() {
+        let nodes = Nodes::new(["n1:1"]).unwrap();
+        nodes.probed("n1:1", view(1, 1, 1, &[1, 4]));
+        nodes.probed("n4:1", view(4, 2, 4, &[4, 5, 6]));
+        nodes.probed("n1:1", view(1, 1, 1, &[1, 4]));
+        nodes.probed("n5:1", view(5, 2, 4, &[4, 5, 6]));
+        nodes.probed("n6:1", Some(Topology::new("other".to_owned(), 6, 9, 9)));
+        nodes.unreachable("n1:1");
+        assert_eq!(nodes.candidates(), ["n4:1", "n5:1"]);
+    }
+
+    #[test]
+    fn a_request_fails_over_only_when_a_fresh_probe_names_another_leader() {
+        let (nodes, since) = (Nodes::new(["n1:1", "n2:1", "alias:1"]).unwrap(), Instant::now());
+        nodes.probed("n1:1", view(1, 1, 1, &[1, 2]));
+        nodes.probed("alias:1", view(1, 1, 1, &[1, 2]));
+        assert!(!nodes.fail_over("n1:1", 1, since) && !nodes.fail_over("alias:1", 1, since), "a slow leader");
+        nodes.probed("n2:1", view(2, 2, 2, &[1, 2]));
+        assert!(!nodes.fail_over("n1:1", 1, Instant::now() + Duration::from_secs(1)));
+        assert!(nodes.fail_over("n1:1", 1, since) && nodes.fail_over("alias:1", 0, since));
+        assert_eq!(next(&nodes).0, "n2:1");
+        nodes.probed("n1:1", view(1, 1, 1, &[1, 2]));
+        assert!(!nodes.fail_over("n2:1", 1, since), "a partitioned leader still names itself");
     }
 
     #[test]

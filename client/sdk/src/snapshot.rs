@@ -1,6 +1,8 @@
 //! Streams a consistent snapshot of the stock rows or of the open holds. A feed consumer loads a snapshot and then subscribes
 //! from its cursor.
 
+use std::time::Duration;
+
 use futures_util::stream::{self, Stream};
 use holdfast_api::{Hold, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
 use holdfast_model::StoreId;
@@ -10,6 +12,9 @@ use crate::feed::is_permanent;
 use crate::lines::{LineStream, OpenResult};
 use crate::pages::parameter;
 use crate::{Client, Error};
+
+/// A node that sends no part of a snapshot for this long is considered dead.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A snapshot whose rows have not been read yet.
 pub struct Snapshot {
@@ -47,8 +52,10 @@ impl Client {
         let mut pace = Backoff::within(self.options().call_timeout);
         let mut turn = fastrand::usize(..self.endpoints().len());
         loop {
-            let node = &self.endpoints()[turn % self.endpoints().len()];
-            let opened = LineStream::open(self.transport(), node, path, self.options().attempt_timeout).await;
+            let candidates = self.nodes().candidates();
+            let node = &candidates[turn % candidates.len()];
+            let time_limit = self.options().attempt_timeout;
+            let opened = LineStream::open(self.transport(), node, path, time_limit, IDLE_TIMEOUT).await;
             let (detail, problem) = match opened {
                 OpenResult::Open(mut lines) => match lines.next().await {
                     Ok(Some(SnapshotLine::Snapshot(head))) => return Ok(Snapshot { head, lines }),
@@ -59,6 +66,13 @@ impl Client {
                     return Err(Error::Refused(problem));
                 }
                 OpenResult::Refused(problem) => (format!("{node}: {}", problem.detail), Some(problem)),
+                OpenResult::TlsMismatch(detail) => {
+                    self.nodes().tls_mismatch(node, detail.clone());
+                    if let Some(error) = self.tls_error() {
+                        return Err(error);
+                    }
+                    (detail, None)
+                }
                 OpenResult::Failed(detail) => (detail, None),
             };
             if !pace.wait(None).await {

@@ -6,6 +6,7 @@ use std::time::Duration;
 use holdfast_api::{CLIENT_IDLE_LIMIT, header};
 use holdfast_tls::{ClientConfig, Trust};
 use parking_lot::Mutex;
+use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 
@@ -49,11 +50,24 @@ impl Pool {
     }
 }
 
+/// Resolves host names through `holdfast_dns`, so that a slow DNS server does not make known nodes unreachable.
+struct Resolver;
+
+impl Resolve for Resolver {
+    fn resolve(&self, name: Name) -> Resolving {
+        Box::pin(async move {
+            let addresses: Addrs = Box::new(holdfast_dns::resolve(name.as_str()).await?.into_iter());
+            Ok(addresses)
+        })
+    }
+}
+
 fn client(config: &ClientConfig, connect_timeout: Duration) -> Result<reqwest::Client, Error> {
     reqwest::Client::builder()
         .use_preconfigured_tls(config.clone())
         .redirect(reqwest::redirect::Policy::none())
         .no_proxy()
+        .dns_resolver(Arc::new(Resolver))
         .tcp_nodelay(true)
         .connect_timeout(connect_timeout)
         .pool_idle_timeout(CLIENT_IDLE_LIMIT)
@@ -121,6 +135,11 @@ impl Transport {
     /// Returns a copy that sends another caller's `Authorization` header in place of this client's API key.
     pub fn on_behalf(&self, authorization: Option<&HeaderValue>) -> Self {
         Self { credential: authorization.cloned(), is_on_behalf: true, ..self.clone() }
+    }
+
+    /// Returns a copy that shares only the connection pool, and sends no credential or trace context.
+    pub fn anonymous(&self) -> Self {
+        Self { credential: None, traceparent: None, coalescer: None, ..self.clone() }
     }
 
     /// Whether requests are forwarded for another caller.

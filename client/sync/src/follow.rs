@@ -1,20 +1,20 @@
 //! The task that maintains the view, which is the service's local copy of the stock. It builds the view from a snapshot when
 //! needed, then applies the cluster's change feed to it. `run` spawns the task.
 
+use std::convert::Infallible;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::StoreId;
 use tokio::sync::watch;
-use tokio::time::timeout;
 
 use crate::config::Outbox;
 use crate::metrics::Counters;
 use crate::progress::Progress;
 use crate::push::Delivered;
-use crate::source::{self, FeedItem, SourceError};
+use crate::source::{self, SourceError};
 use crate::view::{FeedRecord, Generation, ViewError, Views};
 use crate::wakers::Wakers;
 
@@ -23,9 +23,8 @@ const LOAD_ROWS: usize = 2000;
 /// The initial backoff after a failure to read from the cluster. It doubles with each failure that made no progress.
 const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
-/// The timeout for asking the cluster whether the local view has caught up. The check is repeated at the feed's next heartbeat
-/// (bookmark).
-const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
+/// How often the cluster is asked for its sequence number. A current view reports a lag of up to this much.
+const CHECKPOINT_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The task that applies the cluster's change feed to the local stock view. It is the only writer of the view's rows and of its
 /// outboxes, which hold each store's recent movements.
@@ -97,7 +96,11 @@ impl Follower {
             let (seq, stopped) = match (rebuild.take(), self.views.current()) {
                 (None, Some(view)) => {
                     let seq = view.seq();
-                    let stopped = self.follow(&view).await;
+                    self.progress.applied(seq);
+                    let stopped = tokio::select! {
+                        stopped = self.follow(&view) => stopped,
+                        never = self.take_checkpoints(&view) => match never {},
+                    };
                     (Some(seq), stopped)
                 }
                 (reason, _) => {
@@ -112,7 +115,6 @@ impl Follower {
                     }
                 }
             };
-            self.progress.feed_lost();
             match stopped {
                 FollowError::Rebuild(reason) => rebuild = Some(reason),
                 FollowError::Retry(error) => tracing::warn!(error, "cannot read from the cluster; retrying"),
@@ -149,41 +151,37 @@ impl Follower {
     async fn apply_chunk(
         &self,
         view: &Arc<Generation>,
-        chunk: Vec<Result<FeedItem, SourceError>>,
+        chunk: Vec<Result<FeedRecord, SourceError>>,
     ) -> Result<(), FollowError> {
-        let (mut records, mut bookmark, mut end) = (Vec::new(), None, None);
+        let (mut records, mut end) = (Vec::new(), None);
         for item in chunk {
             match item {
-                Ok(FeedItem::Record(fed)) => {
-                    records.push(fed);
-                    bookmark = None;
-                }
-                Ok(FeedItem::Bookmark(seq)) => bookmark = Some(seq),
+                Ok(record) => records.push(record),
                 Err(ended) => end = Some(ended),
             }
         }
         if !records.is_empty() {
             self.write(view, records).await?;
         }
-        if bookmark.is_some_and(|seq| seq >= view.seq()) {
-            self.check_caught_up(view).await;
-        }
         end.map_or(Ok(()), |ended| Err(ended.into()))
     }
 
-    /// Asks the cluster whether the local view has applied every record. A feed heartbeat (bookmark) alone does not prove that,
-    /// because a node opens every stream with one and may itself be lagging.
-    async fn check_caught_up(&self, view: &Generation) {
-        let seq = view.seq();
-        self.progress.feed_active();
-        if matches!(timeout(CATCH_UP_TIMEOUT, source::is_caught_up(&self.client, seq)).await, Ok(Ok(true))) {
-            self.progress.caught_up();
+    /// Keeps asking the cluster for its sequence number, which bounds the view's lag. The feed cannot prove that the view is
+    /// current, because the node that serves it may itself be behind.
+    async fn take_checkpoints(&self, view: &Generation) -> Infallible {
+        loop {
+            let (at, view_seq) = (Instant::now(), view.seq());
+            // A cluster that is behind the view has been restored, and its sequence numbers say nothing about this view.
+            if let Some(seq) = source::committed_seq(&self.client).await.filter(|&seq| seq >= view_seq) {
+                self.progress.checkpoint(at, seq);
+            }
+            tokio::time::sleep_until((at + CHECKPOINT_INTERVAL).into()).await;
         }
     }
 
     async fn write(&self, view: &Arc<Generation>, records: Vec<FeedRecord>) -> Result<(), FollowError> {
         let (writer, delivered, outbox) = (view.clone(), self.delivered.clone(), self.outbox);
-        let (count, at_ms) = (records.len(), records.last().map_or(0, |fed| fed.at_ms));
+        let count = records.len();
         let needed = move |store: &StoreId| delivered.upto(store);
         let written =
             blocking(move || writer.write(&records, outbox, needed)).await.inspect_err(|error| {
@@ -191,7 +189,7 @@ impl Follower {
             })?;
         holdfast_metrics::add(&self.counters.records, count as u64);
         holdfast_metrics::one(&self.counters.batches);
-        self.progress.records_applied(at_ms);
+        self.progress.applied(view.seq());
         self.wakers.wake(&written.stores);
         Ok(())
     }
@@ -199,7 +197,7 @@ impl Follower {
     /// Builds a new view from a snapshot and makes it the current one.
     async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
-        let started = std::time::Instant::now();
+        let started = Instant::now();
         let snapshot = source::snapshot(&self.client).await?;
         let (views, epoch, seq, at_ms) = (self.views.clone(), snapshot.epoch, snapshot.seq, snapshot.at_ms);
         let view = Arc::new(blocking(move || views.begin(epoch, seq, at_ms)).await?);
@@ -211,7 +209,7 @@ impl Follower {
         }
         let mark = view.mark();
         self.views.switch(view);
-        self.progress.restart(at_ms);
+        self.progress.restart(started, seq);
         holdfast_metrics::one(&self.counters.rebuilds);
         let took_ms = u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX);
         tracing::info!(epoch = %mark.epoch, seq, rows = mark.rows, took_ms, "the view is built");

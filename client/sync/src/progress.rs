@@ -1,128 +1,128 @@
-//! Estimates how far the view lags behind the cluster. The follower updates the estimate; responses, metrics and readiness use
-//! it.
+//! Bounds how far the view lags behind the cluster. The follower updates the bound; responses, metrics and readiness use it.
 //!
-//! The estimate is an upper bound. It is the smaller of the age of the view's last record, which compares the wall clocks of two
-//! machines, and the time since the view was last known to be caught up.
+//! A linearizable read that starts at time T and returns sequence number S proves that every write acknowledged before T is at
+//! or below S. Once the view has reached S, its lag is at most the time since T. This uses one monotonic clock, and no claim of
+//! the node that serves the feed.
 
+use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
 use crate::clock;
 
-/// The local view counts as caught up with the cluster if its last record was at most this many milliseconds old when it was
-/// applied.
-const CURRENT_MS: u64 = 1000;
-/// The feed counts as stalled after this long without data. A healthy node sends something every 3 seconds.
-const FEED_IDLE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The most checkpoints that wait for the view. Dropping one only loosens the bound.
+const MAX_PENDING: usize = 256;
 
-/// A thread-safe estimate of how far the view lags behind the cluster.
+/// A thread-safe upper bound on how far the view lags behind the cluster.
 #[derive(Debug)]
-pub struct Progress(Mutex<LagState>);
+pub struct Progress {
+    started: Instant,
+    /// The wall-clock time of the last record in the view that was found at start-up.
+    stored_at_ms: i64,
+    state: Mutex<LagState>,
+}
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct LagState {
-    /// When the feed last delivered something, or `None` while it is disconnected.
-    heard: Option<Instant>,
-    /// When the view was last known to be caught up.
-    current: Option<Instant>,
-    /// The age of the last feed record when it was applied, in milliseconds. It is `None` unless the view is caught up.
-    delay_ms: Option<u64>,
-    /// The timestamp of the last feed record in the view, in milliseconds since the Unix epoch.
-    at_ms: i64,
+    /// The sequence number that the view has reached.
+    seq: u64,
+    /// The view contains every write that was acknowledged before this time.
+    complete_at: Option<Instant>,
+    /// Checkpoints that the view has not reached, oldest first: a time and the cluster's sequence number then.
+    pending: VecDeque<(Instant, u64)>,
 }
 
 impl Progress {
-    /// Starts an estimate from the timestamp of the view's last record.
-    pub const fn new(at_ms: i64) -> Self {
-        Self(Mutex::new(LagState { heard: None, current: None, delay_ms: None, at_ms }))
+    /// Starts from the timestamp of the stored view's last record.
+    pub fn new(stored_at_ms: i64) -> Self {
+        Self { started: Instant::now(), stored_at_ms, state: Mutex::default() }
     }
 
-    /// Resets the estimate for a new view, whose last record has the timestamp `at_ms`.
-    pub fn restart(&self, at_ms: i64) {
-        *self.0.lock() = LagState { heard: None, current: None, delay_ms: None, at_ms };
+    /// Switches to a new view, built from a linearizable snapshot at `seq` that was requested at `requested`.
+    pub fn restart(&self, requested: Instant, seq: u64) {
+        *self.state.lock() = LagState { seq, complete_at: Some(requested), pending: VecDeque::new() };
     }
 
-    /// Notes that records were applied, the last of which has the timestamp `at_ms`.
-    pub fn records_applied(&self, at_ms: i64) {
-        let age_ms = age_ms(at_ms);
-        let (mut known, now) = (self.0.lock(), Instant::now());
-        known.at_ms = at_ms;
-        known.heard = Some(now);
-        known.delay_ms = (age_ms <= CURRENT_MS).then_some(age_ms);
-        if known.delay_ms.is_some() {
-            known.current = Some(now);
+    /// Notes that the view has reached `seq`.
+    pub fn applied(&self, seq: u64) {
+        let mut state = self.state.lock();
+        state.seq = seq;
+        state.advance();
+    }
+
+    /// Notes that every write acknowledged before `at` has a sequence number up to `seq`.
+    pub fn checkpoint(&self, at: Instant, seq: u64) {
+        let mut state = self.state.lock();
+        if state.pending.len() == MAX_PENDING {
+            state.pending.pop_back();
         }
+        state.pending.push_back((at, seq));
+        state.advance();
     }
 
-    /// Records that the change feed has just delivered something, so that it does not count as stalled.
-    pub fn feed_active(&self) {
-        let mut known = self.0.lock();
-        known.heard = Some(Instant::now());
-    }
-
-    /// Records that the cluster has confirmed that the local view includes its latest record.
-    pub fn caught_up(&self) {
-        let (mut known, now) = (self.0.lock(), Instant::now());
-        (known.heard, known.current, known.delay_ms) = (Some(now), Some(now), Some(0));
-    }
-
-    /// Notes that the feed has disconnected.
-    pub fn feed_lost(&self) {
-        let mut known = self.0.lock();
-        if known.delay_ms.take().is_some() {
-            // The view was caught up until the feed was last active.
-            known.current = known.heard;
-        }
-        known.heard = None;
-    }
-
-    /// Returns an upper bound on how far the view is behind the cluster, in milliseconds.
+    /// Returns an upper bound on how far the view is behind the cluster, in milliseconds. Until the cluster has confirmed a
+    /// stored view, that is the age of its last record by the wall clock.
     pub fn lag_ms(&self) -> u64 {
-        let known = self.0.lock();
-        match (known.heard, known.delay_ms) {
-            (Some(heard), Some(delay_ms)) if heard.elapsed() < FEED_IDLE_TIMEOUT => delay_ms,
-            (Some(heard), Some(_)) => millis(heard.elapsed()),
-            _ => {
-                let by_record = age_ms(known.at_ms);
-                known.current.map_or(by_record, |current| by_record.min(millis(current.elapsed())))
-            }
+        let complete_at = self.state.lock().complete_at;
+        let stored_age = || u64::try_from(clock::now_ms().saturating_sub(self.stored_at_ms)).unwrap_or(0);
+        complete_at.map_or_else(|| stored_age().max(millis(self.started.elapsed())), |at| millis(at.elapsed()))
+    }
+}
+
+impl LagState {
+    fn advance(&mut self) {
+        while let Some(&(at, _)) = self.pending.front().filter(|(_, seq)| *seq <= self.seq) {
+            self.complete_at = Some(at);
+            self.pending.pop_front();
         }
     }
 }
 
-fn age_ms(at_ms: i64) -> u64 {
-    u64::try_from(clock::now_ms().saturating_sub(at_ms)).unwrap_or(0)
-}
-
+/// Rounds up, so that the result stays an upper bound.
 fn millis(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+    u64::try_from(duration.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn a_view_lags_by_the_age_of_its_last_record_until_it_is_known_to_have_everything() {
-        let hour_ago = clock::now_ms() - 3_600_000;
-        let progress = Progress::new(hour_ago);
-        assert!(progress.lag_ms() >= 3_600_000);
-        progress.records_applied(hour_ago + 60_000);
-        assert!((3_500_000..3_600_000).contains(&progress.lag_ms()), "{}", progress.lag_ms());
-        progress.caught_up();
-        assert_eq!(progress.lag_ms(), 0);
-        progress.records_applied(clock::now_ms() - 7);
-        assert!((7..1000).contains(&progress.lag_ms()));
+    fn complete_at(progress: &Progress) -> Option<Instant> {
+        progress.state.lock().complete_at
     }
 
     #[test]
-    fn without_a_stream_the_lag_grows_from_when_it_was_last_heard_of() {
+    fn a_stored_view_lags_by_the_age_of_its_last_record_until_the_cluster_confirms_it() {
         let progress = Progress::new(clock::now_ms() - 3_600_000);
-        progress.caught_up();
-        progress.feed_lost();
-        assert!(progress.lag_ms() < 60_000, "it had everything a moment ago");
-        progress.restart(clock::now_ms() - 3_600_000);
-        assert!(progress.lag_ms() >= 3_600_000, "nothing is known of another view");
+        progress.applied(7);
+        assert!(progress.lag_ms() >= 3_600_000);
+        progress.checkpoint(Instant::now(), 7);
+        assert!(progress.lag_ms() < 60_000);
+    }
+
+    #[test]
+    fn a_checkpoint_counts_only_once_the_view_has_reached_it() {
+        let (progress, start) = (Progress::new(0), Instant::now());
+        let at = |seconds| start + Duration::from_secs(seconds);
+        progress.restart(start, 5);
+        progress.checkpoint(at(1), 8);
+        progress.checkpoint(at(2), 10);
+        progress.applied(7);
+        assert_eq!(complete_at(&progress), Some(start));
+        progress.applied(9);
+        assert_eq!(complete_at(&progress), Some(at(1)));
+        progress.restart(at(3), 20);
+        progress.applied(21);
+        assert_eq!(complete_at(&progress), Some(at(3)), "checkpoints of the old view are forgotten");
+    }
+
+    #[test]
+    fn the_lag_grows_while_nothing_confirms_the_view() {
+        let progress = Progress::new(0);
+        progress.restart(Instant::now(), 5);
+        std::thread::sleep(Duration::from_millis(20));
+        progress.applied(6);
+        assert!(progress.lag_ms() >= 20);
     }
 }

@@ -1,20 +1,17 @@
 //! Adapts the SDK's feed and snapshot streams to the view's types, for the follower.
 
+use std::future::ready;
+use std::time::Duration;
+
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{Cursor, Epoch, Record, Row as ClusterRow, time};
 use holdfast_sdk::model::{ItemId, StoreId};
-use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
+use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter, Relay};
 
 use crate::view::{FeedRecord, Row};
 
-/// A record or heartbeat that the follower receives from the cluster's change feed.
-#[derive(Debug)]
-pub enum FeedItem {
-    /// A record to apply.
-    Record(FeedRecord),
-    /// A heartbeat: the stream is alive and has reached this sequence number.
-    Bookmark(u64),
-}
+/// The time limit for reading the cluster's sequence number. A late response would prove little.
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Why reading the feed or a snapshot failed.
 #[derive(Debug)]
@@ -62,21 +59,22 @@ pub fn follow(
     client: &Client,
     epoch: &Epoch,
     after: u64,
-) -> impl Stream<Item = Result<FeedItem, SourceError>> + Unpin + use<> {
+) -> impl Stream<Item = Result<FeedRecord, SourceError>> + Unpin + use<> {
     let after = Cursor::new(epoch.clone(), after);
-    client.subscribe(Some(after), &FeedFilter::default()).map(|event| match event? {
-        FeedEvent::Record { record, .. } => Ok(FeedItem::Record(feed_record(*record)?)),
-        FeedEvent::Bookmark { cursor } => Ok(FeedItem::Bookmark(cursor.seq)),
+    client.subscribe(Some(after), &FeedFilter::default()).filter_map(|event| {
+        ready(match event {
+            Ok(FeedEvent::Record { record, .. }) => Some(feed_record(*record)),
+            Ok(FeedEvent::Bookmark { .. }) => None,
+            Err(error) => Some(Err(error.into())),
+        })
     })
 }
 
-/// Whether the cluster's ledger has no acknowledged record after the sequence number `seq`.
-///
-/// # Errors
-/// Fails if the cluster cannot be queried.
-pub async fn is_caught_up(client: &Client, seq: u64) -> Result<bool, SourceError> {
-    let next = client.movements(seq, None, None).next().await;
-    Ok(next.transpose()?.is_none())
+/// Returns a sequence number that covers every write acknowledged before the call, or `None` if no quorum confirms one. A node's
+/// readiness check is a linearizable read, and does not count against this service's rate limit.
+pub async fn committed_seq(client: &Client) -> Option<u64> {
+    let response = client.on_behalf(None).relay(&Relay::get("/readyz", CHECKPOINT_TIMEOUT)).await.ok()?;
+    response.applied_seq.filter(|_| response.status == 200)
 }
 
 /// Opens a snapshot of all stores.

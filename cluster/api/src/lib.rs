@@ -23,6 +23,7 @@ mod registry;
 mod request;
 pub mod routes;
 pub mod time;
+mod topology;
 
 use std::time::Duration;
 
@@ -50,6 +51,7 @@ pub use problem::{PROBLEM_JSON, Problem};
 pub use record::{OrderEvent, Record, record_kind_name};
 pub use registry::*;
 pub use request::*;
+pub use topology::Topology;
 
 /// HTTP header names.
 pub mod header {
@@ -63,6 +65,8 @@ pub mod header {
     pub const APPLIED_SEQ: &str = "holdfast-applied-seq";
     /// The leader's `host:port`, as far as the responding member knows.
     pub const LEADER: &str = "holdfast-leader";
+    /// The responding node's [`Topology`](crate::Topology) as JSON, on `GET /livez`.
+    pub const TOPOLOGY: &str = "holdfast-topology";
     /// Tells a follower how to handle a leader-only request: `1` for a 307 redirect to the leader, `0` to forward it.
     pub const REDIRECT: &str = "holdfast-redirect";
     /// The client's timeout in milliseconds. A node does not work on a write for longer than this.

@@ -1,6 +1,7 @@
 //! The state that a node's change feed subscribers share, and the task that publishes applied records to them. The task runs only
 //! while there are subscribers. Route handlers register subscribers here, and `reader` takes blocks of records for each one.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -58,6 +59,7 @@ struct Inner<H: Host> {
     snapshots: Arc<Semaphore>,
     reads: Semaphore,
     end: OnceLock<Problem>,
+    is_isolated: AtomicBool,
 }
 
 #[derive(Default)]
@@ -80,6 +82,7 @@ impl<H: Host> Feed<H> {
             snapshots: Arc::new(Semaphore::new(MAX_SNAPSHOTS)),
             reads: Semaphore::new(MAX_CONCURRENT_READS),
             end: OnceLock::new(),
+            is_isolated: AtomicBool::new(false),
         }))
     }
 
@@ -148,6 +151,18 @@ impl<H: Host> Feed<H> {
     /// The error that the feed was ended with, or `None` while it is running.
     pub fn ended(&self) -> Option<&Problem> {
         self.0.end.get()
+    }
+
+    /// Records whether this node has lost contact with a quorum. If it has, all streams end.
+    pub(super) fn set_isolated(&self, is_isolated: bool) {
+        self.0.is_isolated.store(is_isolated, Ordering::Release);
+        if is_isolated {
+            self.0.ring.lock().ring.wake_all();
+        }
+    }
+
+    pub(super) fn is_isolated(&self) -> bool {
+        self.0.is_isolated.load(Ordering::Acquire)
     }
 
     /// The number of subscribers, and the last sequence number that the slowest one has consumed.

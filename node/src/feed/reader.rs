@@ -16,6 +16,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use super::block::{Format, write_wanted};
 use super::filter::Filter;
 use super::hub::SubscriberHandle;
+use super::quorum::isolated;
 use super::record;
 use super::ring::TakeResult;
 use super::slow_consumer::SlowConsumerDetector;
@@ -105,6 +106,9 @@ impl<H: Host> Reader<H> {
             }
             if let Some(end) = self.seat.feed().ended() {
                 return Err(end.clone());
+            }
+            if self.seat.feed().is_isolated() {
+                return Err(isolated());
             }
             let chunk = match self.seat.take() {
                 TakeResult::Block(block) => {

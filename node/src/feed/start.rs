@@ -15,7 +15,7 @@ impl<H: Host> Feed<H> {
     ///
     /// # Errors
     /// Fails if the cursor is from another epoch, ahead of the last committed record or before the start of the ledger, or if
-    /// the linearizable read fails.
+    /// this node has no contact with a quorum.
     pub async fn start(
         &self,
         cursor: Option<Cursor>,
@@ -30,6 +30,7 @@ impl<H: Host> Feed<H> {
             );
             return Err(Problem::new(ErrorCode::CursorOtherEpoch, detail).with("epoch", epoch.as_str()));
         }
+        self.check_quorum().await?;
         let wanted = cursor.map(|cursor| Seq(cursor.seq));
         if wanted.is_none_or(|wanted| wanted > replica.applied_seq()) {
             replica.read_barrier(patience).await.map_err(|error| of_read_error(&error))?;

@@ -1,7 +1,10 @@
 //! The node's HTTP client. The write path uses it to forward requests to the leader, and `routes::nodes` to query the other
 //! members and the sync service.
 
+use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
@@ -9,16 +12,18 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, Request, StatusCode, Uri};
 use axum::response::Response;
+use futures_util::future::BoxFuture;
 use holdfast_api::{CLIENT_IDLE_LIMIT, ErrorCode, PROBLEM_JSON, Problem, header};
 use holdfast_http::response::problem;
-use holdfast_replica::{AddressOverrides, Member};
+use holdfast_replica::{AddressOverrides, Member, Replica};
 use holdfast_tls::{ClientConfig, Tls};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use parking_lot::Mutex;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::auth::AuditedByLeader;
 
@@ -27,6 +32,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_millis(1000);
 
 /// The timeout for a status query to another member or the sync service.
 pub const QUERY_TIMEOUT: Duration = Duration::from_millis(1000);
+
+/// How often a node that waits for the leader's response checks whether that member still leads.
+const LEADER_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The buffered response to a status query.
 pub struct QueryResponse {
@@ -55,11 +63,11 @@ pub struct Forwarder {
 }
 
 enum Pool {
-    Plain(Client<HttpConnector, Body>),
+    Plain(Client<Connector, Body>),
     Secure(Box<SecurePool>),
 }
 
-type SecureClient = Client<HttpsConnector<HttpConnector>, Body>;
+type SecureClient = Client<HttpsConnector<Connector>, Body>;
 
 /// A TLS connection pool that is rebuilt when the certificates are reloaded.
 struct SecurePool {
@@ -91,8 +99,28 @@ fn secure_client(config: &ClientConfig) -> SecureClient {
     pool().build(secure.enable_http1().wrap_connector(connector))
 }
 
-fn connector() -> HttpConnector {
-    let mut connector = HttpConnector::new();
+type Connector = HttpConnector<Resolver>;
+
+/// Resolves host names through `holdfast_dns`. hyper's own resolver blocks a thread for every connection attempt.
+#[derive(Clone)]
+struct Resolver;
+
+impl tower::Service<Name> for Resolver {
+    type Response = std::vec::IntoIter<SocketAddr>;
+    type Error = io::Error;
+    type Future = BoxFuture<'static, io::Result<Self::Response>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, name: Name) -> Self::Future {
+        Box::pin(async move { Ok(holdfast_dns::resolve(name.as_str()).await?.into_iter()) })
+    }
+}
+
+fn connector() -> Connector {
+    let mut connector = HttpConnector::new_with_resolver(Resolver);
     connector.set_nodelay(true);
     connector.set_connect_timeout(Some(CONNECT_TIMEOUT));
     connector

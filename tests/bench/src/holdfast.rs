@@ -479,7 +479,7 @@ impl Holdfast {
     /// Checks the invariants on every node, on so many at once, and then the digests.
     async fn audit(&self, at_once: usize) -> Result<()> {
         let audits = self.members().map(async |node| {
-            let audit = self.command_at(&[self.address(node)], &["audit"]).output().await;
+            let audit = self.command_at(&[self.address(node)], &["audit", "--only-endpoints"]).output().await;
             let audit = audit.during("holdfast audit")?;
             if audit.status.success() {
                 return Ok(());

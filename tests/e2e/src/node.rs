@@ -57,6 +57,8 @@ pub struct Node {
     pub peer_address: String,
     /// Its data directory.
     pub dir: PathBuf,
+    /// The HTTP and peer addresses that it advertises, if they differ from those at which it listens.
+    advertised: Option<(String, String)>,
     /// What its command line begins with.
     wrapper: Vec<String>,
     /// The program, where it is not that of this release.
@@ -85,6 +87,7 @@ impl Node {
             http_address: format!("{address}:8082"),
             peer_address: format!("{address}:8087"),
             dir: base.join(format!("node-{id}")),
+            advertised: None,
             wrapper: Vec::new(),
             program: None,
             timing: &TIMING,
@@ -119,10 +122,24 @@ impl Node {
         self.wrapper = vec!["prlimit".to_owned(), format!("--nofile={files}:{files}"), "--".to_owned()];
     }
 
+    /// Makes it advertise other addresses than those at which it listens, from its next start on.
+    pub fn advertise(&mut self, http: String, peer: String) {
+        self.advertised = Some((http, peer));
+    }
+
+    fn address_flags(&self) -> Vec<&str> {
+        let (http, peer) = (self.http_address.as_str(), self.peer_address.as_str());
+        match &self.advertised {
+            None => vec!["--http", http, "--peer", peer],
+            Some(told) => vec!["--http", &told.0, "--peer", &told.1, "--listen-http", http, "--listen-peer", peer],
+        }
+    }
+
     /// How it is written in a list of members.
     #[must_use]
     pub fn listing(&self) -> String {
-        format!("{}={}/{}", self.id, self.peer_address, self.http_address)
+        let (http, peer) = self.advertised.clone().unwrap_or((self.http_address.clone(), self.peer_address.clone()));
+        format!("{}={peer}/{http}", self.id)
     }
 
     /// A client of it.
@@ -167,7 +184,8 @@ impl Node {
         let mut line = self.wrapper.iter().map(Into::into).chain([program]);
         let child = Command::new(line.next().expect("a program"))
             .args(line)
-            .args(["--id", &self.id.to_string(), "--http", &self.http_address, "--peer", &self.peer_address])
+            .args(["--id", &self.id.to_string()])
+            .args(self.address_flags())
             .arg("--dir")
             .arg(&self.dir)
             .arg("--stop-when-stdin-closes")

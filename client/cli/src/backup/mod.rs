@@ -140,7 +140,7 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if let Some(node) = chosen {
         return vec![node.to_owned()];
     }
-    let mut asked = crate::status::fetch_statuses(client).await;
+    let mut asked = crate::members::discover(client).await;
     asked.retain(|(_, status)| status.is_ok());
     asked.sort_by_key(|(_, status)| status.as_ref().is_ok_and(|status| status.role == "LEADER"));
     let nodes: Vec<String> = asked.into_iter().map(|(node, _)| node).collect();

@@ -12,6 +12,7 @@ use holdfast_sdk::Client;
 use self::sample::ClusterSample;
 use self::screen::{Renderer, Size};
 use crate::CliResult;
+use crate::members::check_access;
 use crate::output::Output;
 
 /// Switches to the terminal's alternate screen and hides the cursor.
@@ -40,6 +41,7 @@ impl Top {
         let is_live = std::io::stdout().is_terminal() && !self.once && !out.is_json();
         if !is_live {
             let seen = ClusterSample::fetch(client).await;
+            check_access(client, &seen.nodes)?;
             if out.is_json() {
                 return out.json(&seen.value());
             }
@@ -60,6 +62,7 @@ impl Top {
         let mut last: Option<(u64, Instant)> = None;
         loop {
             let seen = ClusterSample::fetch(client).await;
+            check_access(client, &seen.nodes)?;
             let now = Instant::now();
             let rate = match (last, seen.seq()) {
                 (Some((before, at)), Some(seq)) => Some(per_second(seq.saturating_sub(before), now - at)),

@@ -8,7 +8,7 @@ use holdfast_sdk::{Client, Relay};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::status::{NodeResponse, fetch_statuses};
+use crate::members::{NodeResponse, fetch_statuses};
 
 /// The timeout for fetching each list.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -36,6 +36,9 @@ impl ClusterSample {
     /// Fetches the status of every node, then all lists concurrently.
     pub async fn fetch(client: &Client) -> Self {
         let nodes = fetch_statuses(client).await;
+        if nodes.iter().all(|(_, status)| status.is_err()) {
+            return Self { nodes, holds: None, refusals: None, stores: None, letters: None, records: Vec::new() };
+        }
         let after = last_seq(&nodes).unwrap_or_default().saturating_sub(LIST_LIMIT);
         let (holds, refusals, letters) = (
             format!("/holds?limit={LIST_LIMIT}&consistency=local"),

@@ -1,10 +1,13 @@
-//! The production peer network: length-prefixed frames over TCP, with one connection per peer and channel. `TcpNetwork` is the
-//! client, and `serve` is the server that a replica runs. Log entries are pipelined; the other channels carry one request at a
-//! time.
+//! The production peer network: length-prefixed frames over TCP, with separate connections per peer and channel. `TcpNetwork` is
+//! the client, and `serve` is the server that a replica runs. Log entries are pipelined; the other connections carry one request
+//! at a time.
 //!
 //! A connection starts with a preamble, so that a client of any other protocol is rejected on its first bytes. Frames are read
 //! in steps, so that a false length causes no large allocation. If certificates are configured, everything runs over mutual
 //! TLS, and each end must first present a certificate from the cluster's certificate authority.
+
+mod control_pool;
+mod dialer;
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -19,12 +22,14 @@ use futures_util::stream::{StreamExt, unfold};
 use holdfast_tls::{ClientConfig, Tls};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio::sync::oneshot::{self, error::TryRecvError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::task::unconstrained;
+use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::{Instant, timeout};
 
+use self::control_pool::ControlPool;
+use self::dialer::{Connection, Dialer};
 use crate::host::network::{Channel, MAX_INFLIGHT_APPENDS, Network};
 
 /// The first bytes of a connection: the protocol's name and version. The channel number follows.
@@ -46,7 +51,7 @@ const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for reading each `READ_STEP_BYTES` of a frame, once the frame's length has arrived.
 const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The most concurrent inbound connections. Each peer needs one per channel, and sometimes another that is about to close.
+/// The most concurrent inbound connections. Each peer needs up to six, and sometimes another that is about to close.
 pub const MAX_CONNECTIONS: usize = 128;
 
 /// How long an inbound connection beyond `MAX_CONNECTIONS` waits for another one to close. The wait absorbs a burst at start-up:
@@ -61,7 +66,15 @@ const TLS_WARNING_INTERVAL: Duration = Duration::from_secs(10);
 /// until its response is written, and fails if it waits too long for the budget.
 const SHARED_STEPS: usize = 2 * MAX_FRAME_BYTES / READ_STEP_BYTES;
 
-type ConnectionSlot = Arc<tokio::sync::Mutex<Option<PeerConnection>>>;
+/// The one connection to a peer for log entries or bulk data.
+#[derive(Default)]
+struct ConnectionSlot {
+    open: Option<PeerConnection>,
+    /// A connection attempt, kept here so that the next call can take it over from one that timed out.
+    dialing: Option<JoinHandle<io::Result<Connection>>>,
+}
+
+type SharedSlot = Arc<tokio::sync::Mutex<ConnectionSlot>>;
 
 type Reader = Box<dyn AsyncRead + Send + Unpin>;
 type Writer = Box<dyn AsyncWrite + Send + Unpin>;
@@ -77,12 +90,8 @@ struct PeerConnection {
 }
 
 impl PeerConnection {
-    fn new(
-        reader: impl AsyncRead + Send + Unpin + 'static,
-        writer: impl AsyncWrite + Send + Unpin + 'static,
-        secure: Option<Arc<ClientConfig>>,
-    ) -> Self {
-        Self { writer: Box::new(writer), reader: ready_reader(Box::new(buffered(reader))), secure }
+    fn new(Connection { reader, writer, secure }: Connection) -> Self {
+        Self { writer, reader: ready_reader(reader), secure }
     }
 
     /// Returns whether the connection is still usable. A cancelled or failed call makes it unusable.
@@ -115,10 +124,9 @@ pub type AddressOverrides = BTreeMap<String, String>;
 /// The `Network` that sends RPCs to peers over TCP.
 #[derive(Clone)]
 pub struct TcpNetwork {
-    tls: Option<Tls>,
-    address_overrides: Arc<AddressOverrides>,
-    connections: Arc<Mutex<BTreeMap<(String, Channel), ConnectionSlot>>>,
-    tls_failures: Arc<TlsFailureLog>,
+    dialer: Arc<Dialer>,
+    connections: Arc<Mutex<BTreeMap<(String, Channel), SharedSlot>>>,
+    control_pools: Arc<Mutex<BTreeMap<String, Arc<ControlPool>>>>,
 }
 
 /// Logs failed TLS handshakes, with a rate limit.
@@ -138,37 +146,62 @@ impl TlsFailureLog {
 impl TcpNetwork {
     /// Creates a network that connects on demand, using TLS if `tls` is given.
     pub fn new(address_overrides: AddressOverrides, tls: Option<Tls>) -> Self {
-        Self {
-            tls,
-            address_overrides: Arc::new(address_overrides),
-            connections: Arc::default(),
-            tls_failures: Arc::default(),
+        let dialer = Arc::new(Dialer::new(address_overrides, tls));
+        Self { dialer, connections: Arc::default(), control_pools: Arc::default() }
+    }
+
+    fn control_pool(&self, address: &str) -> Arc<ControlPool> {
+        let new = || Arc::new(ControlPool::new(self.dialer.clone(), address.to_owned()));
+        self.control_pools.lock().entry(address.to_owned()).or_insert_with(new).clone()
+    }
+
+    /// Takes the slot's connection if it is intact and uses the current certificates, and otherwise waits for a new one.
+    async fn take_connection(
+        &self,
+        slot: &mut ConnectionSlot,
+        address: &str,
+        channel: Channel,
+    ) -> io::Result<PeerConnection> {
+        if let Some(mut open) = slot.open.take()
+            && self.dialer.is_current(open.secure.as_ref())
+            && open.is_intact()
+        {
+            return Ok(open);
         }
+        let dialing = slot.dialing.get_or_insert_with(|| {
+            let (dialer, address) = (self.dialer.clone(), address.to_owned());
+            tokio::spawn(async move { dialer.dial(&address, channel).await })
+        });
+        let dialled = dialing.await;
+        slot.dialing = None;
+        dialled?.map(PeerConnection::new)
     }
 
-    /// Connects to the member that advertises `address`. Its certificate must match that address even if an override is
-    /// dialled.
-    async fn connect(&self, address: &str, channel: Channel) -> io::Result<PeerConnection> {
-        let dialled = self.address_overrides.get(address).map_or(address, String::as_str);
-        let mut stream = TcpStream::connect(dialled).await?;
-        stream.set_nodelay(true)?;
-        let Some(tls) = &self.tls else {
-            write_preamble(&mut stream, channel).await?;
-            let (reader, writer) = stream.into_split();
-            return Ok(PeerConnection::new(reader, writer, None));
+    /// Sends a request on a channel that has a single connection, and waits for the response.
+    async fn exchange(&self, address: &str, channel: Channel, request: Bytes) -> io::Result<Bytes> {
+        let slot = self.connections.lock().entry((address.to_owned(), channel)).or_default().clone();
+        let mut slot = slot.lock().await;
+        // The connection is out of its slot while writing, so that cancelling this call mid-frame closes it.
+        let mut connection = self.take_connection(&mut slot, address, channel).await?;
+        write_frame(&mut connection.writer, &request).await?;
+        let (done, next) = oneshot::channel();
+        let turn = std::mem::replace(&mut connection.reader, next);
+        // Entries are pipelined, so release the connection now. For bulk data, hold it until the response arrives, so that
+        // cancelling the call closes it: the peer may be sending a long response.
+        let exclusive = if channel == Channel::Entries {
+            slot.open = Some(connection);
+            drop(slot);
+            None
+        } else {
+            Some((slot, connection))
         };
-        let config = tls.client();
-        let secure = tls.connect(address, stream).await;
-        let mut stream = secure.inspect_err(|error| self.tls_failures.warn(&address, error))?;
-        write_preamble(&mut stream, channel).await?;
-        let (reader, writer) = tokio::io::split(stream);
-        Ok(PeerConnection::new(reader, writer, Some(config)))
-    }
-
-    /// Returns whether a connection is intact and uses the current TLS configuration.
-    fn is_reusable(&self, line: &mut PeerConnection) -> bool {
-        let made = line.secure.as_ref().zip(self.tls.as_ref());
-        made.is_none_or(|(config, tls)| Arc::ptr_eq(config, &tls.client())) && line.is_intact()
+        let mut reader = turn.await.map_err(|_| io::ErrorKind::ConnectionAborted)?;
+        let (response, _) = read_frame(&mut reader, None).await?.ok_or(io::ErrorKind::UnexpectedEof)?;
+        let _ = done.send(reader);
+        if let Some((mut slot, connection)) = exclusive {
+            slot.open = Some(connection);
+        }
+        Ok(response)
     }
 }
 
@@ -180,35 +213,10 @@ impl Network for TcpNetwork {
         request: Bytes,
         time_limit: Duration,
     ) -> io::Result<Bytes> {
-        let connection = self.connections.lock().entry((address.to_owned(), channel)).or_default().clone();
-        let exchange = async {
-            let mut slot = connection.lock().await;
-            // Take the connection out of its slot while writing, so that cancelling this call mid-frame closes it.
-            let mut line = match slot.take_if(|line| self.is_reusable(line)) {
-                Some(line) => line,
-                None => self.connect(address, channel).await?,
-            };
-            write_frame(&mut line.writer, &request).await?;
-            let (done, next) = oneshot::channel();
-            let turn = std::mem::replace(&mut line.reader, next);
-            // Entries are pipelined, so release the connection now. On other channels, hold it until the response arrives, so
-            // that cancelling the call closes it: the peer may be sending a long response.
-            let alone = if channel == Channel::Entries {
-                *slot = Some(line);
-                drop(slot);
-                None
-            } else {
-                Some((slot, line))
-            };
-            let mut reader = turn.await.map_err(|_| io::ErrorKind::ConnectionAborted)?;
-            let (answer, _) = read_frame(&mut reader, None).await?.ok_or(io::ErrorKind::UnexpectedEof)?;
-            let _ = done.send(reader);
-            if let Some((mut slot, line)) = alone {
-                *slot = Some(line);
-            }
-            Ok(answer)
-        };
-        timeout(time_limit, exchange).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+        match channel {
+            Channel::Control => timeout(time_limit, self.control_pool(address).call(request, time_limit)).await?,
+            Channel::Entries | Channel::Bulk => timeout(time_limit, self.exchange(address, channel, request)).await?,
+        }
     }
 }
 

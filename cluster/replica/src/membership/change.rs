@@ -10,7 +10,7 @@ use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
 use openraft::{AsyncRuntime, ChangeMembers, Instant as _};
 
 use crate::host::{Host, Moment};
-use crate::raft::RaftNode;
+use crate::raft::{LEADER_POLL, RaftNode};
 use crate::transport::PROBE_TIMEOUT;
 use crate::transport::message::{PeerResponse, Refused};
 use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
@@ -21,6 +21,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The timeout for a leadership transfer, as a multiple of the leader lease. Voters wait out one lease, and then at most one more
 /// before each election, so a transfer that takes longer is not going to succeed.
 const TRANSFER_LEASES: u32 = 4;
+
+/// The shortest time that the target of a leadership transfer gets to respond and catch up.
+const MIN_SUCCESSOR_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Adds the member that is listening at `member.peer`, which must not belong to a cluster yet.
 pub async fn add<H: Host>(node: &RaftNode<H>, member: Member, voter: bool) -> Result<(), AdminError> {
@@ -126,16 +129,17 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     check_leading(node)?;
     let me = node.peers.me().member.id;
     let wanted = to;
-    let to = match to {
+    let candidates = match wanted {
         Some(to) if to == me => return Ok(()),
         Some(to) if !is_voter(node, to) => {
             return Err(AdminError::Invalid(format!("member {to} is not a voter")));
         }
-        Some(to) => to,
-        None => most_up_to_date(node, me).ok_or_else(|| {
-            AdminError::Invalid("there is no other voter to transfer leadership to".to_owned())
-        })?,
+        Some(to) => vec![to],
+        None => voters_by_progress(node, me),
     };
+    if candidates.is_empty() {
+        return Err(AdminError::Invalid("there is no other voter to transfer leadership to".to_owned()));
+    }
     // A leader gives up leading as soon as a transfer starts, so do not start one without a quorum to elect the successor.
     let lease = Duration::from_millis(node.raft.config().election_timeout_max);
     let asked = Moment::<H>::now();
@@ -148,6 +152,8 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     }
     let began = Moment::<H>::now();
     while began.elapsed() < lease * TRANSFER_LEASES {
+        // Checked before every attempt: each transfer to a member that cannot take over costs an election.
+        let to = successor(node, &candidates, lease.clamp(MIN_SUCCESSOR_TIMEOUT, PROBE_TIMEOUT)).await?;
         node.raft
             .trigger()
             .transfer_leader(to)
@@ -167,6 +173,38 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
         }
     }
     Err(AdminError::OutcomeUnknown)
+}
+
+/// Returns the first of `candidates` that can take over as leader, giving each `time_limit` to show it.
+async fn successor<H: Host>(
+    node: &RaftNode<H>,
+    candidates: &[NodeId],
+    time_limit: Duration,
+) -> Result<NodeId, AdminError> {
+    let mut reasons = Vec::new();
+    for &id in candidates {
+        match check_successor(node, id, time_limit).await {
+            Ok(()) => return Ok(id),
+            Err(reason) => reasons.push(format!("member {id} {reason}")),
+        }
+    }
+    check_leading(node)?;
+    Err(AdminError::Invalid(format!("leadership was not transferred: {}", reasons.join("; "))))
+}
+
+/// Checks that a member responds and has the entries that this leader has now. Otherwise returns why not, as a predicate.
+async fn check_successor<H: Host>(node: &RaftNode<H>, id: NodeId, time_limit: Duration) -> Result<(), String> {
+    let began = Moment::<H>::now();
+    let needed = node.raft.metrics().borrow_watched().last_log_index;
+    let peer = node.peers.peer(id).ok_or("has been removed")?;
+    node.peers.model_version(&peer, time_limit).await.map_err(|error| format!("does not respond ({error})"))?;
+    while matched_index(node, id) < needed {
+        if began.elapsed() > time_limit {
+            return Err("has not caught up with the leader's log".to_owned());
+        }
+        H::Runtime::sleep(LEADER_POLL).await;
+    }
+    Ok(())
 }
 
 /// Whether a quorum has acknowledged this leader within `lease`. Also true for a new leader with no acknowledgement yet.
@@ -226,14 +264,20 @@ async fn check_all_support<H: Host>(node: &RaftNode<H>, version: u32) -> Result<
     Err(AdminError::ModelVersion(without.join("; ")))
 }
 
-fn most_up_to_date<H: Host>(node: &RaftNode<H>, me: NodeId) -> Option<NodeId> {
+/// The other voters, the most up-to-date first.
+fn voters_by_progress<H: Host>(node: &RaftNode<H>, me: NodeId) -> Vec<NodeId> {
     let voters: BTreeSet<NodeId> =
         node.state.look(|at| at.membership.voters.iter().flatten().copied().collect());
+    let mut others: Vec<NodeId> = voters.into_iter().filter(|&id| id != me).collect();
+    others.sort_by_cached_key(|&id| std::cmp::Reverse((matched_index(node, id), id)));
+    others
+}
+
+/// The last log index that this leader knows to be durable on a member.
+fn matched_index<H: Host>(node: &RaftNode<H>, id: NodeId) -> Option<u64> {
     let metrics = node.raft.metrics();
     let metrics = metrics.borrow_watched();
-    let progress = metrics.replication.as_ref()?;
-    let candidates = progress.iter().filter(|(id, _)| **id != me && voters.contains(id));
-    candidates.max_by_key(|(_, matched)| matched.as_ref().map(openraft::LogId::index)).map(|(id, _)| *id)
+    metrics.replication.as_ref()?.get(&id)?.as_ref().map(openraft::LogId::index)
 }
 
 fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {

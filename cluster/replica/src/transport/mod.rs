@@ -4,6 +4,7 @@
 mod append_pipeline;
 mod commit_notice;
 pub(crate) mod follower_acks;
+mod heartbeat;
 pub(crate) mod inflight_limiter;
 pub mod message;
 pub(crate) mod peer_client;

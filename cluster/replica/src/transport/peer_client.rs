@@ -32,6 +32,7 @@ use crate::storage::snapshot::{SnapshotFile, Snapshots};
 use crate::transport::append_pipeline::{AppendOutcome, AppendPipeline};
 use crate::transport::commit_notice;
 use crate::transport::follower_acks::FollowerAcks;
+use crate::transport::heartbeat::Heartbeats;
 use crate::transport::message::{
     Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused, VoteRequestRecord,
 };
@@ -276,11 +277,18 @@ pub struct Link<H: Host> {
     channel: Channel,
     /// How many append requests in a row have timed out. See [`AppendPipeline::consecutive_timeouts`].
     consecutive_timeouts: Arc<AtomicU32>,
+    heartbeats: Heartbeats<H>,
 }
 
 impl<H: Host> Link<H> {
+    fn new(peers: &Peers<H>, to: &Peer, channel: Channel) -> Self {
+        let (peers, to) = (peers.clone(), to.clone());
+        Self { peers, to, channel, consecutive_timeouts: Arc::default(), heartbeats: Heartbeats::default() }
+    }
+
+    /// Sends a vote or a leadership transfer. It gets all the time that openraft allows, which a distant peer needs.
     async fn ask(&self, ask: PeerRequest, option: &RPCOption) -> Result<PeerResponse, RPCError<Types<H>>> {
-        let answer = self.peers.call_peer(&self.to, self.channel, ask, option.soft_ttl()).await;
+        let answer = self.peers.call_peer(&self.to, Channel::Control, ask, option.hard_ttl()).await;
         answer.map_err(|error| unreachable(&error).into())
     }
 }
@@ -294,30 +302,15 @@ impl<H: Host> RaftNetworkFactory<Types<H>> for Peers<H> {
     type Network = Link<H>;
 
     async fn new_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link {
-            peers: self.clone(),
-            to: to.clone(),
-            channel: Channel::Entries,
-            consecutive_timeouts: Arc::default(),
-        }
+        Link::new(self, to, Channel::Entries)
     }
 
     async fn new_heartbeat_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link {
-            peers: self.clone(),
-            to: to.clone(),
-            channel: Channel::Control,
-            consecutive_timeouts: Arc::default(),
-        }
+        Link::new(self, to, Channel::Control)
     }
 
     async fn new_snapshot_client(&mut self, _id: NodeId, to: &Peer) -> Link<H> {
-        Link {
-            peers: self.clone(),
-            to: to.clone(),
-            channel: Channel::Bulk,
-            consecutive_timeouts: Arc::default(),
-        }
+        Link::new(self, to, Channel::Bulk)
     }
 }
 
@@ -343,14 +336,15 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
     {
         let log = self.peers.0.log.clone();
         let is_cut = move |after| log.last_purged().is_some_and(|purged| after < purged.index);
-        let timeout = match self.channel {
-            // An append includes the peer's fsync, so it gets a longer timeout than a heartbeat.
-            Channel::Entries => self.peers.0.append_timeout,
-            Channel::Control | Channel::Bulk => option.soft_ttl(),
-        };
+        let timeout = self.peers.0.append_timeout;
         let (peers, to, consecutive_timeouts) =
             (self.peers.clone(), self.to.clone(), self.consecutive_timeouts.clone());
         let pipeline = AppendPipeline { peers, to, channel: self.channel, timeout, consecutive_timeouts };
+        if self.channel == Channel::Control {
+            let (heartbeats, time_limit) = (&self.heartbeats, option.soft_ttl());
+            let outcomes = input.then(move |request| heartbeats.send(pipeline.clone(), request, time_limit));
+            return Box::pin(ready(Ok(outcomes.boxed())));
+        }
         Box::pin(ready(Ok(pipeline.send(commit_notice::to_send::<H, S>(input, is_cut)))))
     }
 

@@ -1,9 +1,10 @@
 //! The liveness and readiness probes, `GET /livez` and `GET /readyz`.
 
 use axum::extract::State;
-use axum::http::Uri;
+use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
 use holdfast_api::routes::HealthRoute;
+use holdfast_api::{Topology, header};
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use serde_json::json;
@@ -25,8 +26,24 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn live() -> Response {
-    json(200, &json!({"live": true}))
+async fn live(State(app): State<App>) -> Response {
+    let mut response = json(200, &json!({"live": true}));
+    if let Some(topology) = topology(&app) {
+        response.headers_mut().insert(header::TOPOLOGY, topology);
+    }
+    response
+}
+
+/// This node's view of the cluster as a header value, or `None` if it has no cluster yet.
+fn topology(app: &App) -> Option<HeaderValue> {
+    let status = app.replica().status();
+    if status.members.is_empty() {
+        return None;
+    }
+    let mut topology = Topology::new(status.epoch, status.me.id, status.term, status.applied_index);
+    topology.leader_id = status.leader.map(|leader| leader.id);
+    topology.members = status.members.into_iter().map(|it| (it.member.id, it.member.http)).collect();
+    serde_json::to_string(&topology).ok()?.try_into().ok()
 }
 
 /// A node is ready if it is running, is not draining, and can serve a linearizable read, which needs a leader and a quorum.

@@ -126,6 +126,11 @@ async fn connection(
 ) {
     let mut buffer = Vec::new();
     while let Some(request) = read_request(&mut stream, &mut buffer).await {
+        // A client probes the nodes while a request is slow. That is not part of a test's script.
+        if request.path == "/livez" {
+            let _ = stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await;
+            continue;
+        }
         seen.lock().unwrap().push(request);
         let act = {
             let mut acts = acts.lock().unwrap();

@@ -1,0 +1,88 @@
+//! A TCP proxy that stands in for a network link, a port mapping or a load balancer.
+
+use std::io;
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{mpsc, watch};
+use tokio::task::{JoinHandle, JoinSet};
+use tokio::time::{Instant, sleep, sleep_until};
+
+/// A proxy on a free loopback port. Dropping it closes its connections.
+pub struct Link {
+    /// The address at which the proxy listens.
+    pub address: String,
+    is_cut: watch::Sender<bool>,
+    task: JoinHandle<()>,
+}
+
+impl Link {
+    /// Passes connections to `servers` in turn. Data takes half of `round_trip` in each direction, and a new connection takes a
+    /// whole round trip first, as a TCP handshake does.
+    ///
+    /// # Panics
+    /// Panics if no port is free or `servers` is empty.
+    pub async fn to(servers: &[String], round_trip: Duration) -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let address = listener.local_addr().expect("a bound address").to_string();
+        let (is_cut, cuts) = watch::channel(false);
+        let servers = servers.to_vec();
+        let task = tokio::spawn(async move {
+            let mut connections = JoinSet::new();
+            for server in servers.iter().cycle() {
+                let Ok((near, _)) = listener.accept().await else { return };
+                connections.spawn(relay(near, server.clone(), round_trip, cuts.clone()));
+            }
+        });
+        Self { address, is_cut, task }
+    }
+
+    /// Holds back all data without closing connections, or delivers it again.
+    pub fn cut(&self, is_cut: bool) {
+        self.is_cut.send_replace(is_cut);
+    }
+}
+
+impl Drop for Link {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+async fn relay(near: TcpStream, server: String, round_trip: Duration, cuts: watch::Receiver<bool>) -> io::Result<()> {
+    sleep(round_trip).await;
+    let far = TcpStream::connect(server).await?;
+    near.set_nodelay(true)?;
+    far.set_nodelay(true)?;
+    let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
+    let outbound = pipe(near_read, far_write, round_trip / 2, cuts.clone());
+    tokio::try_join!(outbound, pipe(far_read, near_write, round_trip / 2, cuts)).map(drop)
+}
+
+/// Copies one direction. Reading continues while data is delayed, so that the delay does not limit throughput.
+async fn pipe(
+    mut from: OwnedReadHalf,
+    mut to: OwnedWriteHalf,
+    delay: Duration,
+    mut cuts: watch::Receiver<bool>,
+) -> io::Result<()> {
+    let (sender, mut in_flight) = mpsc::unbounded_channel();
+    let read = async move {
+        let mut buffer = vec![0; 16 << 10];
+        while let Ok(length @ 1..) = from.read(&mut buffer).await {
+            let _ = sender.send((Instant::now() + delay, buffer[..length].to_vec()));
+        }
+        Ok(())
+    };
+    let write = async move {
+        while let Some((due, bytes)) = in_flight.recv().await {
+            sleep_until(due).await;
+            cuts.wait_for(|is_cut| !is_cut).await.map(drop).map_err(io::Error::other)?;
+            to.write_all(&bytes).await?;
+        }
+        to.shutdown().await
+    };
+    tokio::try_join!(read, write).map(drop)
+}
