@@ -449,6 +449,22 @@ tests:
             exp_annotations:
               summary: "Webhook delivery is failing for 2 subscriptions."
               runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastWebhooksDisabled
+    interval: 1m
+    input_series:
+      - series: 'holdfast_sync_subscriptions_disabled{job="holdfast-sync",instance="s1"}'
+        values: '2x20'
+    alert_rule_test:
+      - alertname: HoldfastWebhooksDisabled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-sync
+              instance: s1
+            exp_annotations:
+              summary: "2 webhook subscriptions are disabled after a 410 response."
+              runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastDeliveryBehind
     interval: 1m
     input_series:

@@ -158,6 +158,14 @@ groups:
         annotations:
           summary: "Webhook delivery is failing for {{ $value }} subscriptions."
           runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastWebhooksDisabled
+        expr: holdfast_sync_subscriptions_disabled > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $value }} webhook subscriptions are disabled after a 410 response."
+          runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDeliveryBehind
         expr: holdfast_sync_delivery_lag_records > 100000
         for: 10m

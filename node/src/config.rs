@@ -3,6 +3,8 @@
 //!
 //! A flag overrides an environment variable, which overrides the TOML file, which overrides the default.
 
+mod seeds;
+
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -43,6 +45,10 @@ settings! {
     [value_name = "MEMBERS"] cluster: String = "HOLDFAST_CLUSTER";
     /// Join an existing cluster through these members: comma-separated peer addresses
     [value_name = "ADDRESSES"] join: String = "HOLDFAST_JOIN";
+    /// Automatic membership, instead of --id, --cluster and --join: the comma-separated peer addresses of the initial members, the
+    /// same on all nodes. The ID is kept in the data directory. A node with an empty directory joins the seeds' cluster and replaces
+    /// the member that had its peer address; a cluster is bootstrapped only if all seeds are empty
+    [value_name = "ADDRESSES"] seeds: String = "HOLDFAST_SEEDS";
     /// Address overrides for members that this node reaches through a proxy or NAT: comma-separated ADDRESS=ADDRESS. The node
     /// dials the second address instead of the first
     [value_name = "DETOURS"] via: String = "HOLDFAST_VIA";
@@ -135,7 +141,7 @@ settings! {
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_WORKER_THREADS";
     /// Directory for JSON logs, rotated daily [default: log in the data directory]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_LOG_DIR";
-    /// Log level: error, warn, info, debug, or directives such as info,holdfast_replica=debug [default: info]
+    /// Log level: off, error, warn, info, debug, trace, or directives such as info,holdfast_replica=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_LOG_LEVEL";
 }
 
@@ -179,16 +185,18 @@ pub struct Config {
 impl Config {
     /// Validates the settings and applies the defaults.
     pub(crate) fn new(settings: Settings) -> Result<Self, ConfigError> {
+        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-data".into());
+        let seed_members = seeds::parse(&settings)?;
         let id = match settings.id {
             Some(0) => return wrong("id must be 1 or more".to_owned()),
             Some(id) => id,
+            None if seed_members.is_some() => seeds::node_id(&dir)?,
             None => {
                 return wrong(
                     "id is missing: set it with --id, HOLDFAST_ID or in the configuration file".to_owned(),
                 );
             }
         };
-        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-data".into());
         let process = process(&settings, id, &dir);
         let auth = auth(&settings)?;
         let any_http = settings.insecure_listen_any || settings.tls.is_some();
@@ -204,6 +212,7 @@ impl Config {
             return wrong("set cluster to bootstrap a cluster or join to join one, not both".to_owned());
         }
         check_own_membership(&me, &cluster)?;
+        let cluster = seed_members.unwrap_or(cluster);
         let timing = timing(settings.heartbeat_ms, settings.election_min_ms, settings.election_max_ms)?;
         let mib = |name: &str, value: u64| in_range(name, value, 0, 1 << 40).map(|mib| mib << 20);
         let quota = Quota {
@@ -362,7 +371,11 @@ fn claims(settings: &Settings) -> Result<Option<ClaimSettings>, ConfigError> {
 
 fn admin_key(path: &Path) -> Result<SecretHash, ConfigError> {
     let named = |what: String| ConfigError(format!("admin_key_file: {}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| named(error.to_string()))?;
+    let text = std::fs::read_to_string(path).map_err(|error| {
+        named(format!(
+            "{error}; set --admin-key-file to a readable file with a key of at least 32 characters"
+        ))
+    })?;
     crate::auth::admin_key(&text).map_err(named)
 }
 
@@ -408,6 +421,12 @@ fn addresses(
     any: bool,
 ) -> Result<(String, SocketAddr), ConfigError> {
     let Some(listen) = listen else {
+        if let Some(port) = settings::port_after_host_name(told) {
+            return wrong(format!(
+                "{name} is the host name {told:?}, but a node can listen only on an IP address: add --listen-{name} \
+                 0.0.0.0:{port} (or 127.0.0.1:{port} for this machine only), or set --{name} to an IP address and a port"
+            ));
+        }
         let address = socket_address(name, told, any)?;
         if address.ip().is_unspecified() {
             return wrong(format!(

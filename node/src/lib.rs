@@ -10,7 +10,7 @@
 //! - `http::routes` dispatches requests to their handlers.
 //! - `http` holds the handlers' shared state, the read and write paths, and forwarding.
 //! - `auth` authenticates and authorizes; `feed` streams the ledger; `dashboard` serves the web page; `storage` watches
-//!   disk space.
+//!   disk space; `last_backup` remembers when a backup was last completed.
 //! - `errors` and `blocking` are helpers.
 
 mod auth;
@@ -21,10 +21,11 @@ mod dashboard;
 mod errors;
 pub mod feed;
 mod http;
+mod last_backup;
 mod run;
 mod storage;
 
-pub use auth::{Auth, AuthSettings, TokenSettings};
+pub use auth::{Auth, AuthSettings, ClaimSettings, KeySource, TokenSettings};
 pub use cli::{Command, Parsed, command_line};
 pub use config::Config;
 pub use feed::FeedOptions;

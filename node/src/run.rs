@@ -14,6 +14,7 @@ use crate::auth::Auth;
 use crate::config::Config;
 use crate::http::App;
 use crate::http::routes::app;
+use crate::last_backup::LastBackup;
 
 /// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. The extra time lets a slow
 /// subscriber that resumes reading receive the error that ended its feed.
@@ -69,7 +70,9 @@ pub async fn run(config: Config) -> Outcome {
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
             .with_sync(config.sync_address)
+            .with_last_backup(LastBackup::open(&config.replica.dir))
             .with_tracer(tracer.clone());
+    tokio::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     tokio::spawn(watch_for_keys(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let (stop, stopped) = oneshot::channel::<()>();

@@ -50,7 +50,8 @@ pub struct Agreement {
 
 impl AuditArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let endpoints = if self.only_endpoints { client.endpoints().to_vec() } else { member_endpoints(client).await };
+        let endpoints =
+            if self.only_endpoints { client.endpoints().to_vec() } else { member_endpoints(client).await };
         let nodes = endpoints.len();
         let statuses = async || match self.only_endpoints {
             true => statuses_of(client, &endpoints).await,
@@ -167,7 +168,10 @@ pub fn check(audited: &[NodeResponse<Audit>], at_least: usize) -> CliResult {
         let missing = audited.iter().filter_map(|(endpoint, audit)| Some((endpoint, audit.as_ref().err()?)));
         let missing: Vec<String> =
             missing.map(|(endpoint, error)| format!("\n  {endpoint}: {error}")).collect();
-        return Err(Failure::Check(format!("not every node could be audited (--only-endpoints skips members that are not in --endpoints):{}", missing.concat())));
+        return Err(Failure::Check(format!(
+            "not every node could be audited (--only-endpoints skips members that are not in --endpoints):{}",
+            missing.concat()
+        )));
     }
     Ok(())
 }

@@ -25,6 +25,7 @@ mod program;
 mod recover;
 mod replay;
 mod restore;
+mod sink;
 mod sku;
 mod status;
 mod tables;
@@ -157,6 +158,9 @@ enum Command {
     /// Manage ledger retention
     #[command(subcommand)]
     Ledger(ledger::LedgerCommand),
+    /// Show and set the cursors of the sync service's sinks (message brokers)
+    #[command(subcommand)]
+    Sink(sink::SinkCommand),
     /// Measure throughput and latency
     ///
     /// Creates rows in the store BENCH (and BENCH-1, BENCH-2 and so on, beyond 10,000 rows) and does not remove them. The holds
@@ -228,7 +232,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     }
     let options = Options {
         call_timeout: Duration::from_secs(cli.timeout),
-        ca: cli.ca,
+        ca: ca_file(cli.ca)?,
         api_key: api_key(cli.api_key, cli.api_key_file.as_deref())?,
         ..Options::default()
     };
@@ -263,6 +267,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Replay(command) => command.run(&client, out).await,
         Command::Audit(command) => command.run(&client, out).await,
         Command::Cluster(command) => command.run(&client, out).await,
+        Command::Sink(command) => command.run(&client, out).await,
         Command::Ledger(command) => command.run(&client, out).await,
         Command::Bench(command) => command.run(&client, out).await,
         Command::Compare(command) => command.run(&client, out).await,
@@ -281,12 +286,28 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     }
 }
 
+/// Checks that the file of `--ca`, if it is set, can be read.
+fn ca_file(file: Option<PathBuf>) -> Result<Option<PathBuf>, Failure> {
+    if let Some(path) = &file
+        && let Err(error) = std::fs::read(path)
+    {
+        return Err(Failure::Usage(format!(
+            "ca: cannot read {}: {error}; set --ca or HOLDFAST_CA to a PEM file with the nodes' CA certificate, such as their ca.crt",
+            path.display()
+        )));
+    }
+    Ok(file)
+}
+
 /// Returns the API key from `--api-key` or `--api-key-file`, if either is set.
 fn api_key(key: Option<String>, file: Option<&Path>) -> Result<Option<ApiKey>, Failure> {
     match (key, file) {
         (Some(key), _) => Ok(Some(ApiKey::new(&key))),
         (None, Some(path)) => {
-            let text = std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))?;
+            let text = std::fs::read_to_string(path).map_err(|error| {
+                let fix = "set --api-key-file or HOLDFAST_API_KEY_FILE to a readable file with the API key";
+                Failure::file(path, &format!("{error}; {fix}"))
+            })?;
             Ok(Some(ApiKey::new(&text)))
         }
         (None, None) => Ok(None),

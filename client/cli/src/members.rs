@@ -10,6 +10,9 @@ use holdfast_sdk::{Client, Error, Relay};
 
 use crate::CliResult;
 
+/// The time limit for the status of a discovered member, so that a paused one does not hold up every command.
+const MEMBER_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// The time limit for having a seed fetch the other members' status.
 const PROXY_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -18,7 +21,8 @@ pub type NodeResponse<T> = (String, Result<T, Error>);
 
 /// Requests the status of the given nodes concurrently.
 pub async fn statuses_of(client: &Client, endpoints: &[String]) -> Vec<NodeResponse<Status>> {
-    join_all(endpoints.iter().map(async |endpoint| (endpoint.clone(), client.status_of(endpoint).await))).await
+    join_all(endpoints.iter().map(async |endpoint| (endpoint.clone(), client.status_of(endpoint).await)))
+        .await
 }
 
 /// Returns one entry per member, under a seed's address if the member responds there, and otherwise under its advertised one.
@@ -31,8 +35,16 @@ pub async fn discover(client: &Client) -> Vec<NodeResponse<Status>> {
         if missing.is_empty() {
             return one_per_member(responses, client.endpoints());
         }
-        responses.extend(statuses_of(client, &missing).await);
+        responses.extend(join_all(missing.into_iter().map(|member| member_status(client, member))).await);
     }
+}
+
+async fn member_status(client: &Client, member: String) -> NodeResponse<Status> {
+    let status = tokio::time::timeout(MEMBER_TIMEOUT, client.status_of(&member)).await;
+    let timed_out =
+        |_| Error::Unavailable { detail: format!("{member}: the request timed out"), problem: None };
+    let status = status.map_err(timed_out).and_then(|status| status);
+    (member, status)
 }
 
 /// Like [`discover`], but has a seed fetch the status of members whose advertised address is unreachable from here.
@@ -70,7 +82,9 @@ fn newest_view(responses: &[NodeResponse<Status>]) -> Option<&Status> {
     let views = responses.iter().filter_map(|(_, status)| status.as_ref().ok());
     let mut views = views.filter(|status| !status.members.is_empty()).peekable();
     let cluster = views.peek()?.cluster_id.clone();
-    views.filter(|status| status.cluster_id == cluster).max_by_key(|status| (status.term, status.applied_index))
+    views
+        .filter(|status| status.cluster_id == cluster)
+        .max_by_key(|status| (status.term, status.applied_index))
 }
 
 /// The advertised addresses of the members that have neither responded nor been asked.
@@ -107,7 +121,10 @@ fn one_per_member(responses: Vec<NodeResponse<Status>>, seeds: &[String]) -> Vec
     for member in view.members.iter().filter(|member| silent.contains(&member.id)) {
         let error = match errors.iter().position(|(endpoint, _)| *endpoint == member.http) {
             Some(index) => errors.swap_remove(index).1,
-            None => Error::Unavailable { detail: format!("{} is not member {}", member.http, member.id), problem: None },
+            None => Error::Unavailable {
+                detail: format!("{} is not member {}", member.http, member.id),
+                problem: None,
+            },
         };
         kept.push((member.http.clone(), Err(error)));
     }

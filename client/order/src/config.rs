@@ -12,7 +12,8 @@ use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manua
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::{UrlError, WebhookUrl};
-use holdfast_service::settings::{api_key, endpoints, http_address};
+use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
+use holdfast_service::webhook::Egress;
 use serde::Deserialize;
 
 /// The Holdfast order service. It accepts orders and payment outcomes, and announces refunds that are due. It stores nothing
@@ -72,6 +73,14 @@ settings! {
     [value_name = "URL"] refund_url: String = "HOLDFAST_ORDER_REFUND_URL";
     /// File containing the CA certificates of the refund receiver [default: those that this machine trusts]
     [value_name = "FILE"] refund_ca: PathBuf = "HOLDFAST_ORDER_REFUND_CA";
+    /// Allow-list for refunds, separated by commas: addresses, networks (10.0.0.0/8), host names and wildcard domains
+    /// (`*.example.com`). A link-local address needs a link-local entry [default: any address that is not link-local]
+    [value_name = "HOSTS", value_delimiter = ','] refund_allow: Vec<String> = "HOLDFAST_ORDER_REFUND_ALLOW";
+    /// Outbound proxy for refunds, such as `http://USER:PASSWORD@HOST:PORT`. Keep a URL that contains a password off the command
+    /// line
+    [value_name = "URL", hide_env_values = true] refund_proxy: String = "HOLDFAST_ORDER_REFUND_PROXY";
+    /// Destinations that bypass the proxy, separated by commas: addresses, networks, and host names with their subdomains
+    [value_name = "HOSTS", value_delimiter = ','] refund_no_proxy: Vec<String> = "HOLDFAST_ORDER_REFUND_NO_PROXY";
     /// Timeout of a request to the refund receiver, in milliseconds [default: 10000]
     [value_name = "MS"] refund_timeout_ms: u64 = "HOLDFAST_ORDER_REFUND_TIMEOUT_MS";
     /// Milliseconds before the first retry of a refund; the backoff doubles with each attempt [default: 500]
@@ -92,7 +101,7 @@ settings! {
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_ORDER_WORKER_THREADS";
     /// Directory for JSON logs, one file a day [default: holdfast-order-log]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_ORDER_LOG_DIR";
-    /// Log level: error, warn, info, debug, or directives such as info,holdfast_order=debug [default: info]
+    /// Log level: off, error, warn, info, debug, trace, or directives such as info,holdfast_order=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_ORDER_LOG_LEVEL";
 }
 
@@ -138,6 +147,8 @@ pub struct Config {
 pub struct RefundSettings {
     /// The URL to which each due refund is posted.
     pub url: reqwest::Url,
+    /// The allowed destinations and the outbound proxy.
+    pub egress: Egress,
     /// The CA file for the receiver's certificate. Defaults to the system's trust store.
     pub ca: Option<PathBuf>,
     /// The timeout of one request to the receiver.
@@ -177,7 +188,7 @@ impl Config {
                 settings.insecure_listen_any || settings.tls.is_some(),
             )?,
             endpoints: endpoints(settings.endpoints.as_deref())?,
-            ca: settings.ca.clone(),
+            ca: ca_file("ca", settings.ca.as_deref())?,
             api_key: api_key(settings.api_key_file.as_deref())?,
             tls: settings.tls.clone(),
             cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
@@ -207,11 +218,18 @@ fn refunds(settings: &Settings) -> Result<Option<RefundSettings>, ConfigError> {
     if first_backoff > max_backoff {
         return wrong("refund_backoff_max_ms must not be below refund_backoff_ms".to_owned());
     }
+    let egress = Egress::new(
+        "refund",
+        settings.refund_allow.as_deref(),
+        settings.refund_proxy.as_deref(),
+        settings.refund_no_proxy.as_deref(),
+    )?;
     let Some(text) = settings.refund_url.as_deref() else { return Ok(None) };
     match refund_url(text) {
         Ok(url) => {
-            let ca = settings.refund_ca.clone();
-            Ok(Some(RefundSettings { url, ca, timeout, first_backoff, max_backoff }))
+            egress.check(text).map_err(|why| ConfigError(format!("refund_url: {why}; see refund_allow")))?;
+            let ca = ca_file("refund_ca", settings.refund_ca.as_deref())?;
+            Ok(Some(RefundSettings { url, egress, ca, timeout, first_backoff, max_backoff }))
         }
         Err(why) => {
             wrong(format!("refund_url must be like https://pay.example/refunds, got {text:?}: {why}"))

@@ -89,6 +89,8 @@ fn build(config: &Config) -> Result<(App, Option<Refunds>), String> {
     };
     let client =
         Client::new(&config.endpoints, options).map_err(|error| error.to_string())?.with_coalescing();
+    // Members may be replaced before the first order arrives.
+    client.track_membership();
     let app = App::new(Shared {
         client: client.clone(),
         tracer: Tracer::start(config.otlp_endpoint.as_deref(), "holdfast-order", config.http.to_string())?,

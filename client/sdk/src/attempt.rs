@@ -148,8 +148,10 @@ async fn send_coalesced(
     if call.method.is_safe() || body.len() > coalescer::MAX_BODY_BYTES {
         return None;
     }
-    let mut headers: Vec<(String, String)> =
-        control_headers(target, call, timeout).into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    let mut headers: Vec<(String, String)> = control_headers(target, call, timeout)
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value))
+        .collect();
     if let Some(span) = transport.traceparent().and_then(|span| span.to_str().ok()) {
         headers.push((header::TRACEPARENT.to_owned(), span.to_owned()));
     }
@@ -279,10 +281,11 @@ pub(crate) fn tls_advice(error: &reqwest::Error) -> Option<&'static str> {
     use rustls::CertificateError::{BadSignature, NotValidForName, NotValidForNameContext, UnknownIssuer};
     let first: &(dyn std::error::Error + 'static) = error;
     // `io::Error::source` skips the error that it wraps.
-    let mut chain = std::iter::successors(Some(first), |&error| match error.downcast_ref::<std::io::Error>() {
-        Some(io) => io.get_ref().map(|inner| inner as _),
-        None => error.source(),
-    });
+    let mut chain =
+        std::iter::successors(Some(first), |&error| match error.downcast_ref::<std::io::Error>() {
+            Some(io) => io.get_ref().map(|inner| inner as _),
+            None => error.source(),
+        });
     match chain.find_map(|error| error.downcast_ref::<rustls::Error>()).filter(|_| error.is_connect())? {
         rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature) => {
             Some("set --ca to the CA certificate that signed the server's certificate")
@@ -290,7 +293,9 @@ pub(crate) fn tls_advice(error: &reqwest::Error) -> Option<&'static str> {
         rustls::Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. }) => {
             Some("connect by a name that is in the server's certificate, or add this one to it")
         }
-        rustls::Error::InvalidCertificate(_) => Some("replace the server's certificate, or correct this clock"),
+        rustls::Error::InvalidCertificate(_) => {
+            Some("replace the server's certificate, or correct this clock")
+        }
         rustls::Error::InvalidMessage(_) => {
             Some("this port does not use TLS; unset --ca (HOLDFAST_CA), or start the server with --tls")
         }

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_api::Problem;
-use reqwest::{Method, Response};
+use holdfast_api::{Problem, header};
+use reqwest::{Method, Response, StatusCode};
 use tokio::time::timeout;
 
 use crate::attempt::cause;
@@ -29,12 +29,50 @@ impl Client {
     /// # Errors
     /// See [`Error`].
     pub async fn backup(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
+        self.download_backup(nodes, since, false).await
+    }
+
+    /// Like [`Self::backup`], but the node's metrics count the backup only after [`Self::confirm_backup`], so that a backup which
+    /// could not be stored is not reported as a success.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn backup_to_confirm(&self, nodes: &[String], since: Option<&str>) -> Result<Download, Error> {
+        self.download_backup(nodes, since, true).await
+    }
+
+    /// Tells `node` that the backup which it served has been stored.
+    ///
+    /// # Errors
+    /// Fails if the node does not respond or rejects the request.
+    pub async fn confirm_backup(&self, node: &str) -> Result<(), Error> {
+        let request = self.transport().request(Method::POST, node, "/cluster/backup/stored");
+        let detail = match timeout(self.options().call_timeout, request.send()).await {
+            // An older node has neither the route nor the metric.
+            Ok(Ok(response)) if matches!(response.status(), StatusCode::OK | StatusCode::NOT_FOUND) => {
+                return Ok(());
+            }
+            Ok(Ok(response)) => format!("status {}", response.status()),
+            Ok(Err(error)) => cause(&error),
+            Err(_) => "the request timed out".to_owned(),
+        };
+        Err(Error::Unavailable { detail: format!("{node}: {detail}"), problem: None })
+    }
+
+    async fn download_backup(
+        &self,
+        nodes: &[String],
+        since: Option<&str>,
+        will_confirm: bool,
+    ) -> Result<Download, Error> {
         let since = since.map(|since| parameter("since", since)).unwrap_or_default();
         let path = format!("/cluster/backup{since}").replacen('&', "?", 1);
         let mut last =
             Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {
-            let asked = self.transport().request(Method::GET, node, &path).send();
+            let request = self.transport().request(Method::GET, node, &path);
+            let request = if will_confirm { request.header(header::CONFIRM_BACKUP, "1") } else { request };
+            let asked = request.send();
             let unavailable =
                 |detail: String| Error::Unavailable { detail: format!("{node}: {detail}"), problem: None };
             let response = match timeout(self.options().call_timeout, asked).await {

@@ -120,10 +120,11 @@ impl Client {
     /// their commands carries its own.
     ///
     /// # Errors
-    /// Fails unless the key has 1 to 255 printable ASCII characters.
+    /// Fails unless the key has 1 to 255 printable ASCII characters. As in the header, `"k1"` is the same key as `k1`.
     pub fn with_key(&self, key: &str) -> Result<Self, Error> {
+        let length = holdfast_api::unquote_idempotency_key(key).map_or(key.len(), |content| content.len());
         let is_key =
-            (1..=MAX_KEY_BYTES).contains(&key.len()) && key.bytes().all(|byte| (0x20..0x7f).contains(&byte));
+            (1..=MAX_KEY_BYTES).contains(&length) && key.bytes().all(|byte| (0x20..0x7f).contains(&byte));
         if is_key {
             Ok(Self { key: Some(key.into()), ..self.clone() })
         } else {

@@ -53,7 +53,9 @@ impl Client {
                     self.track_membership();
                 }
             }
-            Attempt::NotAccepted { problem: None, .. } | Attempt::Unknown(_) => self.nodes().unreachable(node),
+            Attempt::NotAccepted { problem: None, .. } | Attempt::Unknown(_) => {
+                self.nodes().unreachable(node);
+            }
             Attempt::TlsMismatch(detail) => self.nodes().tls_mismatch(node, detail.clone()),
             Attempt::Refused { answer, .. } if answer.applied_seq.is_some() => self.track_membership(),
             Attempt::Refused { .. }
@@ -107,7 +109,8 @@ fn probe_all(nodes: &Arc<Nodes>, transport: &Transport) {
             match send(request).await {
                 Ok(response) => {
                     let topology = response.headers.get(header::TOPOLOGY);
-                    nodes.probed(&address, topology.and_then(|it| serde_json::from_slice(it.as_bytes()).ok()));
+                    nodes
+                        .probed(&address, topology.and_then(|it| serde_json::from_slice(it.as_bytes()).ok()));
                 }
                 Err(_) => nodes.unreachable(&address),
             }

@@ -90,7 +90,10 @@ impl FastPath {
                     distribute(callers, [], || FastPathResult::Overloaded(wait));
                 }
                 // One command may have caused the refusal of the whole batch, so each caller retries on the ordinary route.
-                Attempt::Redirect(_) | Attempt::TlsMismatch(_) | Attempt::NotAccepted { .. } | Attempt::Refused { .. } => {
+                Attempt::Redirect(_)
+                | Attempt::TlsMismatch(_)
+                | Attempt::NotAccepted { .. }
+                | Attempt::Refused { .. } => {
                     distribute(callers, [], || FastPathResult::NotDone);
                 }
             }

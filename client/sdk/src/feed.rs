@@ -225,7 +225,8 @@ impl Subscription {
     async fn connect(&mut self) -> Result<(), FeedError> {
         let candidates = self.client.nodes().candidates();
         let last = candidates.iter().position(|node| Some(node) == self.node.as_ref());
-        let turn = last.map_or_else(|| fastrand::usize(..candidates.len()), |last| (last + 1) % candidates.len());
+        let turn =
+            last.map_or_else(|| fastrand::usize(..candidates.len()), |last| (last + 1) % candidates.len());
         let node = self.node.insert(candidates[turn].clone()).clone();
         let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
         let path = format!("/feed{after}{}", self.query).replacen('&', "?", 1);

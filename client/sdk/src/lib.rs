@@ -39,4 +39,4 @@ pub use holdfast_api as api;
 pub use holdfast_model as model;
 pub use relay::Relay;
 pub use snapshot::Snapshot;
-pub use view::{SyncService, ViewPage, ViewRow};
+pub use view::{SinkState, SyncService, ViewPage, ViewRow};

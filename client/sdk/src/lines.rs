@@ -39,7 +39,13 @@ pub struct LineStream {
 
 impl LineStream {
     /// Requests a stream from `node`. The response must start within `time_limit`, and may then pause for `idle_timeout`.
-    pub async fn open(transport: &Transport, node: &str, path: &str, time_limit: Duration, idle_timeout: Duration) -> OpenResult {
+    pub async fn open(
+        transport: &Transport,
+        node: &str,
+        path: &str,
+        time_limit: Duration,
+        idle_timeout: Duration,
+    ) -> OpenResult {
         let request = transport.request(Method::GET, node, path).header(ACCEPT, NDJSON).send();
         let response = match timeout(time_limit, request).await {
             Ok(Ok(response)) => response,
@@ -52,7 +58,13 @@ impl LineStream {
         let status = response.status();
         if status.is_success() {
             let node = node.to_owned();
-            return OpenResult::Open(Self { node, response, buffer: BytesMut::new(), searched: 0, idle_timeout });
+            return OpenResult::Open(Self {
+                node,
+                response,
+                buffer: BytesMut::new(),
+                searched: 0,
+                idle_timeout,
+            });
         }
         match timeout(time_limit, response.bytes()).await {
             Ok(Ok(body)) => match serde_json::from_slice(&body) {

@@ -82,11 +82,17 @@ impl Nodes {
     /// # Errors
     /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn new(endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let seeds = endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
+        let seeds =
+            endpoints.into_iter().map(|text| address(text.as_ref())).collect::<Result<Vec<_>, _>>()?;
         if seeds.is_empty() {
             return Err(Error::Invalid("no endpoint was given".to_owned()));
         }
-        Ok(Self { seeds, state: Mutex::default(), term: AtomicU64::new(0), is_tracked: AtomicBool::new(false) })
+        Ok(Self {
+            seeds,
+            state: Mutex::default(),
+            term: AtomicU64::new(0),
+            is_tracked: AtomicBool::new(false),
+        })
     }
 
     /// The configured endpoints.
@@ -114,7 +120,11 @@ impl Nodes {
     /// Records that `node` served a request, and the leader that it named.
     pub fn served(&self, node: &str, leader: Option<&str>) {
         let mut state = self.state.lock();
-        if !state.forwards && leader == Some(node) && state.preferred.as_deref() == leader && state.has_connected {
+        if !state.forwards
+            && leader == Some(node)
+            && state.preferred.as_deref() == leader
+            && state.has_connected
+        {
             return;
         }
         state.mark_up(node);
@@ -169,7 +179,9 @@ impl Nodes {
     /// `term` is the term that was known when the request was sent to `node`.
     pub fn fail_over(&self, node: &str, term: u64, since: Instant) -> bool {
         let mut state = self.state.lock();
-        let Some((topology, _)) = state.topology.as_ref().filter(|(_, seen)| *seen >= since) else { return false };
+        let Some((topology, _)) = state.topology.as_ref().filter(|(_, seen)| *seen >= since) else {
+            return false;
+        };
         let leader = topology.members.iter().find(|(id, _)| Some(*id) == topology.leader_id);
         let Some((id, leader)) = leader.filter(|(_, leader)| leader != node).cloned() else { return false };
         let has_changed = term > 0 && topology.term > term;
@@ -191,7 +203,8 @@ impl Nodes {
         addresses.retain(|address| {
             let health = state.health.entry(address.clone()).or_default();
             let pause = if health.is_probing { timeout } else { interval };
-            let is_due = !health.reach.is_cooling_down() && health.probed_at.is_none_or(|at| at.elapsed() >= pause);
+            let is_due =
+                !health.reach.is_cooling_down() && health.probed_at.is_none_or(|at| at.elapsed() >= pause);
             if is_due {
                 (health.probed_at, health.is_probing) = (Some(Instant::now()), true);
             }
@@ -205,7 +218,9 @@ impl Nodes {
         let mut state = self.state.lock();
         let Some(mut new) = topology else { return state.mark_up(node) };
         let known = state.topology.take();
-        if known.as_ref().is_some_and(|(known, _)| known.epoch != new.epoch) && !self.seeds.iter().any(|seed| seed == node) {
+        if known.as_ref().is_some_and(|(known, _)| known.epoch != new.epoch)
+            && !self.seeds.iter().any(|seed| seed == node)
+        {
             // Another cluster has taken over a member's address. Only a seed can announce a restore.
             state.topology = known;
             return state.mark_down(node);
@@ -255,7 +270,7 @@ impl State {
         seeds.iter().cloned().chain(members.filter(|member| !seeds.contains(member))).collect()
     }
 
-    /// The known nodes that are worth a request, or all of them if none is. A member must have responded to a probe.
+    /// The known nodes that are worth a request, or if none is, all that could be. A member must have responded to a probe.
     fn candidates(&self, seeds: &[String]) -> Vec<String> {
         let known = self.known(seeds);
         let is_usable = |node: &&String| match self.reach(node) {
@@ -263,7 +278,12 @@ impl State {
             reach => seeds.contains(node) && !reach.is_cooling_down(),
         };
         let usable: Vec<String> = known.iter().filter(is_usable).cloned().collect();
-        if usable.is_empty() { known } else { usable }
+        if !usable.is_empty() {
+            return usable;
+        }
+        let has_responded =
+            |node: &String| self.health.get(node).is_some_and(|health| health.node_id.is_some());
+        known.into_iter().filter(|node| seeds.contains(node) || has_responded(node)).collect()
     }
 
     /// A reachable seed at which the member that advertises `advertised` has responded.
@@ -277,9 +297,13 @@ impl State {
     fn follow(&mut self, seeds: &[String], leader: String, via: Option<&str>) {
         let reach = self.reach(&leader);
         // Only a probe brings back a member that is not a seed, so that no request pays for a connection timeout.
-        self.forwards = if seeds.contains(&leader) { reach.is_cooling_down() } else { matches!(reach, Reach::Down(_)) };
-        self.preferred =
-            if self.forwards { self.seed_of(seeds, &leader).or(via).map(str::to_owned) } else { Some(leader) };
+        self.forwards =
+            if seeds.contains(&leader) { reach.is_cooling_down() } else { matches!(reach, Reach::Down(_)) };
+        self.preferred = if self.forwards {
+            self.seed_of(seeds, &leader).or(via).map(str::to_owned)
+        } else {
+            Some(leader)
+        };
     }
 
     fn mark_up(&mut self, node: &str) {
@@ -373,6 +397,14 @@ mod tests {
         nodes.probed("n2:1", view(2, 1, 2, &[1, 2]));
         nodes.served("b:2", Some("n2:1"));
         assert_eq!(next(&nodes), ("n2:1".to_owned(), false));
+    }
+
+    #[test]
+    fn a_failed_seed_is_retried_before_addresses_that_never_responded() {
+        let nodes = Nodes::new(["balancer:1"]).unwrap();
+        nodes.probed("balancer:1", view(1, 1, 1, &[1, 2, 3]));
+        nodes.unreachable("balancer:1");
+        assert_eq!(nodes.candidates(), ["balancer:1"]);
     }
 
     #[test]

@@ -1,8 +1,13 @@
 //! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
+use holdfast_api::Cursor;
 use holdfast_model::{ItemId, StoreId};
-use serde::Deserialize;
+use reqwest::Method;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
+use crate::attempt::Call;
+use crate::client::{parse, payload};
 use crate::pages::parameter;
 use crate::{Client, Error};
 
@@ -42,6 +47,28 @@ pub struct ViewPage {
     pub next: Option<ItemId>,
 }
 
+/// A message broker to which the sync service publishes the feed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SinkState {
+    /// Identifies the sink.
+    pub sink_id: String,
+    /// The sink's URL, without credentials.
+    pub url: String,
+    /// Every record up to this cursor has been published. It is `None` until the sink has found where to start.
+    pub cursor: Option<Cursor>,
+    /// The number of records that the view has applied but the broker has not acknowledged.
+    pub lag: u64,
+    /// The latest failure, until a batch is published again.
+    pub last_error: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct SinkList {
+    sinks: Vec<SinkState>,
+}
+
 /// A client for the sync service.
 #[derive(Debug, Clone)]
 pub struct SyncService(Client);
@@ -54,6 +81,31 @@ impl SyncService {
     /// Fails if `address` is not a valid address.
     pub fn new(address: &str, client: &Client) -> Result<Self, Error> {
         client.of([address]).map(Self)
+    }
+
+    /// Lists the service's sinks. Requires the admin role.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn sinks(&self) -> Result<Vec<SinkState>, Error> {
+        let list: SinkList = self.0.get("/sinks").await?;
+        Ok(list.sinks)
+    }
+
+    /// Makes a sink continue after `cursor`, which may also be `oldest` or `latest`. Requires the admin role.
+    ///
+    /// # Errors
+    /// Refused if there is no such sink, or if the cursor is ahead of the ledger, compacted or from another epoch.
+    pub async fn set_sink_cursor(&self, sink_id: &str, cursor: &str) -> Result<SinkState, Error> {
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+        if sink_id.is_empty() || sink_id.starts_with('.') || !sink_id.chars().all(is_allowed) {
+            // The text is not repeated, because it may be a sink's URL with a password.
+            return Err(Error::Invalid("expected a sink's ID, as the list of sinks shows it".to_owned()));
+        }
+        let path = format!("/sinks/{sink_id}/cursor");
+        let payload = payload(&json!({"cursor": cursor}))?;
+        let call = Call { method: Method::PUT, payload, ..Call::get(&path) };
+        parse(&self.0.call(&call).await?)
     }
 
     /// Returns the page of a store's rows that follows the item `after`. An unknown store has no rows.

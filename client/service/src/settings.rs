@@ -1,7 +1,7 @@
 //! Validates the settings that the order and sync services have in common. Their `config` modules call it.
 
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use holdfast_process::settings::{ConfigError, listen_address, wrong};
 use holdfast_sdk::ApiKey;
@@ -28,15 +28,32 @@ pub fn endpoints(text: Option<&str>) -> Result<Vec<String>, ConfigError> {
     Ok(endpoints)
 }
 
+/// Checks that the CA file of the setting `name`, if one is given, can be read, and returns its path.
+///
+/// # Errors
+/// If the file cannot be read.
+pub fn ca_file(name: &str, file: Option<&Path>) -> Result<Option<PathBuf>, ConfigError> {
+    let Some(path) = file else { return Ok(None) };
+    match std::fs::read(path) {
+        Ok(_) => Ok(Some(path.to_owned())),
+        Err(error) => wrong(format!(
+            "{name}: cannot read {}: {error}; set --{} to a PEM file with the server's CA certificate, such as its ca.crt",
+            path.display(),
+            name.replace('_', "-")
+        )),
+    }
+}
+
 /// Reads the API key from `file`, if one is given.
 ///
 /// # Errors
 /// If the file is empty or cannot be read.
 pub fn api_key(file: Option<&Path>) -> Result<Option<ApiKey>, ConfigError> {
+    const FIX: &str = "set --api-key-file to a readable file with a secret from `holdfast key create`";
     let Some(path) = file else { return Ok(None) };
     match std::fs::read_to_string(path) {
         Ok(text) if !text.trim().is_empty() => Ok(Some(ApiKey::new(&text))),
-        Ok(_) => wrong(format!("api_key_file: {} is empty", path.display())),
-        Err(error) => wrong(format!("api_key_file: cannot read {}: {error}", path.display())),
+        Ok(_) => wrong(format!("api_key_file: {} is empty; {FIX}", path.display())),
+        Err(error) => wrong(format!("api_key_file: cannot read {}: {error}; {FIX}", path.display())),
     }
 }

@@ -128,12 +128,14 @@ pub struct StoreBody {
     pub subscriptions: u64,
     /// The number of subscriptions whose last delivery attempt failed.
     pub failing: u64,
+    /// The number of subscriptions that a 410 response has disabled. They do not count towards `deliveredSeq`.
+    pub disabled: u64,
     /// The last sequence number delivered to the store's slowest webhook receiver. Null if the store has no receiver, or while
     /// any of them awaits a reset.
     pub delivered_seq: Option<u64>,
     /// The number of feed records from `deliveredSeq` to the store's last movement. Null when `deliveredSeq` is null.
     pub behind: Option<u64>,
-    /// The error from the last delivery attempt of one of the store's failing subscriptions. Null if none is failing.
+    /// The error from the last delivery attempt of one of the store's failing or disabled subscriptions, or null.
     pub last_error: Option<String>,
 }
 
@@ -195,7 +197,7 @@ pub struct SubscriptionBody {
     /// The signing secret. Present only in the response to the request that created or changed it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
-    /// The state of the circuit breaker: `CLOSED` while deliveries succeed, `OPEN` while they fail.
+    /// The state of the circuit breaker: `CLOSED` while deliveries succeed, `OPEN` while they fail or are disabled.
     pub circuit: &'static str,
     /// How far delivery has progressed, and any failures since the last success.
     #[serde(flatten)]
@@ -288,9 +290,9 @@ pub struct Replayed {
 pub enum ReplayResult {
     /// The store event was applied.
     Event(EventResult),
-    /// The webhook message was delivered.
+    /// The webhook message was delivered, or the subscription that the letter had disabled was enabled.
     Message {
-        /// The delivery status, which is always `DELIVERED`.
+        /// `DELIVERED` or `ENABLED`.
         status: &'static str,
     },
 }

@@ -7,11 +7,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser};
-use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_http::{Cors, DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
-use holdfast_service::settings::{api_key, endpoints, http_address};
+use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
+use holdfast_service::webhook::Egress;
 use serde::Deserialize;
 
 use crate::sinks::{Target, parse_all};
@@ -51,6 +52,9 @@ settings! {
     [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_SYNC_API_KEY_FILE";
     /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_SYNC_TLS";
+    /// Origins whose web pages may call this service (CORS), separated by commas, such as https://shop.example; * allows any.
+    /// CORS is off if not set
+    [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_SYNC_CORS_ORIGINS";
     /// Rate limit per authenticated caller, in requests per second. Unlimited if not set
     [value_name = "REQUESTS"] rate_limit: u32 = "HOLDFAST_SYNC_RATE_LIMIT";
     /// Maximum number of feed records applied to the view in one transaction [default: 500]
@@ -63,6 +67,14 @@ settings! {
     [value_name = "MS"] ready_lag_ms: u64 = "HOLDFAST_SYNC_READY_LAG_MS";
     /// File containing the CA certificates of webhook receivers [default: those that this machine trusts]
     [value_name = "FILE"] webhook_ca: PathBuf = "HOLDFAST_SYNC_WEBHOOK_CA";
+    /// Allow-list for webhooks, separated by commas: addresses, networks (10.0.0.0/8), host names and wildcard domains
+    /// (`*.example.com`). A link-local address needs a link-local entry [default: any address that is not link-local]
+    [value_name = "HOSTS", value_delimiter = ','] webhook_allow: Vec<String> = "HOLDFAST_SYNC_WEBHOOK_ALLOW";
+    /// Outbound proxy for webhooks, such as `http://USER:PASSWORD@HOST:PORT`. Keep a URL that contains a password off the command
+    /// line
+    [value_name = "URL", hide_env_values = true] webhook_proxy: String = "HOLDFAST_SYNC_WEBHOOK_PROXY";
+    /// Destinations that bypass the proxy, separated by commas: addresses, networks, and host names with their subdomains
+    [value_name = "HOSTS", value_delimiter = ','] webhook_no_proxy: Vec<String> = "HOLDFAST_SYNC_WEBHOOK_NO_PROXY";
     /// Timeout for a webhook request, in milliseconds [default: 10000]
     [value_name = "MS"] webhook_timeout_ms: u64 = "HOLDFAST_SYNC_WEBHOOK_TIMEOUT_MS";
     /// Delivery attempts before a message becomes a dead letter [default: 12]
@@ -98,7 +110,7 @@ settings! {
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_SYNC_WORKER_THREADS";
     /// Directory for JSON logs, one file per day [default: log in the directory for the view]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_SYNC_LOG_DIR";
-    /// Log level: error, warn, info, debug, or directives such as info,holdfast_sync=debug [default: info]
+    /// Log level: off, error, warn, info, debug, trace, or directives such as info,holdfast_sync=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_SYNC_LOG_LEVEL";
 }
 
@@ -119,6 +131,8 @@ pub struct Config {
     pub tls: Option<PathBuf>,
     /// The rate limit per authenticated caller, in requests per second.
     pub rate_limit: Option<u32>,
+    /// The origins whose web pages may call this service, or `None` to turn CORS off.
+    pub cors: Option<Cors>,
     /// The maximum number of feed records applied to the view in one transaction.
     pub batch: usize,
     /// How many movements are retained per store.
@@ -169,6 +183,8 @@ pub struct Webhooks {
     pub max_backoff: Duration,
     /// The maximum number of movements in one message.
     pub batch: usize,
+    /// The allowed destinations and the outbound proxy.
+    pub egress: Egress,
     /// The file with the receivers' CA certificates, or `None` to use the system trust store.
     pub ca: Option<PathBuf>,
 }
@@ -191,6 +207,11 @@ impl Config {
     fn new(settings: Settings) -> Result<Self, ConfigError> {
         let http = settings.http.as_deref().unwrap_or("127.0.0.1:8083");
         let webhooks = webhooks(&settings)?;
+        // Sinks load this file only when they connect, which is too late to refuse to start.
+        if let Some(path) = ca_file("sink_ca", settings.sink_ca.as_deref())? {
+            holdfast_tls::external_client_config(Some(&path))
+                .map_err(|error| ConfigError(format!("sink_ca: {error}")))?;
+        }
         let outbox = outbox(settings.outbox_keep, settings.outbox_max)?;
         let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-sync-data".into());
         Ok(Self {
@@ -200,9 +221,10 @@ impl Config {
                 settings.insecure_listen_any || settings.tls.is_some(),
             )?,
             endpoints: endpoints(settings.endpoints.as_deref())?,
-            ca: settings.ca.clone(),
+            ca: ca_file("ca", settings.ca.as_deref())?,
             api_key: api_key(settings.api_key_file.as_deref())?,
             tls: settings.tls.clone(),
+            cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
             rate_limit: settings
                 .rate_limit
                 .map(|limit| in_range("rate_limit", limit, 1, 1_000_000))
@@ -241,7 +263,13 @@ fn webhooks(settings: &Settings) -> Result<Webhooks, ConfigError> {
         first_backoff: millis("webhook_backoff_ms", settings.webhook_backoff_ms.unwrap_or(200), 1)?,
         max_backoff: millis("webhook_backoff_max_ms", settings.webhook_backoff_max_ms.unwrap_or(60_000), 1)?,
         batch: in_range("webhook_batch", settings.webhook_batch.unwrap_or(200), 1, 10_000)?,
-        ca: settings.webhook_ca.clone(),
+        egress: Egress::new(
+            "webhook",
+            settings.webhook_allow.as_deref(),
+            settings.webhook_proxy.as_deref(),
+            settings.webhook_no_proxy.as_deref(),
+        )?,
+        ca: ca_file("webhook_ca", settings.webhook_ca.as_deref())?,
     };
     if webhooks.first_backoff > webhooks.max_backoff {
         return wrong("webhook_backoff_max_ms must not be below webhook_backoff_ms".to_owned());
@@ -291,6 +319,8 @@ mod tests {
             (&["--http", "127.0.0.1:0"], &["http", "port"]),
             (&["--endpoints", " , "], &["endpoints", "at least one"]),
             (&["--batch", "0"], &["batch", "1 to"]),
+            (&["--webhook-allow", "10.0.0.0/33"], &["webhook_allow", "10.0.0.0/33", "network"]),
+            (&["--webhook-proxy", "proxy:3128"], &["webhook_proxy", "http://"]),
             (&["--webhook-attempts", "0"], &["webhook_attempts", "1 to"]),
             (
                 &["--webhook-backoff-ms", "5000", "--webhook-backoff-max-ms", "10"],

@@ -63,6 +63,8 @@ pub struct Gauges {
     pub subscriptions: u64,
     /// The number of subscriptions whose last delivery attempt failed.
     pub circuits_open: u64,
+    /// The number of subscriptions that a 410 response has disabled.
+    pub subscriptions_disabled: u64,
     /// The number of movements retained in all stores' outboxes, delivered or not.
     pub outbox: u64,
     /// The lag of the slowest webhook receiver, in feed records.
@@ -95,6 +97,11 @@ pub fn text(counters: &Counters, gauges: &Gauges) -> String {
         gauges.circuits_open,
     );
     out.gauge(
+        "holdfast_sync_subscriptions_disabled",
+        "Subscriptions that are disabled because their receiver answered 410 Gone.",
+        gauges.subscriptions_disabled,
+    );
+    out.gauge(
         "holdfast_sync_outbox_movements",
         "Movements retained in the outboxes, delivered or not.",
         gauges.outbox,
@@ -107,6 +114,7 @@ pub fn text(counters: &Counters, gauges: &Gauges) -> String {
     if !gauges.sinks.is_empty() {
         write_sinks(&mut out, &gauges.sinks);
     }
+    holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()
 }

@@ -66,7 +66,8 @@ impl Progress {
     pub fn lag_ms(&self) -> u64 {
         let complete_at = self.state.lock().complete_at;
         let stored_age = || u64::try_from(clock::now_ms().saturating_sub(self.stored_at_ms)).unwrap_or(0);
-        complete_at.map_or_else(|| stored_age().max(millis(self.started.elapsed())), |at| millis(at.elapsed()))
+        complete_at
+            .map_or_else(|| stored_age().max(millis(self.started.elapsed())), |at| millis(at.elapsed()))
     }
 }
 

@@ -247,7 +247,8 @@ impl Registry {
     /// Whether the cluster has the dead letter that marks the subscription as disabled.
     pub async fn has_marker(&self, subscription: &Subscription) -> Result<bool, Error> {
         match self.letter(marker_id(subscription)).await {
-            Ok(_) => Ok(true),
+            // Another store could choose the same ID for a letter of its own.
+            Ok(letter) => Ok(letter.store_id == subscription.store.as_str()),
             Err(error) if is_unknown_letter(&error) => Ok(false),
             Err(error) => Err(error),
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
 use holdfast_service::certificates;
@@ -56,7 +56,8 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.stall * CLOSE_AFTER_STALLS,
         ..Limits::default()
     };
-    let serving = tokio::spawn(serve(listener, tls, router(&app), limits, async move {
+    let routes = with_cors(router(&app), config.cors.clone());
+    let serving = tokio::spawn(serve(listener, tls, routes, limits, async move {
         // An error means that the sender was dropped, which is also a reason to stop.
         let _ = ended.wait_for(|stop| *stop).await;
     }));

@@ -189,7 +189,7 @@ codes! {
     SyncUnavailable = "sync_unavailable", 503, "The sync service is unavailable";
     /// The cluster has reached its limit of subscriptions.
     SubscriptionsFull = "subscriptions_full", 503, "The subscription limit has been reached";
-    /// The dead letters have reached their limit in number or total size.
+    /// The dead letters have reached their limit in number or total size, or the store has used its share of it.
     DeadLettersFull = "dead_letters_full", 503, "The dead-letter queue is full";
     /// The node cannot produce an incremental backup on top of the base backup that the request named.
     BackupBase = "backup_base", 409, "The base backup cannot be continued";

@@ -10,6 +10,7 @@ mod cursor;
 mod feed;
 #[cfg(test)]
 mod fuzz;
+mod idempotency;
 mod json_error;
 mod keys;
 #[cfg(feature = "openapi")]
@@ -22,6 +23,7 @@ mod record;
 mod registry;
 mod request;
 pub mod routes;
+pub mod ticket;
 pub mod time;
 mod topology;
 
@@ -42,6 +44,7 @@ pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
 pub use code::ErrorCode;
 pub use cursor::{Cursor, CursorError, Epoch};
 pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
+pub use idempotency::{quote_idempotency_key, unquote_idempotency_key};
 pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
 pub use order::*;
@@ -71,6 +74,8 @@ pub mod header {
     pub const REDIRECT: &str = "holdfast-redirect";
     /// The client's timeout in milliseconds. A node does not work on a write for longer than this.
     pub const TIMEOUT_MS: &str = "holdfast-timeout-ms";
+    /// Marks a backup download whose client reports completion itself, with `POST /cluster/backup/stored`.
+    pub const CONFIRM_BACKUP: &str = "holdfast-confirm-backup";
     /// Marks a forwarded request, so that it is not forwarded again.
     pub const FORWARDED: &str = "holdfast-forwarded";
     /// The caller's rate limit policy (draft-ietf-httpapi-ratelimit-headers).

@@ -274,7 +274,10 @@ impl From<&Refusal> for Problem {
             .with("limitBytes", *limit_bytes),
             Refusal::DeadLettersFull { limit, cap_bytes } => Self::new(
                 Code::DeadLettersFull,
-                format!("the limit is {limit} dead letters and {cap_bytes} bytes in total; remove some"),
+                format!(
+                    "this store has used its share of the dead-letter queue, which holds {limit} letters and {cap_bytes} \
+                     bytes in total; remove some or raise the limits"
+                ),
             )
             .with("limit", *limit)
             .with("capBytes", *cap_bytes),

@@ -206,6 +206,7 @@ route_table! {
             RaiseModelVersion: ("POST", "/cluster/model-version", ADMIN, AllStores),
             TakeSnapshot: ("POST", "/cluster/snapshot", ADMIN, AllStores),
             Backup: ("GET", "/cluster/backup", ADMIN, AllStores),
+            BackupStored: ("POST", "/cluster/backup/stored", ADMIN, AllStores),
             Audit: ("GET", "/audit", ADMIN, AllStores),
         }
         /// Routes that give an operator an overview of the members, the refusals and the stores.
@@ -244,10 +245,16 @@ route_table! {
             List: ("GET", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Subscribe: ("POST", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
+            Enable: ("POST", "/stores/{storeId}/subscriptions/{subscriptionId}/enable", ADMIN, Named),
         }
         /// Routes through which stores report events to the sync service.
         EventRoute {
             Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),
+        }
+        /// Routes for the message brokers to which the sync service publishes the feed.
+        SinkRoute {
+            List: ("GET", "/sinks", ADMIN, AllStores),
+            SetCursor: ("PUT", "/sinks/{sinkId}/cursor", ADMIN, AllStores),
         }
         /// Routes for the sync service's dead-letter queue.
         DlqRoute {

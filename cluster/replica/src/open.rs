@@ -7,7 +7,7 @@ use tokio::net::TcpListener;
 
 use crate::host::file_disk::FileDisk;
 use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
-use crate::host::{ProductionHost, wall_clock};
+use crate::host::{ProductionHost, on_one_thread, wall_clock};
 use crate::membership::discovery::automatic_id;
 use crate::replica::Replica;
 use crate::start::Parts;
@@ -22,10 +22,21 @@ const SNAPSHOT_PART_BYTES: usize = 1 << 20;
 
 impl Replica<ProductionHost> {
     /// Locks the data directory, recovers from it, listens for peers and starts Raft. Peer connections use TLS if `tls` is given.
+    /// If the caller's runtime has several threads, Raft and the peer connections get one thread of their own.
     ///
     /// # Errors
     /// Fails if the directory, its files or the listen address cannot be used. The message says what to do.
     pub async fn start(
+        options: Options,
+        address_overrides: AddressOverrides,
+        tls: Option<Tls>,
+    ) -> Result<Self, StartError> {
+        on_one_thread(move || Self::start_on_this_runtime(options, address_overrides, tls))
+            .await
+            .map_err(|error| StartError(format!("cannot start the Raft thread: {error}")))?
+    }
+
+    async fn start_on_this_runtime(
         options: Options,
         address_overrides: AddressOverrides,
         tls: Option<Tls>,

@@ -114,6 +114,7 @@ impl<H: Host> Replica<H> {
             me,
             identity: identity.clone(),
             founders: options.cluster.clone(),
+            misdirected_sender: Mutex::default(),
             state: state.clone(),
             clock: clock.clone(),
             reads: reads.clone(),

@@ -140,8 +140,7 @@ mod tests {
         for _ in 0..20 {
             assert!(timeout(Duration::from_millis(1), resolver.resolve("node")).await.is_err());
         }
-        let (resolved, ()) =
-            tokio::join!(biased; resolver.resolve("node"), async { responses.send(Ok(addresses(1))).unwrap() });
+        let (resolved, ()) = tokio::join!(biased; resolver.resolve("node"), async { responses.send(Ok(addresses(1))).unwrap() });
         assert_eq!(resolved.unwrap(), addresses(1));
         assert_eq!(started.load(Ordering::SeqCst), 1);
     }

@@ -27,6 +27,7 @@ mod rate_limit;
 pub mod response;
 mod response_budget;
 mod routes;
+mod tls_handshake;
 mod write_timeout;
 
 pub use arrival::Delayed;

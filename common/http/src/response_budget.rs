@@ -24,7 +24,11 @@ pub fn charge_response(budget: &MemoryBudget, is_read_only: bool, response: Resp
     };
     match usize::try_from(bytes).ok().and_then(|bytes| budget.take(bytes)) {
         Some(held) => response.map(|body| Body::new(ChargedBody { body, held: Arc::new(held) })),
-        None => over_budget(is_read_only),
+        None => {
+            let mut refusal = over_budget(is_read_only);
+            crate::cors::copy_headers(response.headers(), refusal.headers_mut());
+            refusal
+        }
     }
 }
 

@@ -11,6 +11,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, ConfigBuilder, RootCertStore};
 
 use crate::TlsError;
+use crate::expiry::{self, Usage};
 use crate::files::{AUTHORITY_FILE, read, roots};
 use crate::reload::RELOAD_INTERVAL;
 use crate::tls::{Use, provider, versions};
@@ -41,6 +42,9 @@ impl Trust {
             Some(path) => trusting(roots(&pem, path)?, path)?,
             None => trusting(RootCertStore::empty(), Path::new(AUTHORITY_FILE))?,
         };
+        if let Some(path) = path {
+            expiry::record(Usage::Cluster, path, &pem);
+        }
         let loaded = Mutex::new(LoadedRoots { pem, at: Instant::now(), config: Arc::new(config) });
         Ok(Self { path: path.map(Path::to_owned), loaded })
     }
@@ -60,6 +64,7 @@ impl Trust {
                     Ok(config) => {
                         tracing::info!(file = %path.display(), "new CA certificates are in use");
                         loaded.config = Arc::new(config);
+                        expiry::record(Usage::Cluster, path, &pem);
                     }
                     Err(error) => {
                         tracing::warn!(%error, "new CA certificates cannot be used; the old ones stay in use");
@@ -98,6 +103,7 @@ pub fn external_client_config_with_certificate(
         return Err(missing(certificate, "certificate"));
     }
     let private_key = PrivateKeyDer::from_pem_slice(&read(key)?).map_err(|_| missing(key, "private key"))?;
+    expiry::record(Usage::External, certificate, &pem);
     builder(external_roots(ca)?, certificate)?
         .with_client_auth_cert(chain, private_key)
         .map_err(|error| TlsError::Unusable { path: certificate.to_owned(), reason: error.to_string() })
@@ -105,7 +111,10 @@ pub fn external_client_config_with_certificate(
 
 fn external_roots(path: Option<&Path>) -> Result<RootCertStore, TlsError> {
     if let Some(path) = path {
-        return roots(&read(path)?, path);
+        let pem = read(path)?;
+        let store = roots(&pem, path)?;
+        expiry::record(Usage::External, path, &pem);
+        return Ok(store);
     }
     let found = rustls_native_certs::load_native_certs();
     for error in found.errors {

@@ -48,6 +48,8 @@ impl FeedQuery {
                 "after" => return Err(malformed("after is given twice")),
                 "storeId" => add(&mut asked.filter.stores, id(&value)?, &name)?,
                 "itemId" => add(&mut asked.filter.items, id(&value)?, &name)?,
+                // Authentication has already checked it.
+                holdfast_api::ticket::PARAMETER => {}
                 "kind" => {
                     for text in value.split(',') {
                         add(&mut asked.filter.kinds, kind(text)?, &name)?;

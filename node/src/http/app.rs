@@ -18,6 +18,7 @@ use super::forward::Forwarder;
 use super::metrics::Problems;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
+use crate::last_backup::LastBackup;
 use crate::storage::Storage;
 
 /// The limit on concurrent backups. Each one reads the disk as fast as it can.
@@ -35,6 +36,7 @@ struct Inner {
     request_timeout: Duration,
     bodies: BodyBudgets,
     backups: Arc<Semaphore>,
+    last_backup: LastBackup,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
     storage: Storage,
@@ -72,6 +74,7 @@ impl App {
             request_timeout,
             bodies,
             backups,
+            last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
@@ -90,6 +93,13 @@ impl App {
     #[must_use]
     pub fn with_sync(mut self, sync: Option<String>) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").sync = sync;
+        self
+    }
+
+    /// Sets the record of the last completed backup. Panics if the `App` has already been cloned.
+    #[must_use]
+    pub(crate) fn with_last_backup(mut self, last_backup: LastBackup) -> Self {
+        Arc::get_mut(&mut self.0).expect("nobody has another handle yet").last_backup = last_backup;
         self
     }
 
@@ -168,6 +178,11 @@ impl App {
     /// The shared flag that is set while disk space is low.
     pub(crate) fn storage(&self) -> &Storage {
         &self.0.storage
+    }
+
+    /// When a backup from this node was last completed.
+    pub(crate) fn last_backup(&self) -> &LastBackup {
+        &self.0.last_backup
     }
 
     /// Acquires a permit to stream a backup.

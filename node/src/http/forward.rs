@@ -210,6 +210,18 @@ impl Forwarder {
     }
 }
 
+/// Resolves shortly after another member has replaced `leader`. A paused or partitioned leader never responds, whereas one that
+/// has transferred leadership does so at once.
+pub async fn leader_replaced(replica: &Replica, leader: &Member) {
+    loop {
+        let is_replaced = replica.leading().is_some_and(|current| current.id != leader.id);
+        sleep(LEADER_CHECK_INTERVAL).await;
+        if is_replaced {
+            return;
+        }
+    }
+}
+
 /// The header that marks the response to a forwarded request that was not applied. The forwarding node may then retry with
 /// another leader.
 const NOT_TAKEN: HeaderName = HeaderName::from_static("holdfast-not-taken");

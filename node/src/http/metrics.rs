@@ -152,10 +152,18 @@ fn state(out: &mut Text, stats: &Stats) {
 }
 
 fn refusals(out: &mut Text, app: &App) {
-    let about = "Commands that this node applied and that were refused, by code.";
+    let about = "Commands that this node applied and that were refused, and dead letters that it rejected as the leader, by code.";
     let mut refused = out.counters("holdfast_refusals_total", about);
-    for (refusal, count) in app.replica().meters().refusals() {
-        refused.value(&[("code", Problem::from(&refusal).code.as_str())], count);
+    let mut rejected_letters = app.dead_letter_shares().rejected();
+    for (refusal, mut count) in app.replica().meters().refusals() {
+        let code = Problem::from(&refusal).code;
+        if code == ErrorCode::DeadLettersFull {
+            count += std::mem::take(&mut rejected_letters);
+        }
+        refused.value(&[("code", code.as_str())], count);
+    }
+    if rejected_letters > 0 {
+        refused.value(&[("code", ErrorCode::DeadLettersFull.as_str())], rejected_letters);
     }
     let mut problems = out.counters("holdfast_problems_total", "Error responses of this node, by code.");
     for (code, count) in app.problems().by_code() {

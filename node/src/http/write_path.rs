@@ -21,7 +21,7 @@ use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout_at};
 use uuid::Uuid;
 
-use super::forward::{Forwarded, not_taken, was_forwarded};
+use super::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
 pub use super::idempotency::keyed;
 use super::idempotency::{Aliases, Submission};
 use super::reply::of_reply;
@@ -352,8 +352,13 @@ async fn on_leader<T, F: Future<Output = Attempt<T>>>(
         }
         // Forwarding is rare, so its future is boxed. Inline, it would enlarge every request's future, which is moved several
         // times.
-        let forward =
-            Box::pin(app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left));
+        let forward = Box::pin(async {
+            tokio::select! {
+                biased;
+                forwarded = app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left) => forwarded,
+                () = leader_replaced(app.replica(), &leader), if can_repeat => Forwarded::Unknown,
+            }
+        });
         match timeout_at(deadline, forward).await {
             Ok(Forwarded::Response(response)) => return Err(final_response(may_be_done, response)),
             Ok(Forwarded::Unknown) if can_repeat && Instant::now() < deadline => {

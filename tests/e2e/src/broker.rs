@@ -5,6 +5,7 @@ use std::process::Stdio;
 
 use amqprs::channel::{
     BasicGetArguments, ExchangeDeclareArguments, QueueBindArguments, QueueDeclareArguments,
+    QueueUnbindArguments,
 };
 use amqprs::connection::{Connection, OpenConnectionArguments};
 use amqprs::{FieldTable, FieldValue};
@@ -188,6 +189,8 @@ pub struct RabbitMqServer {
     way: Distance,
     /// Erlang's own directory of nodes listens on the common loopback address, whatever else it is told.
     names_port: u16,
+    /// RabbitMQ checks that this port is free on every address, so two brokers cannot share it.
+    distribution_port: u16,
     certificates: Certificates,
     dir: TempDir,
     child: Option<Child>,
@@ -202,6 +205,9 @@ impl RabbitMqServer {
         let free = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let names_port = free.local_addr().expect("an address").port();
         drop(free);
+        // Below the ephemeral range, so that no outgoing connection takes it while the broker restarts.
+        let is_free = |port: &u16| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok();
+        let distribution_port = std::iter::repeat_with(|| fastrand::u16(20_000..30_000)).find(is_free)?;
         let names = program("epmd").args(["-port", &names_port.to_string(), "-address", &host]).spawn();
         let dir = TempDir::with_prefix("holdfast-rabbitmq-").expect("a temporary directory");
         let near = own_address();
@@ -210,6 +216,7 @@ impl RabbitMqServer {
             way: Distance::new(format!("{near}:5671"), format!("{host}:5671")),
             host,
             names_port,
+            distribution_port,
             dir,
             child: None,
             _names: names.expect("it starts"),
@@ -241,7 +248,9 @@ impl RabbitMqServer {
         command.env("HOME", dir).env("ERL_EPMD_PORT", self.names_port.to_string());
         command.env("ERL_EPMD_ADDRESS", &self.host).env("RABBITMQ_CONF_ENV_FILE", "/dev/null");
         command.env("RABBITMQ_CONFIG_FILE", dir.join("rabbitmq.conf")).env("RABBITMQ_LOGS", "-");
-        command.env("RABBITMQ_NODENAME", "holdfast@localhost").env("RABBITMQ_DIST_PORT", "25672");
+        command
+            .env("RABBITMQ_NODENAME", "holdfast@localhost")
+            .env("RABBITMQ_DIST_PORT", self.distribution_port.to_string());
         command.env("RABBITMQ_MNESIA_BASE", dir.join("data"));
         command.env("RABBITMQ_ENABLED_PLUGINS_FILE", dir.join("plugins"));
         let interface = format!("-kernel inet_dist_use_interface {{{interface}}}");
@@ -261,6 +270,13 @@ impl RabbitMqServer {
         let queue = QueueDeclareArguments::durable_client_named(NAME);
         channel.queue_declare(queue).await.expect("a queue");
         channel.queue_bind(QueueBindArguments::new(NAME, NAME, pattern)).await.expect("a binding");
+    }
+
+    /// Removes the binding with `pattern`.
+    pub async fn unbind(&self, pattern: &str) {
+        let connection = self.connect().await;
+        let channel = connection.open_channel(None).await.expect("a channel");
+        channel.queue_unbind(QueueUnbindArguments::new(NAME, NAME, pattern)).await.expect("a binding");
     }
 
     /// Creates the cursor queue as RabbitMQ 4 does where quorum queues are the default, but with the given delivery limit.
@@ -315,6 +331,8 @@ impl Broker for RabbitMqServer {
     async fn crash(&mut self) {
         kill(&mut self.child).await;
         self.run().await;
+        // RabbitMQ can lose a binding that was made just before it was killed. A consumer binds again when it reconnects.
+        self.bind("#").await;
     }
 
     async fn published(&mut self) -> Vec<Published> {

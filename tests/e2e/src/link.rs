@@ -51,7 +51,12 @@ impl Drop for Link {
     }
 }
 
-async fn relay(near: TcpStream, server: String, round_trip: Duration, cuts: watch::Receiver<bool>) -> io::Result<()> {
+async fn relay(
+    near: TcpStream,
+    server: String,
+    round_trip: Duration,
+    cuts: watch::Receiver<bool>,
+) -> io::Result<()> {
     sleep(round_trip).await;
     let far = TcpStream::connect(server).await?;
     near.set_nodelay(true)?;

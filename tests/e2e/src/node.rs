@@ -131,14 +131,17 @@ impl Node {
         let (http, peer) = (self.http_address.as_str(), self.peer_address.as_str());
         match &self.advertised {
             None => vec!["--http", http, "--peer", peer],
-            Some(told) => vec!["--http", &told.0, "--peer", &told.1, "--listen-http", http, "--listen-peer", peer],
+            Some(told) => {
+                vec!["--http", &told.0, "--peer", &told.1, "--listen-http", http, "--listen-peer", peer]
+            }
         }
     }
 
     /// How it is written in a list of members.
     #[must_use]
     pub fn listing(&self) -> String {
-        let (http, peer) = self.advertised.clone().unwrap_or((self.http_address.clone(), self.peer_address.clone()));
+        let (http, peer) =
+            self.advertised.clone().unwrap_or((self.http_address.clone(), self.peer_address.clone()));
         format!("{}={peer}/{http}", self.id)
     }
 

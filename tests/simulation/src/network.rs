@@ -209,8 +209,9 @@ impl Net {
         let net = self.clone();
         let process = door.process.clone();
         let task = async move {
+            let promised = net.0.oracle.promised(door.id);
             let answer = door.replica.handle_peer_message(request.clone()).await;
-            net.note(from, door.id, &request, &answer);
+            net.note(from, door.id, promised, &request, &answer);
             // Who asked may have gone.
             let _ = sender.send(answer);
         };
@@ -218,7 +219,7 @@ impl Net {
         receiver
     }
 
-    fn note(&self, from: NodeId, to: NodeId, request: &[u8], answer: &[u8]) {
+    fn note(&self, from: NodeId, to: NodeId, promised: u64, request: &[u8], answer: &[u8]) {
         let numbers = [from, to, hash(request), hash(answer)];
         let asked = codec::decode::<Envelope>(request).ok();
         let answered = codec::decode::<PeerResponse>(answer).ok();
@@ -232,7 +233,7 @@ impl Net {
         if matches!(answer, PeerResponse::Installed(_)) {
             self.0.world.fault(Fault::SnapshotInstalled);
         }
-        self.0.oracle.heard(to, &envelope, &answer);
+        self.0.oracle.heard(to, promised, &envelope, &answer);
     }
 
     /// Noted before it is delivered: whoever installs it may go down before it can answer.

@@ -37,7 +37,14 @@ impl ClusterSample {
     pub async fn fetch(client: &Client) -> Self {
         let nodes = fetch_statuses(client).await;
         if nodes.iter().all(|(_, status)| status.is_err()) {
-            return Self { nodes, holds: None, refusals: None, stores: None, letters: None, records: Vec::new() };
+            return Self {
+                nodes,
+                holds: None,
+                refusals: None,
+                stores: None,
+                letters: None,
+                records: Vec::new(),
+            };
         }
         let after = last_seq(&nodes).unwrap_or_default().saturating_sub(LIST_LIMIT);
         let (holds, refusals, letters) = (

@@ -17,8 +17,8 @@ use serde_json::value::{RawValue, to_raw_value};
 use crate::app::App;
 use crate::body::{Letter, LetterPage, ReplayResult, Replayed};
 use crate::events;
-use crate::push::Message;
-use crate::registry::{Registry, Subscription, Undelivered};
+use crate::push::{self, Message};
+use crate::registry::{Marker, Registry, Subscription, Undelivered};
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
@@ -86,6 +86,9 @@ pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
     let result = if found.direction == "FROM_STORE" {
         ReplayResult::Event(events::apply_again(app, &client, &store, &body).await?)
+    } else if serde_json::from_slice::<Marker>(&body).is_ok() {
+        // Removing the marker enables its subscription.
+        ReplayResult::Message { status: "ENABLED" }
     } else {
         deliver(app, &store, &body).await?;
         ReplayResult::Message { status: "DELIVERED" }
@@ -102,9 +105,18 @@ async fn deliver(app: &App, store: &StoreId, body: &[u8]) -> Result<(), Problem>
         let detail = format!("{store} has no subscription {} any more", kept.subscription_id);
         Problem::new(ErrorCode::UnknownSubscription, detail)
     })?;
+    let standing = push::current_standing(&app.registry, &app.delivered, &subscription).await;
+    if standing.map_err(of_cluster)?.disabled {
+        let detail = format!("subscription {} is disabled; enable it first", subscription.id);
+        return Err(Problem::new(ErrorCode::DeliveryFailed, detail));
+    }
     let Subscription { url, secrets, .. } = &subscription;
     let message = Message { id: kept.message_id, body: kept.body, upto: 0, movements: 0, traceparent: None };
     let sent = app.sender.send(url, secrets, &message).await;
+    if sent.as_ref().is_err_and(|failure| failure.is_gone) {
+        push::disable(&app.registry, &app.delivered, &subscription).await;
+        app.changed.notify_one();
+    }
     sent.map_err(|failure| Problem::new(ErrorCode::DeliveryFailed, failure.detail))
 }
 

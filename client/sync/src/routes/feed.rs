@@ -90,7 +90,7 @@ impl Reset {
 impl Reader {
     fn new(app: App, store: &str, headers: &HeaderMap, uri: &Uri) -> Result<Self, Problem> {
         let store: StoreId = id(store)?;
-        let params = Params::of(uri, &["after"])?;
+        let params = Params::of(uri, &["after", holdfast_api::ticket::PARAMETER])?;
         let resumed = match headers.get("last-event-id") {
             None => None,
             Some(value) => {

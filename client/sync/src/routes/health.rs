@@ -65,6 +65,7 @@ async fn serve_metrics(State(app): State<App>) -> Response {
         streams: used as u64,
         subscriptions: app.delivered.count(),
         circuits_open: app.delivered.failing(),
+        subscriptions_disabled: app.delivered.disabled(),
         outbox: view.as_ref().map_or(0, |view| view.heads().iter().map(|(_, head)| head.count).sum()),
         delivery_lag: view.as_ref().map_or(0, |view| delivery_lag(&app, view)),
         sinks: app.sinks.iter().map(|standing| standing.numbers(seq)).collect(),

@@ -9,6 +9,7 @@ mod sinks;
 mod state;
 mod stores;
 mod subscriptions;
+mod tickets;
 
 use axum::Router;
 use holdfast_http::Routes;
@@ -23,6 +24,7 @@ fn all() -> Routes<App> {
         .merge(events::routes())
         .merge(dead_letters::routes())
         .merge(sinks::routes())
+        .merge(tickets::routes())
         .merge(health::routes())
         .merge(openapi::routes())
 }

@@ -48,6 +48,7 @@ fn document() -> Document {
     describe_letters(&mut document);
     describe_sinks(&mut document);
     openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);
+    openapi::describe_tickets(&mut document);
     openapi::describe_itself(&mut document);
     document
 }
@@ -83,7 +84,9 @@ fn describe_state(document: &mut Document) {
                     "description": "The cursor of the last event received. Overrides `after`.",
                     "schema": {"type": "string"},
                 }))
+                .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                 .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
+                .refuses(&[Code::Unauthenticated, Code::Forbidden])
                 .refuses(&[Code::Overloaded]),
         };
     }
@@ -103,6 +106,11 @@ fn describe_subscriptions(document: &mut Document) {
                 .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
                 .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
                 .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
+                .refuses(CLUSTER),
+            WebhookRoute::Enable => document
+                .operation(route, "enableSubscription", "Enable a subscription that a 410 response disabled")
+                .answers::<SubscriptionBody>(200, "The enabled subscription.")
+                .refuses(&[Code::UnknownSubscription])
                 .refuses(CLUSTER),
             WebhookRoute::Unsubscribe => document
                 .operation(route, "unsubscribe", "Delete a webhook subscription")

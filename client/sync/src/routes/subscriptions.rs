@@ -78,7 +78,8 @@ async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: R
         description,
     };
     Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
-    if !is_new {
+    // An earlier subscription with this ID may have left its marker behind.
+    if subscription_id.is_some() {
         push::enable(&app.registry, &app.delivered, &subscription).await.map_err(of_cluster)?;
     }
     let standing = app.delivered.standing(&subscription.store, subscription.id);

@@ -70,7 +70,10 @@ impl Sink for Nats {
     async fn publish(&mut self, _after: &Cursor, messages: Vec<Message>) -> Result<u64, String> {
         let mut rest = messages.as_slice();
         while !rest.is_empty() {
-            let count = self.window.min(rest.len());
+            // A replicated stream reserves the ID of a message that it then rejects, and would take the resend for a duplicate.
+            // So there no message is conditional, and each waits for the previous one.
+            let is_replicated = self.stream.cached_info().config.num_replicas > 1;
+            let count = if is_replicated { 1 } else { self.window.min(rest.len()) };
             let stored = self.pipeline(&rest[..count]).await?;
             self.window = if stored == count { (self.window * 2).min(BATCH) } else { stored.max(1) };
             rest = &rest[stored..];

@@ -25,9 +25,9 @@ const BROKER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The initial backoff after a failure. It doubles with each failure that made no progress.
 const FIRST_BACKOFF: Duration = Duration::from_millis(100);
 const MAX_BACKOFF: Duration = Duration::from_secs(10);
-/// How often reading the position from a connected broker may fail before the sink starts without it. One failure may be
-/// transient, but a user that may only publish never succeeds.
-const RECOVERY_ATTEMPTS: u32 = 3;
+/// How often reading the position from a connected broker may fail before the sink starts without it. With backoff the
+/// attempts outlast a broker's election, but a user that may only publish never succeeds.
+const RECOVERY_ATTEMPTS: u32 = 10;
 
 /// Publishes the feed to one sink forever. Reconnects after a failure, and starts over when an operator sets the cursor.
 pub async fn run(client: Client, to: Target, status: Arc<SinkStatus>) -> Infallible {
@@ -74,23 +74,20 @@ impl Publisher<'_> {
 
     async fn publish_until_failure<S: Sink>(&mut self) -> Result<Infallible, String> {
         let mut sink = within_timeout("connecting to the broker", S::open(self.to)).await?;
-        // The sequence number of a record that was published ahead of its turn.
-        let mut probe_seq = None;
         let mut after = if let Some(stored) = self.status.cursor.get() {
             stored
         } else if let Some(recovered) = self.recover(&mut sink).await? {
             recovered
         } else {
-            let oldest = self.resolve(Position::Oldest).await?;
-            if S::NEEDS_BINDINGS {
-                probe_seq = Some(self.probe_bindings(&mut sink, &oldest).await?);
-            }
-            oldest
+            self.resolve(Position::Oldest).await?
         };
         tracing::info!(sink = self.status.name, %after, "a sink is connected");
         loop {
             self.commit(&mut sink, &after).await;
-            let error = self.publish_feed(&mut sink, after, probe_seq.take()).await?;
+            // The sequence number of a record that was published ahead of its turn.
+            let probe_seq =
+                if S::NEEDS_BINDINGS { self.probe_bindings(&mut sink, &after).await? } else { None };
+            let error = self.publish_feed(&mut sink, after, probe_seq).await?;
             match error {
                 FeedError::Compacted { .. } | FeedError::Ahead { .. } | FeedError::OtherEpoch { .. } => {}
                 FeedError::Client(error) => return Err(error.to_string()),
@@ -174,16 +171,22 @@ impl Publisher<'_> {
         Ok(None)
     }
 
-    /// Keeps a new sink from discarding the ledger before any queue is bound. AMQP cannot list bindings, so this publishes one
-    /// record at a time until one is routed, and returns its sequence number. Only the first record of each key is tried, which
-    /// keeps every key in order even if a binding appears meanwhile.
-    async fn probe_bindings<S: Sink>(&self, sink: &mut S, after: &Cursor) -> Result<u64, String> {
+    /// Keeps a sink from discarding the ledger while no queue is bound, either yet or because the broker lost its bindings. AMQP
+    /// cannot list bindings, so this publishes one record at a time until one is routed, and returns its sequence number. Only the
+    /// first record of each key is tried, which keeps every key in order even if a binding appears meanwhile. Returns `None` if the
+    /// feed cannot resume from `after`.
+    async fn probe_bindings<S: Sink>(&self, sink: &mut S, after: &Cursor) -> Result<Option<u64>, String> {
         let latest = self.resolve(Position::Latest).await?;
         let mut feed = self.client.subscribe(Some(after.clone()), &FeedFilter::default());
         let mut tried = HashSet::new();
         while let Some(event) = feed.next().await {
-            let FeedEvent::Record { cursor, record } = event.map_err(|error| error.to_string())? else {
-                continue;
+            let (cursor, record) = match event {
+                Ok(FeedEvent::Record { cursor, record }) => (cursor, record),
+                Ok(FeedEvent::Bookmark { .. }) => continue,
+                Err(FeedError::Client(error)) => return Err(error.to_string()),
+                Err(FeedError::Compacted { .. } | FeedError::Ahead { .. } | FeedError::OtherEpoch { .. }) => {
+                    return Ok(None);
+                }
             };
             let (seq, message) = (cursor.seq, Message::new(cursor, &record));
             // Every order has a key of its own, so one order stands for all of them.
@@ -191,7 +194,7 @@ impl Publisher<'_> {
             if tried.insert(key) {
                 let published = sink.publish(after, vec![message]);
                 if within_timeout("publishing to the broker", published).await? == 0 {
-                    return Ok(seq);
+                    return Ok(Some(seq));
                 }
             }
             if seq >= latest.seq {

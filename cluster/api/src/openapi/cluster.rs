@@ -104,6 +104,9 @@ pub fn describe_cluster(document: &mut Document) {
                 .answers_any(200, "The backup.", OCTET_STREAM)
                 .refuses(&[Code::BackupBase, Code::BackupFailed, Code::Overloaded, Code::Stopped])
                 .refuses(LEDGER),
+            ClusterRoute::BackupStored => document
+                .operation(route, "backupStored", "Report that a backup from this node has been stored")
+                .answers_any(200, "Whether the time was recorded for the metrics.", "application/json"),
             ClusterRoute::Audit => document
                 .operation(route, "audit", "Check the invariants against the state and the ledger")
                 .answers::<Audit>(200, "The audit report.")

@@ -173,7 +173,7 @@ impl Document {
             "name" => read.subschema_for::<Actor>(),
             "subscriptionId" => read.subschema_for::<SubscriptionId>(),
             "deadLetterId" | "letterId" => read.subschema_for::<DeadLetterId>(),
-            "file" => read.subschema_for::<String>(),
+            "file" | "sinkId" => read.subschema_for::<String>(),
             _ => read.subschema_for::<u64>(),
         };
         json!({"name": name, "in": "path", "required": true, "schema": schema})
@@ -362,7 +362,7 @@ impl OperationBuilder<'_> {
         self.operation().is_change = true;
         let key = json!({
             "name": "Idempotency-Key", "in": "header",
-            "description": "A retry with the same key and body returns the original outcome.",
+            "description": "A retry with the same key and body returns the original outcome. The key may be sent as a quoted string, whose quotes and escapes do not count towards its length.",
             "schema": {"type": "string", "minLength": 1, "maxLength": 255, "pattern": "^[!-~]([ -~]*[!-~])?$"},
         });
         self.parameter(key)

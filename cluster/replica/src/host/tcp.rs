@@ -214,8 +214,12 @@ impl Network for TcpNetwork {
         time_limit: Duration,
     ) -> io::Result<Bytes> {
         match channel {
-            Channel::Control => timeout(time_limit, self.control_pool(address).call(request, time_limit)).await?,
-            Channel::Entries | Channel::Bulk => timeout(time_limit, self.exchange(address, channel, request)).await?,
+            Channel::Control => {
+                timeout(time_limit, self.control_pool(address).call(request, time_limit)).await?
+            }
+            Channel::Entries | Channel::Bulk => {
+                timeout(time_limit, self.exchange(address, channel, request)).await?
+            }
         }
     }
 }

@@ -193,11 +193,18 @@ async fn successor<H: Host>(
 }
 
 /// Checks that a member responds and has the entries that this leader has now. Otherwise returns why not, as a predicate.
-async fn check_successor<H: Host>(node: &RaftNode<H>, id: NodeId, time_limit: Duration) -> Result<(), String> {
+async fn check_successor<H: Host>(
+    node: &RaftNode<H>,
+    id: NodeId,
+    time_limit: Duration,
+) -> Result<(), String> {
     let began = Moment::<H>::now();
     let needed = node.raft.metrics().borrow_watched().last_log_index;
     let peer = node.peers.peer(id).ok_or("has been removed")?;
-    node.peers.model_version(&peer, time_limit).await.map_err(|error| format!("does not respond ({error})"))?;
+    node.peers
+        .model_version(&peer, time_limit)
+        .await
+        .map_err(|error| format!("does not respond ({error})"))?;
     while matched_index(node, id) < needed {
         if began.elapsed() > time_limit {
             return Err("has not caught up with the leader's log".to_owned());

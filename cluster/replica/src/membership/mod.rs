@@ -2,4 +2,5 @@
 
 pub mod bootstrap;
 pub mod change;
+pub mod discovery;
 pub mod force_new_cluster;

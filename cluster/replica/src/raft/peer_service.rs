@@ -54,6 +54,8 @@ pub struct Inner<H: Host> {
     pub identity: Arc<Identity<H::Disk>>,
     /// The initial members that this member was configured to bootstrap with.
     pub founders: Vec<Member>,
+    /// See [`Service::misdirected_sender`].
+    pub misdirected_sender: Mutex<Option<String>>,
     pub state: Arc<State>,
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     /// Supplies the read index for followers' linearizable reads.
@@ -75,6 +77,12 @@ type IncomingSnapshot<H> = (Incoming<<H as Host>::Disk>, InstantOf<Types<H>>);
 impl<H: Host> Service<H> {
     pub fn new(inner: Inner<H>) -> Self {
         Self(Arc::new(inner))
+    }
+
+    /// The peer address of the last member that sent a request for another member to this one's address. For an empty member, this is
+    /// evidence that its predecessor's cluster still exists.
+    pub fn misdirected_sender(&self) -> Option<String> {
+        self.0.misdirected_sender.lock().clone()
     }
 
     /// Handles one encoded request and returns the encoded response.
@@ -147,6 +155,7 @@ impl<H: Host> Service<H> {
         let inner = &self.0;
         let me = &inner.me;
         if envelope.to != 0 && envelope.to != me.member.id {
+            *inner.misdirected_sender.lock() = Some(envelope.from.member.peer.clone());
             return Err(Refused::OtherMember(me.member.id));
         }
         if envelope.to_incarnation != 0 && envelope.to_incarnation != me.incarnation {

@@ -65,6 +65,8 @@ pub struct Options {
     /// The data directory, created if missing.
     pub dir: PathBuf,
     /// The initial members of a new cluster, including this one. Empty when joining, or when the directory already has a cluster.
+    /// Entries with the id [`crate::SEED_ID`] are seeds, of which only the peer address is known. The member then bootstraps or joins
+    /// as their state requires, and need not be listed.
     pub cluster: Vec<Member>,
     /// The peer addresses (`host:port`) to send join requests to when the directory is empty.
     pub join: Vec<String>,

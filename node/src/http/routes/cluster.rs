@@ -13,7 +13,8 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{self as model, Replay, Seq};
 use holdfast_replica::{self as replica, LedgerError, Member, Role};
 
-use super::backup::backup;
+use super::backup::{backup, backup_stored};
+use super::member_address::check_client_address;
 use crate::auth::Audited;
 use crate::blocking::blocking;
 use crate::errors::{of_admin_error, of_ledger_error};
@@ -34,6 +35,7 @@ pub fn routes() -> Routes<App> {
         ClusterRoute::RaiseModelVersion => endpoint(raise_model_version),
         ClusterRoute::TakeSnapshot => endpoint(snapshot),
         ClusterRoute::Backup => endpoint(backup),
+        ClusterRoute::BackupStored => endpoint(backup_stored),
         ClusterRoute::Audit => endpoint(audit),
     })
 }
@@ -100,6 +102,7 @@ async fn add(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let body: AddMember = buffered.json()?;
     let AddMember { id, peer, http, voter } = body;
+    check_client_address(&http)?;
     let add =
         |left| app.replica().add_member(Member { id, peer: peer.clone(), http: http.clone() }, voter, left);
     Ok(administer(&app, &buffered, add, |()| json(200, &status_body(&app))).await)

@@ -10,6 +10,7 @@ mod health;
 mod holds;
 mod inventory;
 mod keys;
+mod member_address;
 mod metrics;
 mod movements;
 mod nodes;
@@ -17,6 +18,7 @@ mod openapi;
 mod orders;
 mod registry;
 mod settings;
+mod tickets;
 mod transfers;
 
 use axum::Router;
@@ -40,6 +42,7 @@ fn all() -> Routes<App> {
         .merge(nodes::routes())
         .merge(dashboard::routes())
         .merge(keys::routes())
+        .merge(tickets::routes())
         .merge(health::routes())
         .merge(openapi::routes())
 }

@@ -70,7 +70,8 @@ async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
 
     // With no quorum anywhere, nothing confirms the view.
     links.iter().for_each(|(_, link)| link.cut(true));
-    eventually("sync is not ready", || async { (view.get("/readyz").await.status == 503).then_some(()) }).await;
+    eventually("sync is not ready", || async { (view.get("/readyz").await.status == 503).then_some(()) })
+        .await;
     links.iter().for_each(|(_, link)| link.cut(false));
     sync.ready().await;
     eventually("the node serves feeds again", || Stream::try_open(address, "/feed")).await;
@@ -101,7 +102,8 @@ async fn requests_leave_a_paused_leader_as_soon_as_another_leads() {
             follower.post_with_key("/holds", "forwarded", one_unit()),
         )
     };
-    let (first, second, order, forwarded) = tokio::time::timeout(PATIENCE, writes).await.expect("they fail over");
+    let (first, second, order, forwarded) =
+        tokio::time::timeout(PATIENCE, writes).await.expect("they fail over");
     assert!(first.is_ok() && second.is_ok() && order.is_ok(), "{first:?} {second:?} {order:?}");
     forwarded.expect(201);
     cluster.nodes[leader].signal("CONT").await;
@@ -119,7 +121,8 @@ async fn leadership_is_not_transferred_to_a_dead_or_paused_member() {
     cluster.nodes[victim].signal("STOP").await;
     http.post("/cluster/leader", to.clone()).await.expect_problem(422, "invalid_membership");
     cluster.nodes[victim].kill().await;
-    let refusal = cluster.http(survivor).post("/cluster/leader", to).await.expect_problem(422, "invalid_membership");
+    let refusal =
+        cluster.http(survivor).post("/cluster/leader", to).await.expect_problem(422, "invalid_membership");
     assert!(refusal.text.contains("does not respond"), "{}", refusal.text);
     assert_eq!(http.get("/cluster").await.body["term"], term);
 

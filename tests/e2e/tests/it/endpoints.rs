@@ -10,7 +10,11 @@ use tokio::process::Command;
 /// Runs the CLI with a timeout longer than the test's patience. Returns its exit code, standard output and standard error.
 async fn holdfast(endpoints: &str, line: &str) -> (i32, String, String) {
     let mut command = Command::new(binary("holdfast"));
-    command.args(["--endpoints", endpoints, "--timeout", "600"]).args(line.split(' ')).env_clear().kill_on_drop(true);
+    command
+        .args(["--endpoints", endpoints, "--timeout", "600"])
+        .args(line.split(' '))
+        .env_clear()
+        .kill_on_drop(true);
     let output = tokio::time::timeout(PATIENCE, command.output()).await;
     let output = output.unwrap_or_else(|_| panic!("holdfast {line} does not exit")).unwrap();
     let [stdout, stderr] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
@@ -24,8 +28,12 @@ async fn succeeds(endpoints: &str, line: &str) -> Value {
 }
 
 fn node_ids(report: &Value) -> Vec<u64> {
-    let mut ids: Vec<u64> =
-        report["nodes"].as_array().unwrap().iter().map(|node| node["status"]["nodeId"].as_u64().unwrap()).collect();
+    let mut ids: Vec<u64> = report["nodes"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|node| node["status"]["nodeId"].as_u64().unwrap())
+        .collect();
     ids.sort_unstable();
     ids
 }
@@ -125,7 +133,9 @@ async fn wrong_connection_settings_fail_at_once_and_name_the_fix() {
         (plain, String::new(), "--api-key-file"),
     ];
     for (endpoint, flags, fix) in cases {
-        for command in ["status", "top --once", "audit", "cluster wait --within 600", "sku create S1 A 1", "watch"] {
+        for command in
+            ["status", "top --once", "audit", "cluster wait --within 600", "sku create S1 A 1", "watch"]
+        {
             let (code, _, stderr) = holdfast(endpoint, &format!("{flags}{command}")).await;
             assert!(code != 0 && stderr.contains(fix), "{flags}{command}: exit code {code}: {stderr}");
         }

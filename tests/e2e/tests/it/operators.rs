@@ -136,8 +136,7 @@ async fn a_host_name_or_a_missing_file_is_refused_with_the_fix() {
 #[tokio::test]
 async fn a_member_is_not_added_with_an_unusable_client_address() {
     let cluster = Cluster::start(1).await;
-    // A name with an empty label is rejected without a DNS query.
-    for http in ["node-2", "https://node-2:8082", "node..2:8082"] {
+    for http in ["node-2", "https://node-2:8082", ":8082"] {
         let member = json!({"id": 2, "peer": cluster.nodes[0].peer_address, "http": http, "voter": true});
         let refused = cluster.http(0).post("/cluster/members", member).await.expect_problem(400, "malformed");
         assert!(refused.text.contains("started with as --http"), "{}", refused.text);

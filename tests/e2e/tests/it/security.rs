@@ -65,6 +65,7 @@ fn path_of(pattern: &str, scope: Scope, place: usize) -> String {
         .replace("{orderId}", ORDER[place])
         .replace("{transferId}", TRANSFER[place])
         .replace("{name}", "nobody")
+        .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
         .replace("{subscriptionId}", SUBSCRIPTION[place])
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")

@@ -223,7 +223,19 @@ async fn rabbitmq_serves_one_bound_store_and_keeps_its_cursor_in_a_quorum_queue(
         deployment.expect_resume(0).await;
     }
     deployment.expect_resume_both_ways(async || {}).await;
-    assert_eq!(published_seqs(&mut broker).await, [2, 5, 6, 7, 8, 9]);
+
+    // A broker that has lost its bindings costs no record.
+    deployment.sync.kill().await;
+    broker.unbind("stock.S1.*").await;
+    deployment.write("S1", 1).await;
+    deployment.sync.run();
+    eventually("the sink waits for a binding", || async {
+        deployment.sync.output().contains("no queue takes").then_some(())
+    })
+    .await;
+    broker.bind("stock.S1.*").await;
+    deployment.caught_up().await;
+    assert_eq!(published_seqs(&mut broker).await, [2, 5, 6, 7, 8, 9, 10]);
 }
 
 #[tokio::test]

@@ -20,7 +20,9 @@ async fn write_and_read(cluster: &mut Cluster, item: &str) -> usize {
 
 fn dns_threads(pid: u32) -> usize {
     let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
-    tasks.filter(|task| std::fs::read_to_string(task.path().join("comm")).is_ok_and(|name| name == "dns\n")).count()
+    tasks
+        .filter(|task| std::fs::read_to_string(task.path().join("comm")).is_ok_and(|name| name == "dns\n"))
+        .count()
 }
 
 #[tokio::test]
@@ -28,7 +30,8 @@ async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
     let dir = TempDir::with_prefix("holdfast-dns-").unwrap();
     let (library, silence) = (dir.path().join("slow_dns.so"), dir.path().join("silent"));
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/slow_dns.c");
-    let compiled = Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).arg("-ldl").status();
+    let compiled =
+        Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).arg("-ldl").status();
     assert!(compiled.expect("a C compiler is installed").success());
 
     let mut cluster = Cluster::prepare(3, &[]);
@@ -37,7 +40,11 @@ async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
         node.advertise(format!("{name}:8082"), format!("{name}:8087"));
         node.elect_as_shipped();
         let (preload, file) = (library.display(), silence.display());
-        node.run_inside(vec!["env".into(), format!("LD_PRELOAD={preload}"), format!("SILENT_DNS_FILE={file}")]);
+        node.run_inside(vec![
+            "env".into(),
+            format!("LD_PRELOAD={preload}"),
+            format!("SILENT_DNS_FILE={file}"),
+        ]);
     }
     (0..3).for_each(|index| cluster.start_node(index));
     let first = write_and_read(&mut cluster, "A").await;

@@ -143,9 +143,14 @@ impl Oracle {
         self.judge("votes", checked);
     }
 
-    /// A member has answered a message.
-    pub fn heard(&self, to: NodeId, envelope: &Envelope, answer: &PeerResponse) {
-        let checked = self.0.votes.lock().heard(to, envelope, answer);
+    /// The highest term in which a member has voted or followed.
+    pub fn promised(&self, member: NodeId) -> u64 {
+        self.0.votes.lock().promised(member)
+    }
+
+    /// A member has responded to a request, which it began to handle after it had promised the term `before`.
+    pub fn heard(&self, to: NodeId, before: u64, envelope: &Envelope, answer: &PeerResponse) {
+        let checked = self.0.votes.lock().heard(to, before, envelope, answer);
         self.judge("votes", checked);
     }
 

@@ -45,11 +45,24 @@ impl Votes {
         }
     }
 
-    /// A member has answered a message.
-    pub fn heard(&mut self, to: NodeId, envelope: &Envelope, answer: &PeerResponse) -> Result<(), String> {
+    /// The highest term in which a member has voted or followed.
+    pub fn promised(&self, member: NodeId) -> u64 {
+        self.promised.get(&member).copied().unwrap_or_default()
+    }
+
+    /// A member has responded to a request, which it began to handle after it had promised the term `before`. Responses to
+    /// concurrent requests may leave in any order, as a heartbeat's does before that of an append that waits for the disk.
+    pub fn heard(
+        &mut self,
+        to: NodeId,
+        before: u64,
+        envelope: &Envelope,
+        answer: &PeerResponse,
+    ) -> Result<(), String> {
         match (&envelope.ask, answer) {
             (PeerRequest::Vote(ask), PeerResponse::Vote { granted: true, .. }) => {
-                self.voted(to, ask.vote.term, ask.vote.node)
+                self.voted(to, ask.vote.term, ask.vote.node)?;
+                self.promise(to, before, ask.vote.term)
             }
             (
                 PeerRequest::Append(append),
@@ -60,7 +73,7 @@ impl Votes {
                     let (other, term) = (append.vote.node, append.vote.term);
                     return Err(format!("members {leader} and {other} both lead in term {term}"));
                 }
-                self.promise(to, append.vote.term)
+                self.promise(to, before, append.vote.term)
             }
             _ => Ok(()),
         }
@@ -72,7 +85,7 @@ impl Votes {
         if given != candidate {
             return Err(format!("member {voter} voted for {given} and for {candidate} in term {term}"));
         }
-        self.promise(voter, term)
+        Ok(())
     }
 
     fn may_vote(&self, member: NodeId) -> Result<(), String> {
@@ -84,12 +97,12 @@ impl Votes {
         }
     }
 
-    fn promise(&mut self, member: NodeId, term: u64) -> Result<(), String> {
-        let promised = self.promised.entry(member).or_default();
-        if term < *promised {
-            return Err(format!("member {member} follows term {term} after it had promised {promised}"));
+    fn promise(&mut self, member: NodeId, before: u64, term: u64) -> Result<(), String> {
+        if term < before {
+            return Err(format!("member {member} follows term {term} after it had promised {before}"));
         }
-        *promised = term;
+        let promised = self.promised.entry(member).or_default();
+        *promised = term.max(*promised);
         Ok(())
     }
 }

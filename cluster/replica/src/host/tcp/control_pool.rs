@@ -87,6 +87,7 @@ impl ControlPool {
 
 async fn round_trip(connection: &mut Connection, request: &[u8]) -> io::Result<Bytes> {
     write_frame(&mut connection.writer, request).await?;
-    let (response, _) = read_frame(&mut connection.reader, None).await?.ok_or(io::ErrorKind::UnexpectedEof)?;
+    let (response, _) =
+        read_frame(&mut connection.reader, None).await?.ok_or(io::ErrorKind::UnexpectedEof)?;
     Ok(response)
 }

@@ -55,7 +55,11 @@ impl Dialer {
         let Some(tls) = &self.tls else {
             write_preamble(&mut stream, channel).await?;
             let (reader, writer) = stream.into_split();
-            return Ok(Connection { reader: Box::new(buffered(reader)), writer: Box::new(writer), secure: None });
+            return Ok(Connection {
+                reader: Box::new(buffered(reader)),
+                writer: Box::new(writer),
+                secure: None,
+            });
         };
         let secure = Some(tls.client());
         let stream = tls.connect(address, stream).await;
