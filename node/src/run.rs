@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use holdfast_http::{Limits, connections_within_reach, listen, serve};
+use holdfast_http::{Limits, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_replica::Replica;
 use holdfast_tls::{Tls, Use};
@@ -14,6 +14,7 @@ use crate::auth::Auth;
 use crate::config::Config;
 use crate::http::App;
 use crate::http::routes::app;
+use crate::last_backup::LastBackup;
 
 /// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. The extra time lets a slow
 /// subscriber that resumes reading receive the error that ended its feed.
@@ -35,10 +36,10 @@ pub async fn run(config: Config) -> Outcome {
     };
     let auth = match Auth::open(config.auth.clone()) {
         Ok(auth) => auth,
-        Err(error) => return Outcome::CannotStart(format!("jwks_file: {error}")),
+        Err(error) => return Outcome::CannotStart(error),
     };
     if let Some(tokens) = auth.tokens() {
-        tokio::spawn(tokens.clone().watch_for_changes());
+        tokens.start();
     }
     let (tls, peer_tls) = match certificates(&config) {
         Ok(opened) => opened,
@@ -69,7 +70,9 @@ pub async fn run(config: Config) -> Outcome {
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
             .with_sync(config.sync_address)
+            .with_last_backup(LastBackup::open(&config.replica.dir))
             .with_tracer(tracer.clone());
+    tokio::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     tokio::spawn(watch_for_keys(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let (stop, stopped) = oneshot::channel::<()>();
@@ -78,7 +81,8 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.feed.stall * CLOSE_AFTER_STALLS,
         http1_fast_path: config.http1_fast_path,
     };
-    let serving = tokio::spawn(serve(listener, tls, app(&service), limits, async {
+    let routes = with_cors(app(&service), config.cors);
+    let serving = tokio::spawn(serve(listener, tls, routes, limits, async {
         // The sender is dropped at the end of the process at the latest.
         let _ = stopped.await;
     }));

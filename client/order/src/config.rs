@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use clap::{Args, Parser, ValueEnum};
 use holdfast_api::check_post_url;
-use holdfast_http::{DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
+use holdfast_http::{Cors, DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
 use holdfast_process::{Process, settings};
 use holdfast_sdk::ApiKey;
 use holdfast_sdk::model::{UrlError, WebhookUrl};
-use holdfast_service::settings::{api_key, endpoints, http_address};
+use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
+use holdfast_service::webhook::Egress;
 use serde::Deserialize;
 
 /// The Holdfast order service. It accepts orders and payment outcomes, and announces refunds that are due. It stores nothing
@@ -58,6 +59,9 @@ settings! {
     [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_ORDER_API_KEY_FILE";
     /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for clients
     [value_name = "DIR"] tls: PathBuf = "HOLDFAST_ORDER_TLS";
+    /// Origins whose web pages may call this service (CORS), separated by commas, such as https://shop.example; * allows any.
+    /// CORS is off if not set
+    [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_ORDER_CORS_ORIGINS";
     /// Seconds allowed for payment, if the order sets no TTL [default: 900]
     [value_name = "SECONDS"] order_ttl_seconds: u64 = "HOLDFAST_ORDER_ORDER_TTL_SECONDS";
     /// Seconds until a hold without an order expires, if the request sets no TTL [default: 900]
@@ -69,6 +73,14 @@ settings! {
     [value_name = "URL"] refund_url: String = "HOLDFAST_ORDER_REFUND_URL";
     /// File containing the CA certificates of the refund receiver [default: those that this machine trusts]
     [value_name = "FILE"] refund_ca: PathBuf = "HOLDFAST_ORDER_REFUND_CA";
+    /// Allow-list for refunds, separated by commas: addresses, networks (10.0.0.0/8), host names and wildcard domains
+    /// (`*.example.com`). A link-local address needs a link-local entry [default: any address that is not link-local]
+    [value_name = "HOSTS", value_delimiter = ','] refund_allow: Vec<String> = "HOLDFAST_ORDER_REFUND_ALLOW";
+    /// Outbound proxy for refunds, such as `http://USER:PASSWORD@HOST:PORT`. Keep a URL that contains a password off the command
+    /// line
+    [value_name = "URL", hide_env_values = true] refund_proxy: String = "HOLDFAST_ORDER_REFUND_PROXY";
+    /// Destinations that bypass the proxy, separated by commas: addresses, networks, and host names with their subdomains
+    [value_name = "HOSTS", value_delimiter = ','] refund_no_proxy: Vec<String> = "HOLDFAST_ORDER_REFUND_NO_PROXY";
     /// Timeout of a request to the refund receiver, in milliseconds [default: 10000]
     [value_name = "MS"] refund_timeout_ms: u64 = "HOLDFAST_ORDER_REFUND_TIMEOUT_MS";
     /// Milliseconds before the first retry of a refund; the backoff doubles with each attempt [default: 500]
@@ -89,7 +101,7 @@ settings! {
     [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_ORDER_WORKER_THREADS";
     /// Directory for JSON logs, one file a day [default: holdfast-order-log]
     [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_ORDER_LOG_DIR";
-    /// Log level: error, warn, info, debug, or directives such as info,holdfast_order=debug [default: info]
+    /// Log level: off, error, warn, info, debug, trace, or directives such as info,holdfast_order=debug [default: info]
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_ORDER_LOG_LEVEL";
 }
 
@@ -106,6 +118,8 @@ pub struct Config {
     pub api_key: Option<ApiKey>,
     /// The directory of server certificates, if TLS is on.
     pub tls: Option<PathBuf>,
+    /// The origins whose web pages may call this service, or `None` to turn CORS off.
+    pub cors: Option<Cors>,
     /// How long an order waits for payment before it expires, if the request sets no TTL.
     pub order_ttl_seconds: u64,
     /// How long a hold that belongs to no order lasts before it expires, if the request sets no TTL.
@@ -133,6 +147,8 @@ pub struct Config {
 pub struct RefundSettings {
     /// The URL to which each due refund is posted.
     pub url: reqwest::Url,
+    /// The allowed destinations and the outbound proxy.
+    pub egress: Egress,
     /// The CA file for the receiver's certificate. Defaults to the system's trust store.
     pub ca: Option<PathBuf>,
     /// The timeout of one request to the receiver.
@@ -172,9 +188,10 @@ impl Config {
                 settings.insecure_listen_any || settings.tls.is_some(),
             )?,
             endpoints: endpoints(settings.endpoints.as_deref())?,
-            ca: settings.ca.clone(),
+            ca: ca_file("ca", settings.ca.as_deref())?,
             api_key: api_key(settings.api_key_file.as_deref())?,
             tls: settings.tls.clone(),
+            cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
             order_ttl_seconds: ttl("order_ttl_seconds", settings.order_ttl_seconds)?,
             hold_ttl_seconds: ttl("hold_ttl_seconds", settings.hold_ttl_seconds)?,
             late_payments: settings.late_payments.unwrap_or(LatePayments::Sell),
@@ -201,11 +218,18 @@ fn refunds(settings: &Settings) -> Result<Option<RefundSettings>, ConfigError> {
     if first_backoff > max_backoff {
         return wrong("refund_backoff_max_ms must not be below refund_backoff_ms".to_owned());
     }
+    let egress = Egress::new(
+        "refund",
+        settings.refund_allow.as_deref(),
+        settings.refund_proxy.as_deref(),
+        settings.refund_no_proxy.as_deref(),
+    )?;
     let Some(text) = settings.refund_url.as_deref() else { return Ok(None) };
     match refund_url(text) {
         Ok(url) => {
-            let ca = settings.refund_ca.clone();
-            Ok(Some(RefundSettings { url, ca, timeout, first_backoff, max_backoff }))
+            egress.check(text).map_err(|why| ConfigError(format!("refund_url: {why}; see refund_allow")))?;
+            let ca = ca_file("refund_ca", settings.refund_ca.as_deref())?;
+            Ok(Some(RefundSettings { url, egress, ca, timeout, first_backoff, max_backoff }))
         }
         Err(why) => {
             wrong(format!("refund_url must be like https://pay.example/refunds, got {text:?}: {why}"))
@@ -246,6 +270,7 @@ mod tests {
         for (args, parts) in [
             (&["--http", "nowhere"][..], &["http", "127.0.0.1:8081", "nowhere"][..]),
             (&["--http", "10.0.0.1:8081"], &["http", "loopback", "--insecure-listen-any"]),
+            (&["--cors-origins", "shop.example"], &["cors_origins", "https://shop.example"]),
             (&["--endpoints", ","], &["endpoints", "at least one"]),
             (&["--order-ttl-seconds", "0"], &["order_ttl_seconds", "1 to"]),
             (&["--hold-ttl-seconds", "99999999999"], &["hold_ttl_seconds", "1 to"]),

@@ -36,7 +36,9 @@ pub struct SinkMetrics {
     pub name: String,
     /// The number of feed records that the broker has acknowledged since this process started.
     pub records: u64,
-    /// The number of failures to connect or publish since this process started.
+    /// How many of those records matched no binding.
+    pub unroutable: u64,
+    /// The number of failures to connect, publish or store the cursor since this process started.
     pub failures: u64,
     /// The number of feed records that the local view has applied but the broker has not yet acknowledged.
     pub lag: u64,
@@ -61,6 +63,8 @@ pub struct Gauges {
     pub subscriptions: u64,
     /// The number of subscriptions whose last delivery attempt failed.
     pub circuits_open: u64,
+    /// The number of subscriptions that a 410 response has disabled.
+    pub subscriptions_disabled: u64,
     /// The number of movements retained in all stores' outboxes, delivered or not.
     pub outbox: u64,
     /// The lag of the slowest webhook receiver, in feed records.
@@ -93,6 +97,11 @@ pub fn text(counters: &Counters, gauges: &Gauges) -> String {
         gauges.circuits_open,
     );
     out.gauge(
+        "holdfast_sync_subscriptions_disabled",
+        "Subscriptions that are disabled because their receiver answered 410 Gone.",
+        gauges.subscriptions_disabled,
+    );
+    out.gauge(
         "holdfast_sync_outbox_movements",
         "Movements retained in the outboxes, delivered or not.",
         gauges.outbox,
@@ -105,6 +114,7 @@ pub fn text(counters: &Counters, gauges: &Gauges) -> String {
     if !gauges.sinks.is_empty() {
         write_sinks(&mut out, &gauges.sinks);
     }
+    holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()
 }
@@ -117,6 +127,11 @@ fn write_sinks(out: &mut Text, sinks: &[SinkMetrics]) {
     };
     let records = out.counters("holdfast_sync_sink_records_total", "Records acknowledged by a broker.");
     write(records, |sink| sink.records);
+    let unroutable = out.counters(
+        "holdfast_sync_sink_unroutable_records_total",
+        "Records that RabbitMQ discarded because they matched no binding.",
+    );
+    write(unroutable, |sink| sink.unroutable);
     let failures =
         out.counters("holdfast_sync_sink_failures_total", "Failures to publish the feed to a broker.");
     write(failures, |sink| sink.failures);

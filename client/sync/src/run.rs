@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve};
+use holdfast_http::{BODIES_BYTES, Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
 use holdfast_process::{Outcome, ShutdownSignal};
 use holdfast_sdk::{Client, Options};
 use holdfast_service::certificates;
@@ -56,7 +56,8 @@ pub async fn run(config: Config) -> Outcome {
         stall: config.stall * CLOSE_AFTER_STALLS,
         ..Limits::default()
     };
-    let serving = tokio::spawn(serve(listener, tls, router(&app), limits, async move {
+    let routes = with_cors(router(&app), config.cors.clone());
+    let serving = tokio::spawn(serve(listener, tls, routes, limits, async move {
         // An error means that the sender was dropped, which is also a reason to stop.
         let _ = ended.wait_for(|stop| *stop).await;
     }));
@@ -128,7 +129,11 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         sender: Sender::new(&config.webhooks)?,
         tracer: Tracer::start(config.otlp_endpoint.as_deref(), "holdfast-sync", config.http.to_string())?,
         counters: Arc::default(),
-        sinks: config.sinks.iter().map(|to| Arc::new(SinkStatus::new(to))).collect(),
+        sinks: config
+            .sinks
+            .iter()
+            .map(|to| SinkStatus::open(to, &config.dir).map(Arc::new))
+            .collect::<Result<_, _>>()?,
         streams: Arc::new(Semaphore::new(config.max_streams)),
         bodies: MemoryBudget::new(BODIES_BYTES),
         stop,

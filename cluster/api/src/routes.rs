@@ -206,6 +206,7 @@ route_table! {
             RaiseModelVersion: ("POST", "/cluster/model-version", ADMIN, AllStores),
             TakeSnapshot: ("POST", "/cluster/snapshot", ADMIN, AllStores),
             Backup: ("GET", "/cluster/backup", ADMIN, AllStores),
+            BackupStored: ("POST", "/cluster/backup/stored", ADMIN, AllStores),
             Audit: ("GET", "/audit", ADMIN, AllStores),
         }
         /// Routes that give an operator an overview of the members, the refusals and the stores.
@@ -220,6 +221,10 @@ route_table! {
             List: ("GET", "/keys", ADMIN, AllStores),
             Create: ("POST", "/keys", ADMIN, AllStores),
             Revoke: ("DELETE", "/keys/{name}", ADMIN, AllStores),
+        }
+        /// The route that checks a feed ticket. It is public, because the ticket in its query is the credential.
+        TicketCheckRoute {
+            Get: ("GET", "/feed/ticket", PUBLIC, NoStore),
         }
         /// The dashboard's static files. They are public: the page fetches its data with its user's credentials.
         DashboardRoute {
@@ -240,10 +245,16 @@ route_table! {
             List: ("GET", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Subscribe: ("POST", "/stores/{storeId}/subscriptions", ADMIN, Named),
             Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
+            Enable: ("POST", "/stores/{storeId}/subscriptions/{subscriptionId}/enable", ADMIN, Named),
         }
         /// Routes through which stores report events to the sync service.
         EventRoute {
             Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),
+        }
+        /// Routes for the message brokers to which the sync service publishes the feed.
+        SinkRoute {
+            List: ("GET", "/sinks", ADMIN, AllStores),
+            SetCursor: ("PUT", "/sinks/{sinkId}/cursor", ADMIN, AllStores),
         }
         /// Routes for the sync service's dead-letter queue.
         DlqRoute {
@@ -253,6 +264,10 @@ route_table! {
         }
     }
     both {
+        /// The route that issues a feed ticket. The sync service relays it to the cluster.
+        TicketRoute {
+            Issue: ("POST", "/feed/tickets", READ, NoStore),
+        }
         /// Routes for health probes and metrics, which every server has.
         HealthRoute {
             Live: ("GET", "/livez", PUBLIC, NoStore),

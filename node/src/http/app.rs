@@ -6,17 +6,19 @@ use std::time::Duration;
 
 use axum::http::HeaderValue;
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_http::{BODIES_BYTES, MemoryBudget};
 use holdfast_replica::{AddressOverrides, Replica};
 use holdfast_tls::Tls;
 use holdfast_trace::Tracer;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use super::body_budgets::BodyBudgets;
 use super::count_lookup::LookupLimiter;
+use super::dead_letter_share::DeadLetterShares;
 use super::forward::Forwarder;
 use super::metrics::Problems;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
+use crate::last_backup::LastBackup;
 use crate::storage::Storage;
 
 /// The limit on concurrent backups. Each one reads the disk as fast as it can.
@@ -32,9 +34,11 @@ struct Inner {
     forwarder: Forwarder,
     auth: Auth,
     request_timeout: Duration,
-    bodies: MemoryBudget,
+    bodies: BodyBudgets,
     backups: Arc<Semaphore>,
+    last_backup: LastBackup,
     lookups: LookupLimiter,
+    dead_letter_shares: DeadLetterShares,
     storage: Storage,
     is_draining: AtomicBool,
     problems: Problems,
@@ -58,7 +62,7 @@ impl App {
     ) -> Self {
         let feed = Feed::new(replica.clone(), feed);
         let forwarder = Forwarder::new(address_overrides, tls);
-        let (bodies, is_draining) = (MemoryBudget::new(BODIES_BYTES), AtomicBool::new(false));
+        let (bodies, is_draining) = (BodyBudgets::default(), AtomicBool::new(false));
         let own_address = HeaderValue::try_from(&replica.me().http).ok();
         let backups = Arc::new(Semaphore::new(BACKUPS));
         let problems = Problems::new();
@@ -70,7 +74,9 @@ impl App {
             request_timeout,
             bodies,
             backups,
+            last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
+            dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
             is_draining,
             problems,
@@ -87,6 +93,13 @@ impl App {
     #[must_use]
     pub fn with_sync(mut self, sync: Option<String>) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").sync = sync;
+        self
+    }
+
+    /// Sets the record of the last completed backup. Panics if the `App` has already been cloned.
+    #[must_use]
+    pub(crate) fn with_last_backup(mut self, last_backup: LastBackup) -> Self {
+        Arc::get_mut(&mut self.0).expect("nobody has another handle yet").last_backup = last_backup;
         self
     }
 
@@ -146,8 +159,8 @@ impl App {
         self.0.request_timeout
     }
 
-    /// The memory budget for request bodies that are being read or processed.
-    pub(crate) fn bodies(&self) -> &MemoryBudget {
+    /// The memory budgets for request bodies that are being read or processed.
+    pub(crate) fn bodies(&self) -> &BodyBudgets {
         &self.0.bodies
     }
 
@@ -157,9 +170,19 @@ impl App {
         &self.0.lookups
     }
 
+    /// The admission state that limits each store to its share of the dead-letter queue.
+    pub(crate) fn dead_letter_shares(&self) -> &DeadLetterShares {
+        &self.0.dead_letter_shares
+    }
+
     /// The shared flag that is set while disk space is low.
     pub(crate) fn storage(&self) -> &Storage {
         &self.0.storage
+    }
+
+    /// When a backup from this node was last completed.
+    pub(crate) fn last_backup(&self) -> &LastBackup {
+        &self.0.last_backup
     }
 
     /// Acquires a permit to stream a backup.

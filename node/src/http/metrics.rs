@@ -45,6 +45,8 @@ pub fn text(app: &App) -> String {
     state(&mut out, &stats);
     refusals(&mut out, app);
     feed(&mut out, app, &status);
+    backups(&mut out, app, &status);
+    holdfast_tls::certificate_metrics(&mut out);
     process(&mut out);
     out.into_string()
 }
@@ -150,10 +152,18 @@ fn state(out: &mut Text, stats: &Stats) {
 }
 
 fn refusals(out: &mut Text, app: &App) {
-    let about = "Commands that this node applied and that were refused, by code.";
+    let about = "Commands that this node applied and that were refused, and dead letters that it rejected as the leader, by code.";
     let mut refused = out.counters("holdfast_refusals_total", about);
-    for (refusal, count) in app.replica().meters().refusals() {
-        refused.value(&[("code", Problem::from(&refusal).code.as_str())], count);
+    let mut rejected_letters = app.dead_letter_shares().rejected();
+    for (refusal, mut count) in app.replica().meters().refusals() {
+        let code = Problem::from(&refusal).code;
+        if code == ErrorCode::DeadLettersFull {
+            count += std::mem::take(&mut rejected_letters);
+        }
+        refused.value(&[("code", code.as_str())], count);
+    }
+    if rejected_letters > 0 {
+        refused.value(&[("code", ErrorCode::DeadLettersFull.as_str())], rejected_letters);
     }
     let mut problems = out.counters("holdfast_problems_total", "Error responses of this node, by code.");
     for (code, count) in app.problems().by_code() {
@@ -166,4 +176,12 @@ fn feed(out: &mut Text, app: &App, status: &Status) {
     out.gauge("holdfast_feed_subscribers", "Subscribers of the feed on this node.", subscribers);
     let lag = slowest.map_or(0, |seq| status.applied_seq.0.saturating_sub(seq.0));
     out.gauge("holdfast_feed_lag_records", "Records that the slowest subscriber has not read.", lag);
+}
+
+fn backups(out: &mut Text, app: &App, status: &Status) {
+    out.gauge(
+        "holdfast_backup_last_success_timestamp_seconds",
+        "Unix time at which a backup from this node was last completed, or 0 if none was. Take the maximum across nodes.",
+        app.last_backup().unix_seconds(status.cluster_id.as_deref().unwrap_or_default()),
+    );
 }

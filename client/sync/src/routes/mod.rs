@@ -5,9 +5,11 @@ mod events;
 mod feed;
 mod health;
 mod openapi;
+mod sinks;
 mod state;
 mod stores;
 mod subscriptions;
+mod tickets;
 
 use axum::Router;
 use holdfast_http::Routes;
@@ -21,6 +23,8 @@ fn all() -> Routes<App> {
         .merge(subscriptions::routes())
         .merge(events::routes())
         .merge(dead_letters::routes())
+        .merge(sinks::routes())
+        .merge(tickets::routes())
         .merge(health::routes())
         .merge(openapi::routes())
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use axum::response::Response;
 use holdfast_api::openapi::{self, Document};
-use holdfast_api::routes::{DlqRoute, DocumentRoute, EventRoute, Route, ViewRoute, WebhookRoute};
+use holdfast_api::routes::{DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute};
 use holdfast_api::{EVENT_STREAM, ErrorCode as Code, header};
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
@@ -13,6 +13,7 @@ use holdfast_sdk::model::{ItemId, StoreId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
 
+use super::sinks::{NewCursor, SinkBody, SinkList};
 use super::subscriptions::Wanted;
 use crate::app::App;
 use crate::body::{
@@ -45,7 +46,9 @@ fn document() -> Document {
     describe_subscriptions(&mut document);
     describe_events(&mut document);
     describe_letters(&mut document);
+    describe_sinks(&mut document);
     openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);
+    openapi::describe_tickets(&mut document);
     openapi::describe_itself(&mut document);
     document
 }
@@ -81,7 +84,9 @@ fn describe_state(document: &mut Document) {
                     "description": "The cursor of the last event received. Overrides `after`.",
                     "schema": {"type": "string"},
                 }))
+                .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                 .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
+                .refuses(&[Code::Unauthenticated, Code::Forbidden])
                 .refuses(&[Code::Overloaded]),
         };
     }
@@ -101,6 +106,11 @@ fn describe_subscriptions(document: &mut Document) {
                 .answers::<SubscriptionBody>(201, "The subscription, with its secret.")
                 .answers::<SubscriptionBody>(200, "The existing subscription, with its secret.")
                 .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull])
+                .refuses(CLUSTER),
+            WebhookRoute::Enable => document
+                .operation(route, "enableSubscription", "Enable a subscription that a 410 response disabled")
+                .answers::<SubscriptionBody>(200, "The enabled subscription.")
+                .refuses(&[Code::UnknownSubscription])
                 .refuses(CLUSTER),
             WebhookRoute::Unsubscribe => document
                 .operation(route, "unsubscribe", "Delete a webhook subscription")
@@ -156,6 +166,28 @@ fn describe_letters(document: &mut Document) {
                     Code::QuantityOutOfRange,
                     Code::SeqAhead,
                     Code::CursorCompacted,
+                ])
+                .refuses(CLUSTER),
+        };
+    }
+}
+
+fn describe_sinks(document: &mut Document) {
+    document.tag("Sinks");
+    for &route in SinkRoute::ALL {
+        match route {
+            SinkRoute::List => document
+                .operation(route, "sinks", "List the sinks with their cursors")
+                .answers::<SinkList>(200, "The sinks of this instance."),
+            SinkRoute::SetCursor => document
+                .operation(route, "setSinkCursor", "Set where a sink continues")
+                .takes::<NewCursor>()
+                .answers::<SinkBody>(200, "The sink, with the cursor that was stored.")
+                .refuses(&[
+                    Code::UnknownRoute,
+                    Code::CursorAhead,
+                    Code::CursorCompacted,
+                    Code::CursorOtherEpoch,
                 ])
                 .refuses(CLUSTER),
         };
