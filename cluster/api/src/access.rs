@@ -163,6 +163,24 @@ mod tests {
     }
 
     #[test]
+    fn a_store_in_a_path_is_decoded_once_and_normalized() {
+        let name = Actor::new("till").unwrap();
+        let stores = ["Köln", "A/B", "3%"].map(|store| StoreId::new(store).unwrap());
+        let till = Judged { name: &name, roles: Roles::of(&[Role::Sell]).unwrap(), stores: Some(&stores) };
+        let may_read = |segment: &str| {
+            let path = format!("/inventory/{segment}/items");
+            let (access, store) = find(NODE, "GET", &path);
+            till.may(access, store, &[]).is_ok()
+        };
+        for segment in ["K%C3%B6ln", "Ko%CC%88ln", "A%2FB", "A%2fB", "3%25"] {
+            assert!(may_read(segment), "{segment}");
+        }
+        for segment in ["Koln", "K%F6ln", "A/B", "A%252FB", "3%2525"] {
+            assert!(!may_read(segment), "{segment}");
+        }
+    }
+
+    #[test]
     fn a_caller_of_some_stores_keeps_to_them() {
         let (name, stores) = (Actor::new("till").unwrap(), [StoreId::new("S1").unwrap()]);
         let till = Judged { name: &name, roles: Roles::of(&[Role::Sell]).unwrap(), stores: Some(&stores) };

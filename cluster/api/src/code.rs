@@ -157,7 +157,7 @@ codes! {
     SameStore = "same_store", 422, "A transfer needs two different stores";
     /// A setting's value is outside the allowed range.
     SettingOutOfRange = "setting_out_of_range", 422, "A setting is out of range";
-    /// The cluster cannot switch to the requested model version.
+    /// The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one.
     ModelVersion = "model_version", 422, "The model version is not available";
     /// The caller has exceeded its rate limit.
     RateLimited = "rate_limited", 429, "Rate limit exceeded";

@@ -288,12 +288,11 @@ impl From<&Refusal> for Problem {
                     .with("min", *min)
                     .with("max", *max)
             }
-            Refusal::ModelVersion { current, supported } => Self::new(
-                Code::ModelVersion,
-                format!("the active model version is {current} and the highest supported is {supported}"),
-            )
-            .with("current", *current)
-            .with("supported", *supported),
+            Refusal::ModelVersion { current, supported } => {
+                Self::new(Code::ModelVersion, model_version_detail(*current, *supported))
+                    .with("current", *current)
+                    .with("supported", *supported)
+            }
             Refusal::UnknownApiKey { name } => {
                 Self::new(Code::UnknownApiKey, format!("there is no API key {name}"))
             }
@@ -313,6 +312,19 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
             }
         }
+    }
+}
+
+/// Explains a `model_version` refusal. Unicode ids are the only feature for which a node does not raise the version itself.
+fn model_version_detail(current: u32, supported: u32) -> String {
+    let needed = holdfast_model::UNICODE_IDS_VERSION;
+    if current < needed && needed <= supported {
+        format!(
+            "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
+             need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"
+        )
+    } else {
+        format!("the active model version is {current} and the highest supported is {supported}")
     }
 }
 

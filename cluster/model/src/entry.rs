@@ -6,6 +6,7 @@ use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{AtMost, BorrowDecode, Encode};
+use crate::id_rules::MAX_ASCII_ID_BYTES;
 use crate::{
     Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Line, Movement, OrderAction, Record, Reply,
     Seq, SubscriptionAction,
@@ -82,7 +83,10 @@ impl Request {
             Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. } => SUBSCRIPTION_BYTES,
             _ => 0,
         };
-        REQUEST_BYTES + more
+        // The bounds above allow for 64 bytes per id.
+        let mut long_ids = 0;
+        self.command.for_each_id(|id| long_ids += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
+        REQUEST_BYTES + more + long_ids
     }
 }
 
@@ -111,7 +115,7 @@ mod tests {
 
     #[test]
     fn a_request_takes_no_more_encoded_than_it_says() {
-        let (store, item) = (StoreId::new("S".repeat(64)).unwrap(), ItemId::new("I".repeat(64)).unwrap());
+        let (store, item) = (StoreId::new("S".repeat(128)).unwrap(), ItemId::new("I".repeat(128)).unwrap());
         let line =
             Line { store: store.clone(), item: item.clone(), qty: Quantity::new(crate::MAX_TOTAL).unwrap() };
         let uuid = uuid::Uuid::from_u128(u128::MAX);

@@ -1,10 +1,11 @@
 //! Validated identifier and text types, used by every crate. A constructor validates its input, so a value of one of these types is
 //! always valid.
 //!
-//! Decoding from binary or JSON validates too. A UUID id is encoded in binary as 16 bytes, without its prefix.
+//! Decoding from binary or JSON validates too. Constructors and JSON also normalize Unicode ids to NFC. Binary decoding does not,
+//! because stored bytes must decode identically whichever Unicode tables a release has. A UUID id is encoded in binary as 16 bytes,
+//! without its prefix.
 
 use std::fmt;
-use std::marker::PhantomData;
 use std::str::FromStr;
 use std::sync::Arc;
 
@@ -16,6 +17,7 @@ use serde::ser::{Serialize, Serializer};
 use uuid::Uuid;
 
 use crate::codec::{BorrowDecode, Encode};
+use crate::id_rules::{MAX_ASCII_ID_BYTES, Rule};
 
 /// The error for a string that is not a valid id of the requested type.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -54,60 +56,13 @@ pub enum IdError {
     },
 }
 
-/// The maximum length of a text id in bytes. It keeps row keys and stored refusals small.
-pub(crate) const MAX_ID_BYTES: usize = 64;
-/// The maximum length of free text in bytes. It is small because the ledger stores the reason of every movement.
-pub(crate) const MAX_TEXT_BYTES: usize = 256;
-
-/// The two strings that are not valid ids. Store and item ids appear in URL paths, where these are dot segments that resolve to
-/// another path (RFC 3986, section 5.2.4).
-pub(crate) const DOT_SEGMENTS: [&str; 2] = [".", ".."];
-
-const ID_CHARACTERS: &str = "ASCII letters, digits and any of - _ . : ~ @ + = ,";
-
-fn is_id_character(c: char) -> bool {
-    c.is_ascii_alphanumeric() || "-_.:~@+=,".contains(c)
-}
-
-fn is_text_character(c: char) -> bool {
-    !c.is_control()
-}
-
-/// Whether every id and text type allows `byte`. Most ids contain no other bytes, so this is the fast path of validation, which the
-/// decoder runs twice per line.
-fn is_plain(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || byte == b'-'
-}
-
-fn check(
-    what: &'static str,
-    text: &str,
-    max_bytes: usize,
-    allowed: &'static str,
-    accepts: fn(char) -> bool,
-) -> Result<(), IdError> {
-    if text.is_empty() || text.len() > max_bytes {
-        return Err(IdError::Length { what, max_bytes, got_bytes: text.len() });
-    }
-    if text.bytes().all(is_plain) {
-        return Ok(());
-    }
-    if allowed == ID_CHARACTERS && DOT_SEGMENTS.contains(&text) {
-        return Err(IdError::Character { what, allowed: "something other than \".\" or \"..\"", found: '.' });
-    }
-    match text.chars().find(|&c| !accepts(c)) {
-        Some(found) => Err(IdError::Character { what, allowed, found }),
-        None => Ok(()),
-    }
-}
-
 /// Parses an id from a borrowed or owned string.
 struct TextVisitor<T> {
     what: &'static str,
-    id: PhantomData<T>,
+    parse: fn(&str) -> Result<T, IdError>,
 }
 
-impl<T: FromStr<Err = IdError>> Visitor<'_> for TextVisitor<T> {
+impl<T> Visitor<'_> for TextVisitor<T> {
     type Value = T;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -115,24 +70,35 @@ impl<T: FromStr<Err = IdError>> Visitor<'_> for TextVisitor<T> {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {
-        text.parse().map_err(E::custom)
+        (self.parse)(text).map_err(E::custom)
     }
 }
 
 macro_rules! text_id {
-    ($(#[$doc:meta])* $name:ident, $what:literal, $max:expr, $allowed:expr, $accepts:expr) => {
+    ($(#[$doc:meta])* $name:ident, $what:literal, $rule:expr) => {
         $(#[$doc])*
         #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(Arc<str>);
 
         impl $name {
-            /// Validates and copies `text`.
+            /// Validates and copies `text`. A store, item, event or payment id is normalized to NFC first.
             ///
             /// # Errors
             /// If the text is empty, is too long, or contains a character that is not allowed.
             pub fn new(text: impl AsRef<str>) -> Result<Self, IdError> {
                 let text = text.as_ref();
-                check($what, text, $max, $allowed, $accepts)?;
+                if $rule.is_plain(text) {
+                    return Ok(Self(text.into()));
+                }
+                Self::verbatim(&$rule.normalize(text))
+            }
+
+            /// Validates and copies `text` without normalizing it.
+            #[inline]
+            fn verbatim(text: &str) -> Result<Self, IdError> {
+                if !$rule.is_plain(text) {
+                    $rule.check($what, text)?;
+                }
                 Ok(Self(text.into()))
             }
 
@@ -190,7 +156,7 @@ macro_rules! text_id {
         impl<'de, C> BorrowDecode<'de, C> for $name {
             fn borrow_decode<D: BorrowDecoder<'de, Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
                 let text = <&str>::borrow_decode(decoder)?;
-                Self::new(text).map_err(|error| DecodeError::OtherString(error.to_string()))
+                Self::verbatim(text).map_err(|error| DecodeError::OtherString(error.to_string()))
             }
         }
 
@@ -202,47 +168,49 @@ macro_rules! text_id {
 
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                deserializer.deserialize_str(TextVisitor { what: $what, id: PhantomData })
+                let parse: fn(&str) -> Result<Self, IdError> =
+                    if deserializer.is_human_readable() { Self::from_str } else { Self::verbatim };
+                deserializer.deserialize_str(TextVisitor { what: $what, parse })
             }
         }
     };
 }
 
 text_id!(
-    /// The id of a store: 1 to 64 bytes.
-    StoreId, "storeId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    /// The id of a store: 1 to 128 bytes of printable Unicode.
+    StoreId, "storeId", Rule::UnicodeId
 );
 text_id!(
-    /// The id of an item that stores sell: 1 to 64 bytes.
-    ItemId, "itemId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    /// The id of an item that stores sell: 1 to 128 bytes of printable Unicode.
+    ItemId, "itemId", Rule::UnicodeId
 );
 text_id!(
-    /// The id that a store assigned to one of its events, unique within that store: 1 to 64 bytes.
-    EventId, "eventId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    /// The id that a store assigned to one of its events, unique within that store: 1 to 128 bytes of printable Unicode.
+    EventId, "eventId", Rule::UnicodeId
 );
 text_id!(
     /// The caller that requested a change: 1 to 64 bytes.
-    Actor, "actor", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    Actor, "actor", Rule::AsciiId
 );
 text_id!(
     /// The caller's label for the owner of a hold, such as a cart id: 1 to 64 bytes.
-    Owner, "owner", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    Owner, "owner", Rule::AsciiId
 );
 text_id!(
-    /// The payment provider's id for a payment: 1 to 64 bytes.
-    PaymentId, "paymentId", MAX_ID_BYTES, ID_CHARACTERS, is_id_character
+    /// The payment provider's id for a payment: 1 to 128 bytes of printable Unicode.
+    PaymentId, "paymentId", Rule::UnicodeId
 );
 text_id!(
     /// A human-readable reason for a change: 1 to 256 bytes without control characters.
-    Reason, "reason", MAX_TEXT_BYTES, "non-control characters", is_text_character
+    Reason, "reason", Rule::Text
 );
 text_id!(
     /// A human-readable description: 1 to 256 bytes without control characters.
-    Description, "description", MAX_TEXT_BYTES, "non-control characters", is_text_character
+    Description, "description", Rule::Text
 );
 text_id!(
     /// A reference to a document outside Holdfast, such as a delivery note: 1 to 256 bytes.
-    Reference, "reference", MAX_TEXT_BYTES, "non-control characters", is_text_character
+    Reference, "reference", Rule::Text
 );
 
 macro_rules! uuid_id {
@@ -293,7 +261,7 @@ macro_rules! uuid_id {
                     .ok_or_else(|| IdError::NotUuid {
                         what: $what,
                         prefix: $prefix,
-                        got: text.chars().take(MAX_ID_BYTES).collect(),
+                        got: text.chars().take(MAX_ASCII_ID_BYTES).collect(),
                     })
             }
         }
@@ -336,7 +304,7 @@ macro_rules! uuid_id {
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 if deserializer.is_human_readable() {
-                    deserializer.deserialize_str(TextVisitor { what: $what, id: PhantomData })
+                    deserializer.deserialize_str(TextVisitor { what: $what, parse: Self::from_str })
                 } else {
                     <[u8; 16]>::deserialize(deserializer).map(Uuid::from_bytes).map(Self)
                 }
@@ -376,16 +344,38 @@ mod tests {
         for good in ["S1", "391", "SKU-2", "4006381333931", "a.b:c~d_e@f", &"x".repeat(64)] {
             assert_eq!(ItemId::new(good).unwrap().as_str(), good);
         }
-        for bad in ["", " ", ".", "..", "a b", "a/b", "ä", "a\n", &"x".repeat(65)] {
+        for good in
+            ["Main Street", "Köln", "TEE/RED/M", "BOLT#8", "MILK3%", "東京", "a\u{200c}b", &"ö".repeat(64)]
+        {
+            assert_eq!(ItemId::new(good).unwrap().as_str(), good);
+            assert!(Actor::new(good).is_err() && Owner::new(good).is_err(), "{good:?}");
+        }
+        for bad in ["", " ", ".", "..", " a", "a ", "a\u{a0}", "a\n", &"x".repeat(129), &"ö".repeat(65)] {
             assert!(ItemId::new(bad).is_err(), "{bad:?}");
         }
+        for bad in ['\t', '\u{85}', '\u{2028}', '\u{202e}', '\u{2066}', '\u{feff}', '\u{fffd}', '\u{1ffff}'] {
+            assert!(ItemId::new(format!("a{bad}b")).is_err(), "{bad:?}");
+        }
+        assert!(Actor::new("x".repeat(65)).is_err());
+    }
+
+    #[test]
+    fn constructors_normalize_and_binary_decoding_does_not() {
+        let decomposed = "Ko\u{308}ln";
+        assert_eq!(StoreId::new(decomposed).unwrap().as_str(), "K\u{f6}ln");
+        assert_eq!(Reason::new(decomposed).unwrap().as_str(), decomposed);
+        // The limit applies to the normalized text.
+        assert_eq!(StoreId::new("o\u{308}".repeat(64)).unwrap().as_str().len(), 128);
+        let bytes = codec::encode(decomposed);
+        assert_eq!(codec::decode::<StoreId>(&bytes).unwrap().as_str(), decomposed);
+        assert_eq!(codec::decode_fast::<StoreId>(&bytes).unwrap().as_str(), decomposed);
     }
 
     #[test]
     fn ids_are_checked_when_they_are_read_and_a_uuid_takes_its_sixteen_bytes() {
         let item = ItemId::new("A-1").unwrap();
         assert_eq!(codec::decode::<ItemId>(&codec::encode(&item)).unwrap(), item);
-        let error = codec::decode::<ItemId>(&codec::encode("A 1")).unwrap_err();
+        let error = codec::decode::<ItemId>(&codec::encode("A\n1")).unwrap_err();
         assert!(error.to_string().contains("itemId must consist of"), "{error}");
         let hold = HoldId::from_uuid(Uuid::from_u128(7));
         let bytes = codec::encode(&hold);

@@ -14,9 +14,11 @@ mod api_key;
 pub mod codec;
 mod collections;
 mod command;
+mod command_ids;
 mod config;
 mod entry;
 mod fact;
+mod id_rules;
 mod ids;
 mod inventory;
 mod key;
@@ -43,13 +45,14 @@ pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use config::{Config, ConfigChange, Setting};
 pub use entry::{Applied, Entry, Request};
 pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
+pub use id_rules::MAX_ID_BYTES;
 pub use ids::{
     Actor, DeadLetterId, Description, EventId, HoldId, IdError, ItemId, OrderId, Owner, PaymentId, Reason,
     Reference, StoreId, SubscriptionId, TransferId,
 };
 pub use inventory::{
     Audit, CountQuery, Frozen, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Piece, Replay,
-    RestoreError, Stats, Violation,
+    RestoreError, Stats, UNICODE_IDS_VERSION, Violation,
 };
 pub use key::{Key, fingerprint};
 pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};

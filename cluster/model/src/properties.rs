@@ -208,7 +208,8 @@ impl Command {
         }
     }
 
-    /// The model version that every member must support before this command enters the log.
+    /// The model version that every member must support before this kind of command enters the log. Its ids may need a newer one:
+    /// see [`Self::has_unicode_id`].
     #[must_use]
     pub const fn model_version(&self) -> u32 {
         self.properties().model_version

@@ -1,13 +1,13 @@
 //! JSON schemas (draft 2020-12) of ids and quantities, for the OpenAPI documents. They describe what the constructors accept, as
 //! far as a schema can.
 //!
-//! A schema counts characters, while a constructor counts bytes. Free text can therefore reach `maxLength` only if it is ASCII.
+//! A schema counts characters, while a constructor counts bytes. Ids and free text can therefore reach `maxLength` only in ASCII.
 
 use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-use crate::ids::{DOT_SEGMENTS, MAX_ID_BYTES, MAX_TEXT_BYTES};
+use crate::id_rules::{DOT_SEGMENTS, MAX_ASCII_ID_BYTES, MAX_ID_BYTES, MAX_TEXT_BYTES, SPACES, UNPRINTABLE};
 use crate::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
     Actor, Currency, DeadLetterId, Description, EventId, HoldId, ItemId, MAX_TOTAL, OrderId, Owner,
@@ -32,8 +32,8 @@ schemas! {
     StoreId = id("A store of the chain.", "S1");
     ItemId = id("An item that stores sell.", "SKU-2");
     EventId = id("The id that a store assigned to an event. Unique within the store.", "E-1");
-    Actor = id("The caller that requested a change.", "till-4");
-    Owner = id("The owner of a hold, as named by the caller.", "cart-7");
+    Actor = ascii_id("The caller that requested a change.", "till-4");
+    Owner = ascii_id("The owner of a hold, as named by the caller.", "cart-7");
     PaymentId = id("The payment provider's id for a payment.", "pi_31");
     Reason = text("A human-readable reason for a change.", "broken");
     Description = text("A human-readable description.", "screens of the store");
@@ -64,10 +64,30 @@ schemas! {
 }
 
 fn id(description: &str, example: &str) -> Schema {
-    let pattern = format!("^[A-Za-z0-9_.:~@+=,-]{{1,{MAX_ID_BYTES}}}$");
+    let (unprintable, spaces) = (character_class(&UNPRINTABLE), character_class(&SPACES));
+    let end = format!("[^{unprintable}{spaces}]");
+    let pattern = format!("^{end}([^{unprintable}]*{end})?$");
+    let description = format!(
+        "{description} Printable Unicode, normalized to NFC, of at most {MAX_ID_BYTES} bytes in UTF-8."
+    );
     json_schema!({
         "description": description, "type": "string", "pattern": pattern,
         "minLength": 1, "maxLength": MAX_ID_BYTES, "not": {"enum": DOT_SEGMENTS}, "examples": [example],
+    })
+}
+
+/// Writes ranges of characters from the Basic Multilingual Plane as the inside of a regular expression's character class.
+fn character_class(ranges: &[(char, char)]) -> String {
+    let range =
+        |&(first, last): &(char, char)| format!("\\u{:04x}-\\u{:04x}", u32::from(first), u32::from(last));
+    ranges.iter().map(range).collect()
+}
+
+fn ascii_id(description: &str, example: &str) -> Schema {
+    let pattern = format!("^[A-Za-z0-9_.:~@+=,-]{{1,{MAX_ASCII_ID_BYTES}}}$");
+    json_schema!({
+        "description": description, "type": "string", "pattern": pattern,
+        "minLength": 1, "maxLength": MAX_ASCII_ID_BYTES, "not": {"enum": DOT_SEGMENTS}, "examples": [example],
     })
 }
 

@@ -113,7 +113,7 @@ impl TicketKey {
             self.seal(&Ticket { name: caller.name.clone(), credential: caller.credential, stores, until_ms });
         if ticket.len() > MAX_TICKET_BYTES {
             return Err(malformed(
-                "the token has too many stores to fit in a ticket: name those needed in stores",
+                "there are too many stores to fit in a ticket: name only those needed in stores",
             ));
         }
         Ok(FeedTicket::new(ticket, until_ms.saturating_sub(now)))

@@ -123,7 +123,8 @@ mod tests {
     fn what_cannot_be_meant_is_refused() {
         for bad in [
             "storeId=",
-            "storeId=a%20b",
+            "storeId=a%20",
+            "storeId=K%F6ln",
             "itemId=%00",
             "kind=",
             "kind=sold",

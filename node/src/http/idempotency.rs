@@ -117,6 +117,15 @@ impl Submission {
         }
         self.requests.push(Request { command, key, actor });
     }
+
+    /// Removes the commands whose entry in `is_kept` is false, together with their keys.
+    pub fn retain(&mut self, is_kept: &[bool]) {
+        let kept: Vec<usize> = (0..is_kept.len()).filter(|&position| is_kept[position]).collect();
+        let moved = |&(position, alias): &(usize, Key)| Some((kept.binary_search(&position).ok()?, alias));
+        self.aliases.keys = self.aliases.keys.iter().filter_map(moved).collect();
+        let mut verdicts = is_kept.iter();
+        self.requests.retain(|_| verdicts.next() == Some(&true));
+    }
 }
 
 /// The ID of the subscription or dead letter that a request with this key creates. Every retry gets the same ID, so it creates

@@ -12,6 +12,7 @@ mod metrics;
 mod read_path;
 mod reply;
 pub mod routes;
+mod unicode_ids;
 mod write_path;
 
 pub use app::App;

@@ -25,7 +25,7 @@ use super::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
 pub use super::idempotency::keyed;
 use super::idempotency::{Aliases, Submission};
 use super::reply::of_reply;
-use super::{App, admin, count_lookup, dead_letter_share};
+use super::{App, admin, count_lookup, dead_letter_share, unicode_ids};
 use crate::auth::{Audited, Principal, check_commands, needs_admin};
 use crate::errors::{of_admin_error, of_read_error, of_submit_error};
 
@@ -158,17 +158,37 @@ pub async fn execute_all(
 async fn authorize_and_execute(
     app: &App,
     buffered: &BufferedRequest,
-    submission: Submission,
+    mut submission: Submission,
     answer: impl FnOnce(Submitted) -> Response,
 ) -> Response {
-    let Submission { mut requests, aliases } = submission;
     if let Some(caller) = Principal::of(&buffered.parts)
-        && let Err(refused) = check_commands(app.replica(), caller, &requests, app.request_timeout()).await
+        && let Err(refused) =
+            check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await
     {
         return problem(&refused);
     }
-    let can_repeat =
-        requests.iter().all(|request| request.key.is_some() || request.command.properties().idempotent);
+    // This covers withheld commands too, because a follower forwards the whole request.
+    let can_repeat = submission
+        .requests
+        .iter()
+        .all(|request| request.key.is_some() || request.command.properties().idempotent);
+    let mut withheld = None;
+    if unicode_ids::may_be_refused(app, &submission) {
+        let deadline = match buffered.deadline(app) {
+            Ok(deadline) => deadline,
+            Err(refused) => return problem(&refused),
+        };
+        let checked = Box::pin(unicode_ids::withhold(app, &mut submission, deadline)).await;
+        withheld = match checked {
+            Ok(Some(all)) if submission.requests.is_empty() => {
+                let nothing = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
+                return answer(all.merge(nothing));
+            }
+            Ok(some) => some,
+            Err(refused) => return problem(&refused),
+        };
+    }
+    let Submission { mut requests, aliases } = submission;
     for request in &mut requests {
         request.command.assign_ids(Uuid::now_v7);
     }
@@ -210,7 +230,10 @@ async fn authorize_and_execute(
         Attempt::of_submit(submitted)
     };
     match on_leader(app, buffered, can_repeat, submit).await {
-        Ok(submitted) => answer(submitted),
+        Ok(submitted) => answer(match withheld {
+            Some(withheld) => withheld.merge(submitted),
+            None => submitted,
+        }),
         Err(response) => response,
     }
 }

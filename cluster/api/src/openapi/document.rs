@@ -367,6 +367,7 @@ impl OperationBuilder<'_> {
         });
         self.parameter(key)
             .refuses(&[ErrorCode::IdempotencyKeyReused, ErrorCode::KeyTableFull, ErrorCode::StorageLow])
+            .refuses(&[ErrorCode::ModelVersion])
             .is_done_by_the_leader()
     }
 

@@ -24,7 +24,9 @@ mod tables;
 
 pub use audit::{Audit, Replay, Violation};
 pub use snapshot::{Frozen, Piece, RestoreError};
-pub use state::{CountQuery, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Stats};
+pub use state::{
+    CountQuery, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Stats, UNICODE_IDS_VERSION,
+};
 
 use self::commands::{Step, Success};
 use self::dedup::{DedupLookup, DedupRecord, StoredOutcome, event_fingerprint};
@@ -51,6 +53,8 @@ impl Inventory {
     /// - **Stock in overdue holds counts as free.** A command that lacks stock first expires the overdue holds on its rows, oldest
     ///   first. A command on an overdue hold expires that hold first.
     /// - **A refusal changes nothing** except the clock, overdue holds and the idempotency key table.
+    /// - **Unicode ids need [`UNICODE_IDS_VERSION`].** Before it, a command with one gets [`Refusal::ModelVersion`]. That refusal is
+    ///   not stored under its key, so the command can be retried after the version has been raised.
     /// - **No total exceeds [`crate::MAX_TOTAL`].** A command that would exceed it gets [`Refusal::QuantityOutOfRange`].
     ///
     /// This function is deterministic, and no entry makes it panic.
@@ -100,7 +104,10 @@ impl Inventory {
         for next in entry.requests.chunks(PREFETCH_REQUESTS) {
             self.prefetch_requests(next);
             for request in next {
-                if let Some(reply) = decide(self, &mut step, request) {
+                let current = self.clock.model_version;
+                if current < UNICODE_IDS_VERSION && request.command.has_unicode_id() {
+                    replies.push(refused(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION }));
+                } else if let Some(reply) = decide(self, &mut step, request) {
                     replies.push(reply);
                 }
             }

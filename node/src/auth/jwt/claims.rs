@@ -20,7 +20,7 @@ pub const ESCAPED_PREFIX: &str = "jwt~";
 /// How much of a long subject its actor name shows, in bytes: what the prefix and the hash leave of an actor's 64.
 const SHOWN_BYTES: usize = 16;
 
-/// The value in the stores claim that grants every store. It is not a valid store ID.
+/// The value in the stores claim that grants every store. A token therefore cannot be restricted to a store of this name.
 const ALL_STORES: &str = "*";
 
 /// Where a token carries its roles and stores.
@@ -214,6 +214,11 @@ mod tests {
         assert_eq!(stores(claims).unwrap(), Some(1));
         assert_eq!(stores(json!({"scope": "openid"})).unwrap(), Some(0));
         assert_eq!(stores(json!({"scope": "store:*"})).unwrap(), None);
+        let named = settings.stores_of(&name, &json!({"scope": ["store:Main Street", "store:Ko\u{308}ln"]}));
+        assert_eq!(
+            *named.unwrap().unwrap(),
+            ["Main Street", "K\u{f6}ln"].map(|id| StoreId::new(id).unwrap())
+        );
         assert_eq!(stores(json!({})).unwrap_err().code, ErrorCode::Forbidden);
     }
 }

@@ -175,7 +175,7 @@ fn what_a_token_says_must_be_there_and_right() {
         (json!({"sub": null}), "sub"),
         (json!({"roles": {"admin": true}}), "cannot be read"),
         (json!({"stores": [1]}), "cannot be read"),
-        (json!({"stores": ["S/1"]}), "cannot be read"),
+        (json!({"stores": ["S\n1"]}), "cannot be read"),
     ] {
         assert_refused(&tokens, &signed(&claims(other)), because);
     }

@@ -107,6 +107,11 @@ fn decode_compact(body: &[u8]) -> Result<Vec<BatchCommand>, Problem> {
     })?;
     for (place, one) in commands.iter().enumerate() {
         check_post_url_in(&one.command).map_err(|error| malformed(format!("command {place}: {error}")))?;
+        if let Some(id) = one.command.unnormalized_id() {
+            return Err(malformed(format!(
+                "command {place}: the id {id:?} must be normalized to Unicode NFC"
+            )));
+        }
     }
     Ok(commands)
 }
@@ -144,6 +149,16 @@ mod tests {
     fn compact(count: usize) -> Vec<u8> {
         let command = BatchCommand { command: Command::Tick, idempotency_key: None };
         codec::encode_fast(&vec![command; count])
+    }
+
+    #[test]
+    fn a_compact_batch_must_have_normalized_ids() {
+        for (store, expected) in [("K\u{f6}ln", None), ("Ko\u{308}ln", Some(400))] {
+            let store = codec::decode(&codec::encode(store)).unwrap();
+            let command = Command::CreateSku { store, item: "A".parse().unwrap(), opening: 1 };
+            let body = codec::encode_fast(&vec![BatchCommand { command, idempotency_key: None }]);
+            assert_eq!(decode_compact(&body).err().map(|problem| problem.status), expected);
+        }
     }
 
     #[test]

@@ -62,16 +62,18 @@ pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<
 
 /// Returns the store and item in the path if the request is an ordinary single-row reservation. These are most of the traffic, so
 /// they bypass the router, which would account for a fifteenth of the leader's work per reservation. Any other request returns
-/// `None` and goes through the router.
+/// `None` and goes through the router, as does a path that needs percent-decoding.
 fn reserved_row(request: &Request) -> Option<(StoreId, ItemId)> {
-    let (store, rest) = until_slash(request.uri().path().strip_prefix("/inventory/")?)?;
-    let (item, "/reserve") = until_slash(rest.strip_prefix("/items/")?)? else { return None };
+    let (store, rest) = literal_segment(request.uri().path().strip_prefix("/inventory/")?)?;
+    let (item, "/reserve") = literal_segment(rest.strip_prefix("/items/")?)? else { return None };
     (request.method() == Method::POST).then_some((store.parse().ok()?, item.parse().ok()?))
 }
 
-/// Splits `text` before its first slash. IDs are too short for an optimized search to repay its set-up cost.
-fn until_slash(text: &str) -> Option<(&str, &str)> {
-    text.split_at_checked(text.bytes().position(|byte| byte == b'/')?)
+/// Splits `text` before its first slash, unless a percent sign comes first. IDs are too short for an optimized search to repay its
+/// set-up cost.
+fn literal_segment(text: &str) -> Option<(&str, &str)> {
+    let end = text.bytes().position(|byte| byte == b'/' || byte == b'%')?;
+    text.split_at_checked(end).filter(|(_, rest)| rest.starts_with('/'))
 }
 
 /// Starts the request's trace span and makes it the parent of further work, both here and on the leader.

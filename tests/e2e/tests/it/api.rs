@@ -253,7 +253,7 @@ async fn every_error_is_a_problem() {
     let reserve = "/inventory/S1/items/A/reserve";
     http.get("/nowhere").await.expect_problem(404, "unknown_route");
     http.get("/inventory/%ff/items/A").await.expect_problem(400, "malformed");
-    http.get("/inventory/S%201/items/A").await.expect_problem(400, "malformed");
+    http.get("/inventory/S%0A1/items/A").await.expect_problem(400, "malformed");
     http.get("/holds/H-1").await.expect_problem(400, "malformed");
     let method = http.send(Method::PUT, reserve, &[], Some(json!({}))).await;
     assert_eq!(method.header("allow"), "POST");

@@ -74,9 +74,10 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// Builds the refusal for a command that needs a newer model version than the cluster currently runs.
+    /// Builds the refusal for a command that needs model version 3 in an older cluster. The refusal can be stored under an
+    /// idempotency key and so enter the digest, which is why it does not follow [`MODEL_VERSION`].
     pub(super) fn needs_newer_model(&self) -> Refusal {
-        Refusal::ModelVersion { current: self.clock.model_version, supported: MODEL_VERSION }
+        Refusal::ModelVersion { current: self.clock.model_version, supported: TIMED_FACTS_VERSION }
     }
 
     fn check_empty(&mut self, step: &mut Step, ix: u32) -> Result<(), Refusal> {

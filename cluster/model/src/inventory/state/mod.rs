@@ -27,8 +27,11 @@ use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
 /// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
 /// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
-/// again on a retired row.
-pub const MODEL_VERSION: u32 = 3;
+/// again on a retired row. Version 4 accepts Unicode ids.
+pub const MODEL_VERSION: u32 = 4;
+
+/// The first model version that accepts commands for which [`crate::Command::has_unicode_id`] holds.
+pub const UNICODE_IDS_VERSION: u32 = 4;
 
 /// The first model version that orders sales, receipts and stock counts by when they occurred. Entries that were logged before it
 /// replay under the older rules, so that their digests still verify.

@@ -97,11 +97,11 @@ impl Naive {
         if to == self.model_version {
             return Ok((Outcome::ModelVersion(to), Some(Seq(0))));
         }
-        if (self.model_version..=3).contains(&to) {
+        if (self.model_version..=4).contains(&to) {
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }
-        Err(Refusal::ModelVersion { current: self.model_version, supported: 3 })
+        Err(Refusal::ModelVersion { current: self.model_version, supported: 4 })
     }
 }
 

@@ -136,7 +136,10 @@ fn new_hold() -> impl Strategy<Value = holdfast_model::HoldId> {
 
 fn order_action(scale: Scale) -> BoxedStrategy<Command> {
     let id = prop_oneof![8 => 1..=4_u128, 1 => Just(0), 1 => 1..=40_u128].prop_map(order);
-    let payment = || (0..3_u8).prop_map(|number| PaymentId::new(format!("p{number}")).expect("a payment"));
+    let payment = || {
+        (0..3_u8)
+            .prop_map(|number| PaymentId::new(["p0", "p1", "pö #2"][usize::from(number)]).expect("a payment"))
+    };
     let outcome = prop_oneof![3 => Just(PaymentOutcome::Succeeded), 2 => Just(PaymentOutcome::Failed)];
     let euros = (1..=2_u64).prop_map(|cents| Amount::new(cents, "EUR".parse().expect("a currency")).ok());
     let amount = prop_oneof![4 => Just(None), 1 => euros];
@@ -192,7 +195,8 @@ fn api_key() -> BoxedStrategy<Command> {
 }
 
 fn event() -> impl Strategy<Value = Option<Event>> {
-    let id = (0..8_u8).prop_map(|number| EventId::new(format!("e{number}")).expect("an event"));
+    let text = |number: u8| if number == 7 { "Bön 7/1".to_owned() } else { format!("e{number}") };
+    let id = (0..8_u8).prop_map(move |number| EventId::new(text(number)).expect("an event"));
     let event = (id, prop_oneof![6 => -2_000..0_i64, 1 => -200_000..200_000_i64]);
     option::weighted(
         0.4,

@@ -52,8 +52,8 @@ pub enum KeyDraft {
     Number(u8),
 }
 
-/// The names of the stores that sequences use.
-pub const STORES: [&str; 3] = ["S1", "S2", "S3"];
+/// The names of the stores that sequences use. The last needs model version 4.
+pub const STORES: [&str; 3] = ["S1", "S2", "Köln Süd/3"];
 /// The names of the items that sequences use.
 pub const ITEMS: [&str; 2] = ["A", "B"];
 

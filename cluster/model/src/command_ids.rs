@@ -1,0 +1,135 @@
+//! Lists the store, item, event and payment ids in a command, for the checks that depend on their text: the model version gate,
+//! the normalization check of binary requests, and memory estimates.
+
+use crate::id_rules::{Rule, is_ascii_id};
+use crate::{ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, SubscriptionAction};
+
+impl Command {
+    /// Whether the command has an id that is longer than 64 bytes, or has a character other than ASCII letters, digits and
+    /// `- _ . : ~ @ + = ,`. Older releases cannot decode such an id, so a cluster refuses the command until it has been raised to
+    /// [`crate::UNICODE_IDS_VERSION`].
+    #[must_use]
+    pub fn has_unicode_id(&self) -> bool {
+        let mut found = false;
+        self.for_each_id(|id| found |= !is_ascii_id(id));
+        found
+    }
+
+    /// An id of the command that is not in Unicode Normalization Form C, if there is one. Only binary decoding can produce such an
+    /// id, because it does not normalize.
+    #[must_use]
+    pub fn unnormalized_id(&self) -> Option<&str> {
+        let mut found = None;
+        self.for_each_id(|id| {
+            if !id.is_ascii() && Rule::UnicodeId.normalize(id) != id {
+                found = Some(id);
+            }
+        });
+        found
+    }
+
+    /// Calls `visit` with every store, item, event and payment id. The match has no wildcard, so that a new command cannot bypass
+    /// the model version gate.
+    #[inline]
+    pub(crate) fn for_each_id<'a>(&'a self, mut visit: impl FnMut(&'a str)) {
+        match self {
+            Self::CreateSku { store, item, .. }
+            | Self::Adjust { store, item, .. }
+            | Self::SetPolicy { store, item, .. }
+            | Self::RetireSku { store, item, .. }
+            | Self::ReactivateSku { store, item } => {
+                visit(store.as_str());
+                visit(item.as_str());
+            }
+            Self::Count { store, item, event, .. }
+            | Self::RecordSale { store, item, event, .. }
+            | Self::Receive { store, item, event, .. } => {
+                visit(store.as_str());
+                visit(item.as_str());
+                if let Some(Event { id, .. }) = event {
+                    visit(id.as_str());
+                }
+            }
+            Self::Fact(fact) => {
+                visit(fact.store.as_str());
+                visit(fact.item.as_str());
+                match &fact.occurred {
+                    Occurred::Event(event) => visit(event.id.as_str()),
+                    Occurred::Unstated | Occurred::At(_) => {}
+                }
+            }
+            Self::Reserve { lines, .. }
+            | Self::Confirm { lines: Some(lines), .. }
+            | Self::Release { lines: Some(lines), .. }
+            | Self::Order {
+                action: OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. },
+                ..
+            } => {
+                for Line { store, item, .. } in lines {
+                    visit(store.as_str());
+                    visit(item.as_str());
+                }
+            }
+            Self::Transfer { item, from, to, .. } => {
+                visit(item.as_str());
+                visit(from.as_str());
+                visit(to.as_str());
+            }
+            Self::Order {
+                action: OrderAction::Pay { payment, .. } | OrderAction::Refund { payment },
+                ..
+            } => {
+                visit(payment.as_str());
+            }
+            Self::Subscription { action: SubscriptionAction::Subscribe { store, .. }, .. }
+            | Self::DeadLetter { action: LetterAction::Keep { store, .. }, .. } => visit(store.as_str()),
+            Self::ApiKey { action: ApiKeyAction::Create { stores, .. }, .. } => {
+                for store in stores.iter().flatten() {
+                    visit(store.as_str());
+                }
+            }
+            Self::Tick
+            | Self::Confirm { lines: None, .. }
+            | Self::Release { lines: None, .. }
+            | Self::Extend { .. }
+            | Self::ReceiveTransfer { .. }
+            | Self::CloseTransfer { .. }
+            | Self::CancelTransfer { .. }
+            | Self::Order { action: OrderAction::Cancel { .. }, .. }
+            | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
+            | Self::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
+            | Self::Configure { .. }
+            | Self::TrimLedger { .. }
+            | Self::RaiseModelVersion { .. }
+            | Self::ApiKey { action: ApiKeyAction::Revoke, .. } => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{StoreId, codec};
+
+    /// Builds a command with exactly this text as its item, as binary decoding does.
+    fn create(item: &str) -> Command {
+        let item = codec::decode(&codec::encode(item)).unwrap();
+        Command::CreateSku { store: StoreId::new("S1").unwrap(), item, opening: 0 }
+    }
+
+    #[test]
+    fn only_ids_that_older_releases_cannot_decode_count_as_unicode_ids() {
+        for id in ["A", "a-b_c.d:e~f@g+h=i,j", &"x".repeat(64)] {
+            assert!(!create(id).has_unicode_id(), "{id}");
+        }
+        for id in ["a b", "a/b", "3%", "ö", &"x".repeat(65)] {
+            assert!(create(id).has_unicode_id(), "{id}");
+        }
+    }
+
+    #[test]
+    fn a_decomposed_id_is_found() {
+        assert_eq!(create("K\u{f6}ln").unnormalized_id(), None);
+        assert_eq!(create("Ko\u{308}ln").unnormalized_id(), Some("Ko\u{308}ln"));
+    }
+}
