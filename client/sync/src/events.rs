@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use holdfast_api::openapi;
 use holdfast_api::{BatchCommand, Count, ErrorCode, MAX_BATCH_COMMANDS, Problem, Receive, Sale};
+use holdfast_http::json::{decode, without_bom};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{
@@ -80,7 +81,7 @@ enum Member {
 pub fn read(body: &[u8]) -> Result<Vec<Box<RawValue>>, Unreadable> {
     let not_json = |error: serde_json::Error| Unreadable::NotEvents(format!("the body is not JSON: {error}"));
     let not_events = |reason: &str| Unreadable::NotEvents(reason.to_owned());
-    let whole: &RawValue = serde_json::from_slice(body).map_err(not_json)?;
+    let whole: &RawValue = serde_json::from_slice(without_bom(body)).map_err(not_json)?;
     let list = match whole.get().as_bytes() {
         [b'[', ..] => whole,
         [b'{', ..] => {
@@ -159,7 +160,7 @@ pub async fn apply_again(
     store: &StoreId,
     body: &[u8],
 ) -> Result<EventResult, Problem> {
-    let event: &RawValue = serde_json::from_slice(body)
+    let event: &RawValue = serde_json::from_slice(without_bom(body))
         .map_err(|error| malformed(format!("the letter holds no event: {error}")))?;
     let command = command(store, event).map_err(malformed)?;
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
@@ -258,7 +259,7 @@ fn object(event: &RawValue) -> Option<&str> {
 fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let text = object(event).ok_or("an event must be a JSON object")?;
     let event: StoreEvent =
-        serde_json::from_str(text).map_err(|error| format!("the event cannot be read: {error}"))?;
+        decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
     let StoreEvent { event_id, occurred_at, kind, item_id, qty, counted, as_of_seq, reason, reference } =
         event;
     let (event_id, occurred_at) = (Some(event_id), Some(occurred_at));

@@ -9,6 +9,7 @@ use holdfast_api::{ErrorCode, Problem, json_error_code};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
+use crate::json::{decode, without_bom};
 use crate::limits::BODIES_BYTES;
 use crate::memory_budget::{BodyError, MemoryBudget, MemoryPermit};
 use crate::response::{JSON, malformed};
@@ -62,7 +63,7 @@ pub fn must_be_json(headers: &HeaderMap) -> Result<(), Problem> {
     }
 }
 
-/// Decodes a body that must be a JSON object.
+/// Decodes a body that must be a JSON object. It may start with a byte order mark, and may write a whole number as `2.0`.
 ///
 /// # Errors
 /// If the content type is not JSON, or the body is not a valid `T`.
@@ -83,10 +84,15 @@ pub fn json_object_with<T: DeserializeOwned>(
     classify: Classifier,
 ) -> Result<T, Problem> {
     must_be_json(headers)?;
+    let body = without_bom(body);
     // Without this check, serde would accept an array as the struct's fields in order.
     if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
-        return Err(malformed("the body must be a JSON object"));
+        return Err(malformed(match body {
+            [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..] => "the body is UTF-16: send it as UTF-8",
+            _ => "the body must be a JSON object",
+        }));
     }
-    serde_json::from_slice(body)
-        .map_err(|error| Problem::new(classify(body, &error), format!("the body cannot be read: {error}")))
+    decode(body).map_err(|failure| {
+        Problem::new(classify(&failure.json, &failure.error), format!("the body cannot be read: {failure}"))
+    })
 }

@@ -18,6 +18,7 @@ mod fallback;
 #[cfg(test)]
 mod fuzz;
 mod http1_fast_path;
+pub mod json;
 mod limits;
 mod listener;
 mod load_shedder;
