@@ -13,7 +13,7 @@ use clap::Args;
 use holdfast_http::{Cors, DEFAULT_CONNECTIONS, MAX_CONNECTIONS};
 use holdfast_model::SecretHash;
 use holdfast_process::settings::{ConfigError, in_range, listen_address, wrong};
-use holdfast_process::{Process, settings};
+use holdfast_process::{Process, read_text, settings};
 use holdfast_replica::{AddressOverrides, LIBRARY_LOG_DIRECTIVES, Member, Options, Timing};
 use serde::Deserialize;
 
@@ -371,7 +371,7 @@ fn claims(settings: &Settings) -> Result<Option<ClaimSettings>, ConfigError> {
 
 fn admin_key(path: &Path) -> Result<SecretHash, ConfigError> {
     let named = |what: String| ConfigError(format!("admin_key_file: {}: {what}", path.display()));
-    let text = std::fs::read_to_string(path).map_err(|error| {
+    let text = read_text(path).map_err(|error| {
         named(format!(
             "{error}; set --admin-key-file to a readable file with a key of at least 32 characters"
         ))

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use holdfast_process::settings::{ConfigError, listen_address, wrong};
+use holdfast_process::{read_pem, read_text};
 use holdfast_sdk::ApiKey;
 
 /// Parses the `http` setting, the address to listen on. A non-loopback address is accepted only if `any` is true.
@@ -34,7 +35,7 @@ pub fn endpoints(text: Option<&str>) -> Result<Vec<String>, ConfigError> {
 /// If the file cannot be read.
 pub fn ca_file(name: &str, file: Option<&Path>) -> Result<Option<PathBuf>, ConfigError> {
     let Some(path) = file else { return Ok(None) };
-    match std::fs::read(path) {
+    match read_pem(path) {
         Ok(_) => Ok(Some(path.to_owned())),
         Err(error) => wrong(format!(
             "{name}: cannot read {}: {error}; set --{} to a PEM file with the server's CA certificate, such as its ca.crt",
@@ -51,7 +52,7 @@ pub fn ca_file(name: &str, file: Option<&Path>) -> Result<Option<PathBuf>, Confi
 pub fn api_key(file: Option<&Path>) -> Result<Option<ApiKey>, ConfigError> {
     const FIX: &str = "set --api-key-file to a readable file with a secret from `holdfast key create`";
     let Some(path) = file else { return Ok(None) };
-    match std::fs::read_to_string(path) {
+    match read_text(path) {
         Ok(text) if !text.trim().is_empty() => Ok(Some(ApiKey::new(&text))),
         Ok(_) => wrong(format!("api_key_file: {} is empty; {FIX}", path.display())),
         Err(error) => wrong(format!("api_key_file: cannot read {}: {error}; {FIX}", path.display())),

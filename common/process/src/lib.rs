@@ -1,8 +1,8 @@
 //! Process-level plumbing for Holdfast's programs. It does not depend on what a program does.
 //!
-//! Every program uses [`Manual`] for its manual pages and shell completions. The `daemon` feature adds what the node, the
-//! order service and the sync service need as well: settings, logging, the async runtime, shutdown signals and exit codes.
-//! The CLI leaves that feature off.
+//! Every program uses [`Manual`] for its manual pages and shell completions, expands `~` in its paths, and reads the files that
+//! its settings name with [`read_text`] and [`read_pem`]. The `daemon` feature adds what the node, the order service and the sync
+//! service need as well: settings, logging, the async runtime, shutdown signals and exit codes. The CLI leaves that feature off.
 
 #[cfg(feature = "daemon")]
 mod lifecycle;
@@ -11,15 +11,18 @@ mod log_filter;
 #[cfg(feature = "daemon")]
 mod logging;
 mod manual;
+mod paths;
 #[cfg(feature = "daemon")]
 pub mod settings;
 #[cfg(feature = "daemon")]
 mod shutdown;
 
+pub use holdfast_file::{read_pem, read_text};
 #[cfg(feature = "daemon")]
 pub use lifecycle::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, Process, run_process};
 #[cfg(feature = "daemon")]
 pub use logging::LogOptions;
 pub use manual::Manual;
+pub use paths::{expand_home, parse_args};
 #[cfg(feature = "daemon")]
 pub use shutdown::ShutdownSignal;

@@ -1,17 +1,22 @@
 //! Reads and validates the settings of a daemon, for its `config` module. A flag overrides an environment variable, which
 //! overrides the TOML file, which overrides the default.
 
+use std::any::Any;
 use std::ffi::OsString;
 use std::fmt;
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::parser::ValueSource;
 use clap::{ArgMatches, FromArgMatches, Parser, Subcommand};
 use serde::de::DeserializeOwned;
 
-use crate::Manual;
+use crate::paths::{expand_setting, with_expanded_paths};
+use crate::{Manual, read_text};
+
+/// The maximum length of a TOML error, in characters. An error quotes the offending line, which in the wrong file can be very long.
+const MAX_ERROR_CHARS: usize = 4000;
 
 /// An invalid setting. The message names the setting and says what was expected.
 #[derive(Debug, PartialEq, Eq)]
@@ -34,7 +39,7 @@ pub fn wrong<T>(text: String) -> Result<T, ConfigError> {
 /// Reads the TOML settings file that was named by `--config` or by the environment variable `variable`.
 ///
 /// # Errors
-/// Fails if the file cannot be read, is malformed or contains an unknown setting.
+/// Fails if the file cannot be read, is too large, is malformed or contains an unknown setting.
 pub fn read_table<T: DeserializeOwned>(
     path: &Path,
     matches: &ArgMatches,
@@ -42,12 +47,26 @@ pub fn read_table<T: DeserializeOwned>(
 ) -> Result<T, ConfigError> {
     let from_flag = matches.value_source("config") == Some(ValueSource::CommandLine);
     let source = if from_flag { "--config" } else { variable };
-    let text = match std::fs::read_to_string(path) {
+    let text = match read_text(path) {
         Ok(text) => text,
         Err(error) => return wrong(format!("{source}: cannot read {}: {error}", path.display())),
     };
-    toml::from_str(&text)
-        .map_err(|error| ConfigError(format!("{}: {}", path.display(), error.to_string().trim_end())))
+    toml::from_str(&text).map_err(|error| {
+        let message: String = error.to_string().chars().take(MAX_ERROR_CHARS).collect();
+        ConfigError(format!("{}: {}", path.display(), message.trim_end()))
+    })
+}
+
+/// Returns the value that the TOML file gives for the setting `name`, with `~` expanded if the setting is a path.
+///
+/// # Errors
+/// Fails if a path needs the home directory and that is unknown.
+pub fn file_value<T: Any>(name: &str, mut value: Option<T>) -> Result<Option<T>, ConfigError> {
+    let any: &mut dyn Any = &mut value;
+    if let Some(Some(path)) = any.downcast_mut::<Option<PathBuf>>() {
+        *path = expand_setting(name, path).map_err(|error| ConfigError(format!("{name}: {error}")))?;
+    }
+    Ok(value)
 }
 
 /// Checks that the setting `name` is between `min` and `max`, inclusive.
@@ -125,7 +144,7 @@ pub fn port_after_host_name(text: &str) -> Option<u16> {
     port.parse().ok().filter(|_| is_name)
 }
 
-/// Matches a command line against `command`. Exits the process for `--help` and `--version`.
+/// Matches a command line against `command`, and expands `~` in its paths. Exits the process for `--help` and `--version`.
 ///
 /// # Errors
 /// Fails if the command line is invalid. The string that `hint` returns is appended to clap's message.
@@ -134,7 +153,7 @@ pub fn matches(
     args: impl IntoIterator<Item = OsString>,
     hint: impl FnOnce(&clap::Error) -> String,
 ) -> Result<ArgMatches, ConfigError> {
-    command.try_get_matches_from(args).map_err(|error| {
+    with_expanded_paths(command).try_get_matches_from(args).map_err(|error| {
         if !error.use_stderr() {
             error.exit()
         }
@@ -209,7 +228,11 @@ macro_rules! settings {
             ) -> Result<Self, $crate::settings::ConfigError> {
                 let Some(path) = &self.config else { return Ok(self) };
                 let table: Table = $crate::settings::read_table(path, matches, $config)?;
-                $(self.$name = self.$name.take().or(table.$name);)*
+                $(
+                    if self.$name.is_none() {
+                        self.$name = $crate::settings::file_value(stringify!($name), table.$name)?;
+                    }
+                )*
                 self.insecure_listen_any |= table.insecure_listen_any.unwrap_or(false);
                 Ok(self)
             }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use holdfast_file::read_pem;
 use rustls::RootCertStore;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -33,7 +34,7 @@ impl Files {
     pub fn read(dir: &Path) -> Result<Self, TlsError> {
         let read_file = |name: &str| {
             let path = dir.join(name);
-            std::fs::read(&path).map_err(|error| TlsError::IncompleteDirectory { path, error })
+            read_pem(&path).map_err(|error| TlsError::IncompleteDirectory { path, error })
         };
         Ok(Self {
             dir: dir.to_owned(),
@@ -80,12 +81,12 @@ impl Files {
     }
 }
 
-/// Reads a file.
+/// Reads a PEM file.
 ///
 /// # Errors
 /// Fails with an error that names the file.
 pub fn read(path: &Path) -> Result<Vec<u8>, TlsError> {
-    std::fs::read(path).map_err(|error| TlsError::Unreadable { path: path.to_owned(), error })
+    read_pem(path).map_err(|error| TlsError::Unreadable { path: path.to_owned(), error })
 }
 
 /// Parses the CA certificates in `pem`. `path` is used only in errors.
