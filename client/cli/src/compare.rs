@@ -14,6 +14,7 @@ use serde_json::json;
 use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
+use crate::row_name::row_name;
 use crate::tables::{numbers, one_row};
 
 /// How long the view may take to catch up with the snapshot's sequence number.
@@ -115,22 +116,23 @@ async fn page_at(
 
 impl Comparison {
     fn compare(&mut self, store: &StoreId, seq: u64, rows: &Rows<Row>, view: &Rows<ViewRow>) {
+        let name = |item: &ItemId| row_name(store.as_str(), item.as_str());
         for (item, row) in rows {
             match view.get(item) {
                 Some(seen) if seen.last_seq > seq => self.newer += 1,
                 Some(seen) if is_same(row, seen) => self.same += 1,
                 Some(seen) => {
                     self.different
-                        .push(format!("{store}/{item}: the cluster has {row:?}, the view {seen:?}"));
+                        .push(format!("{}: the cluster has {row:?}, the view {seen:?}", name(item)));
                 }
-                None => self.different.push(format!("{store}/{item} is not in the view")),
+                None => self.different.push(format!("{} is not in the view", name(item))),
             }
         }
         for (item, seen) in view.iter().filter(|(item, _)| !rows.contains_key(*item)) {
             if seen.last_seq > seq {
                 self.newer += 1;
             } else {
-                self.different.push(format!("{store}/{item} is in the view alone"));
+                self.different.push(format!("{} is in the view alone", name(item)));
             }
         }
     }

@@ -7,6 +7,8 @@ use holdfast_sdk::Error;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use serde_json::{Value, json};
 
+use crate::row_name::row_name;
+
 /// The exit code when the cluster refused the request or a check failed.
 const REFUSED: u8 = 1;
 /// The exit code when the arguments are invalid or a file cannot be used.
@@ -95,9 +97,8 @@ fn refused(problem: &Problem) -> String {
     for line in lines.iter().take(MAX_LISTED_LINES) {
         let name = |field: &str| line[field].as_str().unwrap_or("?").to_owned();
         text.push_str(&format!(
-            "\n  {}/{}: {} requested, {} available",
-            name("storeId"),
-            name("itemId"),
+            "\n  {}: {} requested, {} available",
+            row_name(&name("storeId"), &name("itemId")),
             line["requested"],
             line["available"]
         ));

@@ -8,12 +8,15 @@ use uuid::Uuid;
 
 use crate::output::Output;
 use crate::sku::quantity;
-use crate::{CliResult, tables};
+use crate::{CliResult, row_name, tables};
 
 /// Arguments of `holdfast reserve`.
 #[derive(Debug, Args)]
 pub struct Reserve {
     /// Lines to reserve, each as STORE/ITEM=QTY
+    ///
+    /// IDs are literal, and the store ends at the first slash: 'Main Street/TEE/RED/M=2'. If the store's ID contains a slash,
+    /// start with a slash and percent-encode the store: /North%2FEast/TEE/RED/M=2.
     #[arg(required = true, value_parser = line)]
     lines: Vec<LineBody>,
     /// Seconds until the hold expires. Without it, the hold never expires
@@ -35,7 +38,7 @@ pub struct Reserve {
 pub struct Confirm {
     /// Hold ID
     hold: HoldId,
-    /// Lines to confirm, each as STORE/ITEM=QTY. Defaults to everything that is still reserved
+    /// Lines to confirm, each as STORE/ITEM=QTY (see reserve --help). Defaults to everything that is still reserved
     #[arg(value_parser = line)]
     lines: Vec<LineBody>,
     /// If the hold has expired, try to take the stock again
@@ -48,7 +51,7 @@ pub struct Confirm {
 pub struct Release {
     /// Hold ID
     hold: HoldId,
-    /// Lines to release, each as STORE/ITEM=QTY. Defaults to everything that is still reserved
+    /// Lines to release, each as STORE/ITEM=QTY (see reserve --help). Defaults to everything that is still reserved
     #[arg(value_parser = line)]
     lines: Vec<LineBody>,
     /// Reason to record in the ledger
@@ -75,13 +78,11 @@ pub enum HoldCommand {
     },
 }
 
-/// Parses a `STORE/ITEM=QTY` argument.
+/// Parses a `STORE/ITEM=QTY` argument. The quantity follows the last equals sign.
 pub fn line(text: &str) -> Result<LineBody, String> {
     let expected = || format!("expected STORE/ITEM=QTY, got {text:?}");
     let (row, qty) = text.rsplit_once('=').ok_or_else(expected)?;
-    let (store, item) = row.split_once('/').ok_or_else(expected)?;
-    let store_id = store.parse().map_err(|error| format!("{error}"))?;
-    let item_id = item.parse().map_err(|error| format!("{error}"))?;
+    let (store_id, item_id) = row_name::parse(row)?;
     Ok(LineBody { store_id, item_id, qty: quantity(qty)? })
 }
 
@@ -142,7 +143,7 @@ mod tests {
     fn a_line_is_store_item_and_quantity() {
         let read = line("S1/A=B=3").unwrap();
         assert_eq!((read.store_id.as_str(), read.item_id.as_str(), read.qty.get()), ("S1", "A=B", 3));
-        for bad in ["", "S1", "S1/A", "S1/A=", "S1/A=0", "S1/A=-1", "/A=1", "S1/=1", "S1/A B=1"] {
+        for bad in ["", "S1", "S1/A", "S1/A=", "S1/A=0", "S1/A=-1", "/A=1", "S1/=1", "S1/A\tB=1"] {
             assert!(line(bad).is_err(), "{bad}");
         }
     }

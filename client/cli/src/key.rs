@@ -137,7 +137,13 @@ fn roles(roles: &[Role]) -> String {
 
 fn stores(stores: Option<&[StoreId]>) -> String {
     match stores {
-        Some(stores) => stores.iter().map(StoreId::as_str).collect::<Vec<_>>().join(", "),
+        Some(stores) => stores.iter().map(listed_store).collect::<Vec<_>>().join(", "),
         None => "all".to_owned(),
     }
+}
+
+/// Quotes a store's ID if it could be mistaken for several entries of a list, or for a quoted ID.
+fn listed_store(store: &StoreId) -> String {
+    let id = store.as_str();
+    if id.contains(", ") || id.starts_with('"') { json!(id).to_string() } else { id.to_owned() }
 }

@@ -20,7 +20,7 @@ use crate::tables::{hold_lines, numbers, table};
 pub enum OrderCommand {
     /// Place an order, reserving all its lines or none
     Place {
-        /// Lines to order, each as STORE/ITEM=QTY
+        /// Lines to order, each as STORE/ITEM=QTY (see reserve --help)
         #[arg(required = true, value_parser = line)]
         lines: Vec<LineBody>,
         /// Seconds until the order expires if it is not paid. Without it, the order never expires
@@ -54,7 +54,7 @@ pub enum OrderCommand {
     Lines {
         /// Order ID
         order: OrderId,
-        /// New lines, each as STORE/ITEM=QTY
+        /// New lines, each as STORE/ITEM=QTY (see reserve --help)
         #[arg(required = true, value_parser = line)]
         lines: Vec<LineBody>,
         /// ID of the order's new hold, generated if omitted. Reuse it to retry safely

@@ -9,6 +9,7 @@ use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use crate::CliResult;
 use crate::failure::Failure;
 use crate::output::Output;
+use crate::row_name::row_name;
 
 /// Arguments of `holdfast watch`.
 #[derive(Debug, Args)]
@@ -92,7 +93,7 @@ fn line(cursor: &Cursor, record: &Record) -> String {
 }
 
 fn movement_summary(movement: &Movement) -> String {
-    let row = format!("{}/{}", movement.store_id, movement.item_id);
+    let row = row_name(&movement.store_id, &movement.item_id);
     format!(
         "{:<12} {row:<24} {:>6}  available {:>6}  reserved {:>6}",
         movement.kind, movement.qty, movement.available, movement.reserved

@@ -3,7 +3,7 @@
 //!
 //! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
-//! refund: delivery is at least once, with the payment id as the idempotency key.
+//! refund: delivery is at least once, with the payment id, spelled in ASCII, as the idempotency key.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -16,6 +16,7 @@ use futures_util::{FutureExt, future};
 use holdfast_api::{Order, Payment, RefundOrder, header, payment_state_name};
 use holdfast_sdk::model::{OrderId, PaymentId, PaymentState};
 use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
+use holdfast_service::id_token;
 use holdfast_service::webhook::{WebhookClient, describe_error, retry_after};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep, sleep_until};
@@ -24,6 +25,9 @@ use crate::config::RefundSettings;
 use crate::metrics::Counters;
 
 const MAX_CONCURRENT_REFUNDS: usize = 8;
+
+/// The maximum length of a refund's idempotency key. It is the usual limit of receivers, and the cluster's own.
+const MAX_KEY_BYTES: usize = 255;
 
 /// The kind of feed record that signals a new due refund.
 const REFUND_DUE: &str = "ORDER_REFUND_DUE";
@@ -218,7 +222,8 @@ async fn finish(
     told: Value,
 ) -> Result<(), Failure> {
     let Due { order, payment } = due;
-    let request = http.post(settings.url.as_str()).await?.header(header::IDEMPOTENCY_KEY, payment.as_str());
+    let key = id_token(payment.as_str(), MAX_KEY_BYTES);
+    let request = http.post(settings.url.as_str()).await?.header(header::IDEMPOTENCY_KEY, key);
     let answer = request.json(&told).send().await.map_err(|error| describe_error(&error))?;
     let status = answer.status();
     if !status.is_success() {

@@ -5,7 +5,7 @@ use holdfast_api::{
     ConfirmHold, Count, DeadLetter, Extend, Hold, MadeApiKey, NewApiKey, NewDeadLetter, NewHold, NewSku,
     NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder, Policy, RaiseModelVersion, Receive,
     ReceiveTransfer, RefundOrder, Release, ReleaseHold, ReplaceOrderLines, Reserve, Retire, Row, Sale,
-    Settings, Status, Subscription, Transfer, TransferLeadership, TrimLedger, WhoAmI,
+    Settings, Status, Subscription, Transfer, TransferLeadership, TrimLedger, WhoAmI, path_segment,
 };
 use holdfast_model::{
     Actor, Command, DeadLetterId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId,
@@ -39,8 +39,9 @@ impl Idempotency {
     }
 }
 
-fn row_path(store: &StoreId, item: &ItemId, action: &str) -> String {
-    format!("/inventory/{store}/items/{item}{action}")
+/// The path of a row, followed by `action`.
+pub(crate) fn row_path(store: &StoreId, item: &ItemId, action: &str) -> String {
+    format!("/inventory/{}/items/{}{action}", path_segment(store.as_str()), path_segment(item.as_str()))
 }
 
 /// Reading and changing stock.

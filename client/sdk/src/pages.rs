@@ -5,11 +5,12 @@ use std::collections::VecDeque;
 use futures_util::stream::{self, Stream};
 use holdfast_api::{
     DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row, RowPage, Subscription,
-    SubscriptionPage,
+    SubscriptionPage, path_segment,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
 
+use crate::calls::row_path;
 use crate::{Client, Error};
 
 const PAGE_SIZE: usize = 1000;
@@ -65,8 +66,7 @@ impl Paged for DeadLetterPage {
     }
 }
 
-/// Formats `&name=value` with the value percent-encoded. Characters that are valid in an ID stay as they are, except for the plus
-/// sign.
+/// Formats `&name=value` with the value percent-encoded. A plus sign is encoded too, because in a query it means a space.
 pub(crate) fn parameter(name: &str, value: &str) -> String {
     let mut text = format!("&{name}=");
     for byte in value.bytes() {
@@ -82,12 +82,14 @@ pub(crate) fn parameter(name: &str, value: &str) -> String {
 impl Client {
     /// Streams a store's rows, in creation order.
     pub fn rows_of_store(&self, store: &StoreId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.pages::<RowPage>(format!("/inventory/{store}/items?limit={PAGE_SIZE}"), "after", None)
+        let path = format!("/inventory/{}/items?limit={PAGE_SIZE}", path_segment(store.as_str()));
+        self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        self.pages::<RowPage>(format!("/items/{item}?limit={PAGE_SIZE}"), "after", None)
+        let path = format!("/items/{}?limit={PAGE_SIZE}", path_segment(item.as_str()));
+        self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams orders in the order they were placed. `status` optionally filters by an order status or by `REFUND_DUE`.
@@ -151,7 +153,7 @@ impl Client {
         store: &StoreId,
         item: &ItemId,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
-        let path = format!("/inventory/{store}/items/{item}/movements?limit={PAGE_SIZE}");
+        let path = row_path(store, item, &format!("/movements?limit={PAGE_SIZE}"));
         self.pages::<MovementPage>(path, "before", None)
     }
 

@@ -10,7 +10,7 @@ use crate::attempt::{Answer, Call, Payload};
 use crate::client::{FinalResponse, payload};
 use crate::{Client, Error};
 
-/// A request to forward to the cluster.
+/// A request to forward to the cluster. Its path is sent as given, so encode the IDs in it with [`holdfast_api::path_segment`].
 #[derive(Debug)]
 pub struct Relay {
     method: Method,

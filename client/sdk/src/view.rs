@@ -1,6 +1,6 @@
 //! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
-use holdfast_api::Cursor;
+use holdfast_api::{Cursor, path_segment};
 use holdfast_model::{ItemId, StoreId};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
@@ -114,6 +114,7 @@ impl SyncService {
     /// See [`Error`].
     pub async fn rows(&self, store: &StoreId, after: Option<&ItemId>) -> Result<ViewPage, Error> {
         let after = after.map(|after| parameter("after", after.as_str())).unwrap_or_default();
-        self.0.get(&format!("/state/{store}?limit=1000{after}")).await
+        let path = format!("/state/{}?limit=1000{after}", path_segment(store.as_str()));
+        self.0.get(&path).await
     }
 }

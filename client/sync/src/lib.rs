@@ -7,6 +7,7 @@ mod app;
 mod body;
 mod clock;
 mod config;
+mod event_batch;
 mod events;
 mod follow;
 mod metrics;

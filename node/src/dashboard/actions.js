@@ -2,7 +2,7 @@
 
 import { ask, rowPath } from "./api.js";
 import { openDialog } from "./dialog.js";
-import { h, number } from "./dom.js";
+import { h, number, rowKey } from "./dom.js";
 import { mayAdminister, mayStock, openWord } from "./session.js";
 
 /** How long a change may take, in milliseconds: a new leader is found within it. */
@@ -54,7 +54,7 @@ export function requeueButton(letter) {
 export function adjustButton(row) {
   const { storeId: store, itemId: item } = row;
   if (row.retired || !mayStock(store)) return null;
-  return action(`adjust/${store}/${item}`, "Correct the stock", `Correct the stock of ${store} / ${item}`, () => ({
+  return action(`adjust/${rowKey(store, item)}`, "Correct the stock", `Correct the stock of ${store} / ${item}`, () => ({
     title: "Correct the stock",
     text: `${store} / ${item}: ${number(row.available)} available.`,
     fields: [

@@ -33,10 +33,13 @@ export function fill(element, ...children) {
   if (focused) element.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
 }
 
+/** Identifies a row among the page's elements. The store is encoded because either id may contain a slash. */
+export const rowKey = (store, item) => `${encodeURIComponent(store)}/${item}`;
+
 /** A row of the stock, which is looked up when it is pressed. */
 export function rowButton(store, item) {
   const look = () => document.dispatchEvent(new CustomEvent("look-up", { detail: { store, item } }));
-  return h("button", { type: "button", class: "link", "data-key": `${store}/${item}`, onclick: look }, h("span", {}, `${store} /`), " ", h("span", {}, item));
+  return h("button", { type: "button", class: "link", "data-key": rowKey(store, item), onclick: look }, h("span", {}, h("bdi", {}, store), " /"), " ", h("span", {}, h("bdi", {}, item)));
 }
 
 /** What is said in place of data: that there is none, or why it cannot be had. */
@@ -91,7 +94,7 @@ export function clock(at) {
 }
 
 /** The end of an id that was made of time and chance: its beginning is nearly the same for all of an hour. */
-export const tail = (id) => `…${id.slice(-8)}`;
+export const tail = (id) => `…${[...id].slice(-8).join("")}`;
 
 /** One, or many. */
 export const count = (value, one, many) => `${number(value)} ${value === 1 ? one : many}`;

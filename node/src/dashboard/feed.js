@@ -124,7 +124,7 @@ function line(record, isFresh) {
     h("td", { class: "number" }, number(record.qty)),
     h("td", { class: `number ${record.available < 0 ? "oversold" : ""}` }, number(record.available)),
     h("td", { class: "number optional" }, number(record.reserved)),
-    h("td", { class: "optional" }, cause ? h("span", { class: "mono", title: cause }, cause.length > 12 ? tail(cause) : cause) : (record.reason ?? "")),
+    h("td", { class: "optional" }, cause ? h("span", { class: "mono", title: cause }, [...cause].length > 12 ? tail(cause) : cause) : (record.reason ?? "")),
   );
   return row;
 }

@@ -51,7 +51,9 @@ function fromAddress() {
   if ((store || item) && (store !== shown?.store || item !== shown?.item)) lookUp(store, item);
 }
 
-function lookUp(store, item) {
+function lookUp(...ids) {
+  // The cluster returns ids in NFC, and they are compared with these.
+  const [store, item] = ids.map((id) => id.normalize("NFC"));
   shown = { store, item };
   turn += 1;
   byId("search-store").value = store;
@@ -101,7 +103,7 @@ function parted(error) {
 
 function title(row) {
   const flag = (is, text, state) => (is ? h("span", { class: "tag", "data-state": state }, text) : null);
-  return h("div", { class: "found" }, h("b", {}, `${row.storeId} / ${row.itemId}`), flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), adjustButton(row));
+  return h("div", { class: "found" }, h("b", {}, h("bdi", {}, row.storeId), " / ", h("bdi", {}, row.itemId)), flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), adjustButton(row));
 }
 
 function balances(row) {

@@ -2,8 +2,10 @@
 
 use holdfast_sdk::api::{Record, Status};
 use serde_json::Value;
+use unicode_width::UnicodeWidthChar;
 
 use super::sample::ClusterSample;
+use crate::row_name::row_name;
 
 /// An ANSI text style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -91,18 +93,29 @@ impl Renderer {
     fn line(&self, line: &Line) -> String {
         let (mut text, mut left) = (String::new(), self.size.width);
         for (tone, part) in line {
-            let part: String = part.chars().take(left).collect();
-            left -= part.chars().count();
+            let part = take_columns(part, &mut left);
             if self.has_colours && *tone != Style::Plain {
                 text.push_str(&format!("\u{1b}[{}m{part}\u{1b}[0m", tone.code()));
             } else {
-                text.push_str(&part);
+                text.push_str(part);
             }
         }
         // Erase the rest of the line, which may still show the previous frame.
         let rest = if self.has_colours { "\u{1b}[K" } else { "" };
         format!("{}{rest}\n", if self.has_colours { text.as_str() } else { text.trim_end() })
     }
+}
+
+/// Returns the start of `text` that fits in `left` terminal columns, and subtracts its width. A CJK character takes two.
+fn take_columns<'a>(text: &'a str, left: &mut usize) -> &'a str {
+    for (index, character) in text.char_indices() {
+        let Some(rest) = left.checked_sub(character.width().unwrap_or(1)) else {
+            *left = 0;
+            return &text[..index];
+        };
+        *left = rest;
+    }
+    text
 }
 
 fn title(text: &str) -> Line {
@@ -209,7 +222,8 @@ fn due(seen: &ClusterSample) -> Vec<Line> {
             let seconds = hold.expires_in_ms.unwrap_or_default() / 1000;
             let tone = if seconds < 60 { Style::Warning } else { Style::Plain };
             let row = hold.lines.iter().find(|line| line.reserved > 0);
-            let row = row.map(|line| format!("{} of {}/{}", line.reserved, line.store_id, line.item_id));
+            let row =
+                row.map(|line| format!("{} of {}", line.reserved, row_name(&line.store_id, &line.item_id)));
             let more = hold.lines.len().saturating_sub(1);
             let more = if more > 0 { format!(" and {more} more lines") } else { String::new() };
             vec![
@@ -228,7 +242,7 @@ fn refused(seen: &ClusterSample) -> Vec<Line> {
         refusals
             .rows
             .iter()
-            .map(|row| plain(format!("{:>8}    {}/{}", row.count, row.store_id, row.item_id)))
+            .map(|row| plain(format!("{:>8}    {}", row.count, row_name(&row.store_id, &row.item_id))))
             .collect()
     });
     list("rows with the most insufficient-stock refusals", lines)
@@ -271,11 +285,10 @@ fn record(record: &Record) -> Line {
             (
                 Style::Plain,
                 format!(
-                    "{:<13}{:>8}  {}/{}  available {}  reserved {}",
+                    "{:<13}{:>8}  {}  available {}  reserved {}",
                     movement.kind,
                     movement.qty,
-                    movement.store_id,
-                    movement.item_id,
+                    row_name(&movement.store_id, &movement.item_id),
                     movement.available,
                     movement.reserved
                 ),
@@ -316,6 +329,13 @@ mod tests {
             assert!(text.contains(part), "{part}: {text}");
         }
         assert!(!text.contains('\u{1b}'));
+    }
+
+    #[test]
+    fn a_wide_character_takes_two_columns() {
+        let mut left = 6;
+        assert_eq!(take_columns("a東京店", &mut left), "a東京");
+        assert_eq!(take_columns("b", &mut left), "");
     }
 
     #[test]

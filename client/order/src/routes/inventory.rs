@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Method;
 use holdfast_api::routes::RowHoldRoute;
-use holdfast_api::{Confirm, Release, Reserve};
+use holdfast_api::{Confirm, Release, Reserve, path_segment};
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
@@ -57,6 +57,7 @@ async fn answer<B: Serialize + DeserializeOwned>(
     let whole = BufferedRequest::read(app, request).await?;
     let (store, item): (StoreId, ItemId) = (id(&row.0)?, id(&row.1)?);
     let body = complete(&whole, whole.json()?);
-    let path = format!("/inventory/{store}/items/{item}/{action}");
+    let path =
+        format!("/inventory/{}/items/{}/{action}", path_segment(store.as_str()), path_segment(item.as_str()));
     Ok(whole.forward_write(app, Method::POST, path, &body, None).await?)
 }

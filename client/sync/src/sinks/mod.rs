@@ -5,6 +5,7 @@
 
 mod cursor_store;
 mod kafka;
+mod key;
 mod nats;
 mod options;
 mod position;

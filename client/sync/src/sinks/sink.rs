@@ -2,6 +2,7 @@
 
 use holdfast_api::{Cursor, Record};
 
+use super::key;
 use super::target::Target;
 
 /// The maximum number of records published in one batch. At most one more batch is read ahead, and a record is under 2 KiB, so
@@ -49,15 +50,7 @@ pub struct Message {
 impl Message {
     /// Serializes a record and derives its key.
     pub fn new(cursor: Cursor, record: &Record) -> Self {
-        // Brokers split a key at its dots, so a dot in an ID becomes a slash, which no ID contains.
-        let word = |id: &str| id.replace('.', "/");
-        let key = match record {
-            Record::Movement(movement) => {
-                format!("stock.{}.{}", word(&movement.store_id), word(&movement.item_id))
-            }
-            Record::Order(event) => format!("order.{}", event.order_id),
-        };
-        Self { cursor, key, body: serde_json::to_vec(record).expect("a record is JSON") }
+        Self { cursor, key: key::of(record), body: serde_json::to_vec(record).expect("a record is JSON") }
     }
 }
 

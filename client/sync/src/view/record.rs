@@ -24,7 +24,7 @@ const ENTRIES: u8 = b'o';
 pub const HEADS: u8 = b's';
 /// The database key prefix of the webhook subscriptions' delivery positions.
 const POSITIONS: u8 = b'p';
-/// Separates the parts of a key. No ID contains it.
+/// Separates the parts of a key. No ID contains it, and it sorts before every byte that an ID does contain.
 const NUL: u8 = 0;
 /// The format byte that starts an encoded outbox entry. Entries bypass the codec of the other values, so that their JSON is
 /// copied verbatim.
@@ -250,6 +250,22 @@ mod tests {
         assert!(entry_key(&short, 255) < entry_key(&short, 256));
         assert_eq!(seq_of(&entry_key(&short, 256)), Some(256));
         assert_eq!(store_of_head(&head_key(&long)), Some(long));
+    }
+
+    #[test]
+    fn keys_with_unicode_ids_are_distinct_and_sort_like_their_ids() {
+        let longest = "店".repeat(42) + "ab";
+        let ids = ["a", "a b", "a/b", "b", "b/a", "ö", longest.as_str()];
+        let mut keys = Vec::new();
+        for store in ids.map(|id| StoreId::new(id).unwrap()) {
+            assert_eq!(store_of_head(&head_key(&store)).as_ref(), Some(&store));
+            for item in ids {
+                let key = row_key(&store, &ItemId::new(item).unwrap());
+                assert_eq!(item_of(&key), Some(item));
+                keys.push(key);
+            }
+        }
+        assert!(keys.is_sorted_by(|a, b| a < b));
     }
 
     #[test]

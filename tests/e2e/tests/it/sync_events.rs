@@ -169,7 +169,7 @@ async fn a_body_that_is_not_what_it_should_be_is_answered_in_words() {
     let many: Vec<Value> = (0..10_001).map(Value::from).collect();
     let (status, problem) = post("application/json", Value::from(many).to_string().into_bytes()).await;
     assert_eq!((status, &problem["code"]), (413, &json!("too_large")));
-    http.post("/stores/%2F/events", json!([])).await.expect_problem(400, "malformed");
+    http.post("/stores/%0A/events", json!([])).await.expect_problem(400, "malformed");
     assert_eq!(http.get("/dlq").await.expect(200).body["letters"].as_array().unwrap().len(), 1);
     assert_eq!(on_hand(leader).await, 100);
 }

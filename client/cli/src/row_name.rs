@@ -1,0 +1,54 @@
+//! The `STORE/ITEM` notation for a row, in arguments and in output.
+//!
+//! The store ends at the first slash, and both IDs are literal. A store whose ID contains a slash is written percent-encoded after
+//! a leading slash, as in `/North%2FEast/ITEM`.
+
+use holdfast_sdk::model::{ItemId, StoreId};
+use percent_encoding::percent_decode_str;
+
+/// Formats a row's name so that [`parse`] reads it back.
+pub fn row_name(store: &str, item: &str) -> String {
+    if store.contains('/') {
+        format!("/{}/{item}", store.replace('%', "%25").replace('/', "%2F"))
+    } else {
+        format!("{store}/{item}")
+    }
+}
+
+/// Parses a row's name.
+pub fn parse(text: &str) -> Result<(StoreId, ItemId), String> {
+    let encoded = text.strip_prefix('/');
+    let (store, item) = encoded
+        .unwrap_or(text)
+        .split_once('/')
+        .ok_or_else(|| format!("expected STORE/ITEM, got {text:?}"))?;
+    let store_id = if encoded.is_some() {
+        let decoded = percent_decode_str(store).decode_utf8();
+        StoreId::new(decoded.map_err(|_| format!("the store {store:?} is not percent-encoded UTF-8"))?)
+    } else {
+        StoreId::new(store)
+    };
+    Ok((store_id.map_err(|error| error.to_string())?, ItemId::new(item).map_err(|error| error.to_string())?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_row_has_a_name_that_is_read_back() {
+        let ids =
+            ["S1", "Main Street", "a/b", "/", "/a", "a/", "%2F", "%2F/", "MILK3%", "a\\", "\"x\"", "a=b"];
+        for store in ids {
+            for item in ids {
+                let (store_id, item_id) = parse(&row_name(store, item)).unwrap();
+                assert_eq!((store_id.as_str(), item_id.as_str()), (store, item));
+            }
+        }
+        assert_eq!(row_name("S1", "TEE/RED/M"), "S1/TEE/RED/M");
+        assert_eq!(row_name("North/East", "A"), "/North%2FEast/A");
+        for bad in ["S1", "/A", "//A", "/%FF/A", "/%00/A", "S1/"] {
+            assert!(parse(bad).is_err(), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! Unicode IDs through the SDK, the CLI and the order service.
+
+use futures_util::{StreamExt, TryStreamExt};
+use holdfast_api::{Adjust, NewSku, Record, Reserve, Row, path_segment};
+use holdfast_e2e::compat::current_bin;
+use holdfast_e2e::{Cli, Cluster, Http, OrderService, PATIENCE, Refunder, eventually};
+use holdfast_model::{ItemId, StoreId};
+use holdfast_sdk::{Client, FeedEvent, FeedFilter, Options};
+use serde_json::json;
+use sha2::{Digest, Sha256};
+
+/// IDs that mean something to a URL, a shell, a broker or HTML. The last one has the maximum length, 128 bytes.
+pub fn ids() -> Vec<String> {
+    let short = [
+        "Main Street",
+        "Köln",
+        "TEE/RED/M",
+        "TEE.RED.M",
+        "BOLT#8",
+        "MILK3%",
+        "a?b",
+        "a\\b",
+        "%2e",
+        "\"x\"",
+        "<b>",
+        "*",
+        "a+b&c=d, e",
+    ];
+    short.into_iter().map(str::to_owned).chain([longest_id()]).collect()
+}
+
+pub fn longest_id() -> String {
+    "店".repeat(42) + "ab"
+}
+
+/// How an ID is spelled in a header or broker key for which it is too long.
+pub fn hashed(id: &str) -> String {
+    Sha256::digest(id.as_bytes()).iter().fold("%%".to_owned(), |text, byte| format!("{text}{byte:02x}"))
+}
+
+pub async fn create_row(node: &Http, store: &str, item: &str) {
+    node.post("/admin/newSKU", json!({"storeId": store, "itemId": item, "available": 10})).await.expect(201);
+}
+
+#[tokio::test]
+async fn the_sdk_encodes_ids_in_every_path_and_query() {
+    let cluster = Cluster::start(1).await;
+    let direct = Client::new(cluster.endpoints(), Options::default()).unwrap();
+    let adjust: Adjust = serde_json::from_value(json!({"delta": 1, "reason": "found"})).unwrap();
+    let reserve: Reserve = serde_json::from_value(json!({"qty": 2})).unwrap();
+    for id in ids() {
+        let (store, item) = (StoreId::new(&id).unwrap(), ItemId::new(&id).unwrap());
+        let new_row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 10 };
+        direct.create_sku(&new_row).await.unwrap();
+        for client in [direct.clone(), direct.with_coalescing()] {
+            client.adjust(&store, &item, &adjust).await.unwrap();
+            client.reserve(&store, &item, reserve.clone()).await.unwrap();
+        }
+        let row = direct.row(&store, &item).await.unwrap();
+        assert_eq!((&row.store_id, &row.item_id, row.available), (&id, &id, 8));
+        assert_eq!(direct.row_at(&store, &item, row.last_seq).await.unwrap()["available"], 8);
+
+        let of_store: Vec<Row> = direct.rows_of_store(&store).try_collect().await.unwrap();
+        let of_item: Vec<Row> = direct.rows_of_item(&item).try_collect().await.unwrap();
+        let snapshot = direct.snapshot(Some(&store)).await.unwrap();
+        let in_snapshot: Vec<Row> = snapshot.into_rows().try_collect().await.unwrap();
+        for rows in [of_store, of_item, in_snapshot] {
+            assert_eq!(Vec::from_iter(rows.iter().map(|row| &row.item_id)), [&id]);
+        }
+        let history: Vec<Record> = direct.history(&store, &item).try_collect().await.unwrap();
+        let movements: Vec<Record> =
+            direct.movements(0, Some(&store), Some(&item)).try_collect().await.unwrap();
+        assert_eq!((history.len(), movements.len()), (5, 5), "{id}");
+
+        let filter = FeedFilter { stores: vec![store], items: vec![item], kinds: Vec::new() };
+        let mut feed = direct.subscribe(Some("0".parse().unwrap()), &filter);
+        let first = loop {
+            let event = tokio::time::timeout(PATIENCE, feed.next()).await.unwrap().unwrap().unwrap();
+            if let FeedEvent::Record { record, .. } = event {
+                break record;
+            }
+        };
+        assert_eq!(first.seq(), movements[0].seq(), "{id}");
+    }
+}
+
+#[tokio::test]
+async fn the_cli_can_name_any_row() {
+    let cluster = Cluster::start(1).await;
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    for id in ids() {
+        cli.text(&["sku", "create", &id, &id, "10"]).await;
+        let store = if id.contains('/') { format!("/{}", path_segment(&id)) } else { id.clone() };
+        let hold = cli.json(&["reserve", &format!("{store}/{id}=3")]).await;
+        assert_eq!((&hold["lines"][0]["storeId"], &hold["lines"][0]["itemId"]), (&json!(id), &json!(id)));
+        assert_eq!(cli.json(&["sku", "get", &id, &id]).await["available"], 7, "{id}");
+    }
+    let watched = cli.text(&["watch", "--store", "TEE/RED/M", "--after", "0", "--count", "1"]).await;
+    assert!(watched.contains("/TEE%2FRED%2FM/TEE/RED/M"), "{watched}");
+    cli.text(&["sku", "create", "--", "-1", "-A", "5"]).await;
+    assert_eq!(cli.json(&["reserve", "--", "-1/-A=1"]).await["lines"][0]["itemId"], "-A");
+}
+
+#[tokio::test]
+async fn the_order_service_relays_ids_and_refunds_any_payment() {
+    let cluster = Cluster::start(1).await;
+    let refunder = Refunder::start(204).await;
+    let service = OrderService::start(&cluster, &["--refund-url", &refunder.url]).await;
+    let (node, http) = (cluster.http(0), service.http());
+    for id in ids() {
+        create_row(&node, &id, &id).await;
+        let path = format!("/inventory/{0}/items/{0}", path_segment(&id));
+        let hold = http.post(&format!("{path}/reserve"), json!({"qty": 2})).await.expect(201).body;
+        http.post(&format!("{path}/confirm"), json!({"holdId": hold["holdId"]})).await.expect(200);
+        assert_eq!(node.get(&path).await.expect(200).body["onHand"], 8, "{id}");
+    }
+
+    let lines = json!([{"storeId": "Köln", "itemId": "Köln", "qty": 1}]);
+    let order = http.post("/orders", json!({"lines": lines})).await.expect(201).body;
+    let path = format!("/orders/{}/payment", order["orderId"].as_str().unwrap());
+    let longest = longest_id();
+    let hashed_key = hashed(&longest);
+    let refunds =
+        [("pi_1+2", "pi_1+2"), ("Köln 7", "K%C3%B6ln%207"), (longest.as_str(), hashed_key.as_str())];
+    // The first payment is accepted, so every further one is refunded.
+    http.post(&path, json!({"paymentId": "BOLT#8", "outcome": "SUCCEEDED"})).await.expect(200);
+    for (payment, key) in refunds {
+        http.post(&path, json!({"paymentId": payment, "outcome": "SUCCEEDED"})).await.expect(200);
+        let posted = eventually("the refund is posted", || async { refunder.asked().remove(key) }).await;
+        assert_eq!(posted[0]["paymentId"], payment);
+    }
+    eventually("the refunds are settled", || async {
+        (node.get("/orders?status=REFUND_DUE").await.body["orders"] == json!([])).then_some(())
+    })
+    .await;
+}
