@@ -7,15 +7,18 @@ use holdfast_fuzz::{anything, cases, damaged, edits, peak_bytes};
 use indicatif::ProgressBar;
 use proptest::prelude::*;
 
-use crate::input::InputReader;
+use crate::input::{FormatArgs, Record, Table};
 
-/// The memory limit for reading a file, which allows for buffers and a few copies of the longest line.
-const MEMORY_BYTES: u64 = 8 << 20;
+/// The memory limit for reading a file, which allows for the look-ahead window, its copy for trial parses and a few copies of the
+/// longest record.
+const MEMORY_BYTES: u64 = 12 << 20;
 
 const TEXT: &str = "store,item,qty\r\nS1, A ,3\r\n\r\nS2\r\n\"S,3\",B,6\r\n\"x,7,8\r\nS4,\"\"\"1\"\"\",0\n";
 
 const JSON: &str =
     "{\"store\":\"S1\",\"qty\":3}\n\n{\"store\":\"S2\"}\n{\"qty\":\"\\u0041\",\"store\":[1,{\"a\":null}]}\n";
+
+const JSON_ARRAY: &str = "[\n  {\n    \"store\": \"S]\",\n    \"qty\": 3e0\n  },\n  {\"qty\": [{}]}\n]\n";
 
 fn packed(bytes: &[u8]) -> Vec<u8> {
     let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
@@ -29,12 +32,14 @@ fn lines_of(bytes: &[u8]) -> Option<u64> {
     let path = dir.path().join("sheet");
     std::fs::write(&path, bytes).unwrap();
     let (lines, taken) = peak_bytes(|| {
-        let mut sheet = InputReader::open(&path, ["qty", "store"], &ProgressBar::hidden()).ok()?;
-        let (mut lines, mut last) = (0, 0);
-        while let Some(line) = sheet.next_line().ok()? {
-            assert!(line.number > last, "lines are numbered in order");
-            assert!(line.fields.is_ok() || !line.fields.unwrap_err().is_empty());
-            (lines, last) = (lines + 1, line.number);
+        let is_header = |names: &[String]| names.iter().any(|name| name == "qty");
+        let mut table =
+            Table::open(&path, &FormatArgs::default(), &is_header, &ProgressBar::hidden()).ok()?;
+        let (mut record, mut lines, mut last) = (Record::default(), 0, 1);
+        while table.next(&mut record).ok()? {
+            assert!(record.line() >= last, "records are numbered in order");
+            assert_ne!(record.problem(), Some(""));
+            (lines, last) = (lines + 1, record.line());
         }
         Some(lines)
     });
@@ -49,6 +54,7 @@ proptest! {
     fn a_damaged_file_is_read_or_refused(edits in edits(), bytes in anything()) {
         lines_of(&damaged(TEXT.as_bytes(), &edits));
         lines_of(&damaged(JSON.as_bytes(), &edits));
+        lines_of(&damaged(JSON_ARRAY.as_bytes(), &edits));
         lines_of(&bytes);
         lines_of(&[TEXT.as_bytes(), &bytes[..]].concat());
     }
