@@ -2,15 +2,14 @@
 //! row, so that some items can sell out.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::str::FromStr;
 
 use holdfast_sdk::api::LineBody;
-use holdfast_sdk::model::{ItemId, Quantity, StoreId};
-use indicatif::ProgressBar;
+use holdfast_sdk::model::{ItemId, StoreId};
 
+use crate::columns::{SaleOutcome, SaleReader};
 use crate::failure::Failure;
-use crate::input::{InputReader, Rejects};
+use crate::rejects::Rejects;
 
 /// The fixed-point scale of a `Share`. Shares are integer millionths, so that floating-point rounding never changes a quantity.
 const MILLION: u64 = 1_000_000;
@@ -39,43 +38,36 @@ pub struct Baskets {
     pub rejected: u64,
     /// The number of lines read, including rejected ones.
     pub lines: u64,
+    /// The number of total rows and repeated headers, which `lines` does not include.
+    pub skipped: u64,
 }
 
 impl Baskets {
-    /// Reads a file with the columns `basket_id`, `store_id`, `product_id` and `quantity`. Invalid lines are written to
-    /// `rejects`.
-    pub fn read(path: &Path, bar: &ProgressBar, rejects: &mut Rejects) -> Result<Self, Failure> {
-        let mut sheet = InputReader::open(path, ["basket_id", "store_id", "product_id", "quantity"], bar)?;
+    /// Reads a basket file to its end. Invalid lines are written to `rejects`.
+    pub fn read(reader: &mut SaleReader, rejects: &mut Rejects) -> Result<Self, Failure> {
         let mut found = Self::default();
         let mut places: BTreeMap<String, usize> = BTreeMap::new();
         let mut not_sold: BTreeSet<String> = BTreeSet::new();
-        while let Some(line) = sheet.next_line()? {
-            found.lines += 1;
-            let fields = match line.fields {
-                Ok(fields) => fields,
-                Err(reason) => {
-                    rejects.add(line.number, &reason, &line.text)?;
-                    continue;
-                }
-            };
-            let id = fields[0].clone();
-            match parse(fields) {
-                Ok(body) => {
+        while let Some((line, outcome)) = reader.next()? {
+            match outcome {
+                SaleOutcome::Sale { basket, body } => {
+                    found.lines += 1;
                     let baskets = &mut found.baskets;
-                    let place = *places.entry(id).or_insert_with_key(|id| {
+                    let place = *places.entry(basket).or_insert_with_key(|id| {
                         baskets.push(Basket { id: id.clone(), lines: Vec::new() });
                         baskets.len() - 1
                     });
                     baskets[place].lines.push(body);
                 }
-                Err(reason) => {
-                    rejects.add(line.number, &reason, &line.text)?;
-                    not_sold.insert(id);
+                SaleOutcome::Skipped => found.skipped += 1,
+                SaleOutcome::Rejected { basket, reason } => {
+                    found.lines += 1;
+                    rejects.add(line, &reason, &reader.record_text())?;
+                    not_sold.extend(basket);
                 }
             }
         }
-        found.rejected =
-            not_sold.iter().filter(|id| !id.is_empty() && !places.contains_key(*id)).count() as u64;
+        found.rejected = not_sold.iter().filter(|id| !places.contains_key(*id)).count() as u64;
         rejects.flush()?;
         Ok(found)
     }
@@ -90,21 +82,6 @@ impl Baskets {
         rows.values_mut().for_each(|units| *units = share.of(*units));
         rows
     }
-}
-
-fn parse([basket, store, item, quantity]: [String; 4]) -> Result<LineBody, String> {
-    if basket.is_empty() {
-        return Err("the basket has no id".to_owned());
-    }
-    let units: u64 =
-        quantity.parse().map_err(|_| format!("the quantity is not a whole number: {quantity:?}"))?;
-    if units == 0 {
-        return Err("the quantity is 0: nothing was sold".to_owned());
-    }
-    let qty = Quantity::new(units).map_err(|error| error.to_string())?;
-    let store_id = StoreId::new(store).map_err(|error| error.to_string())?;
-    let item_id = ItemId::new(item).map_err(|error| error.to_string())?;
-    Ok(LineBody { store_id, item_id, qty })
 }
 
 /// The fraction of a row's demand that becomes its opening stock, as a fixed-point number with six decimal places.
@@ -142,14 +119,18 @@ impl FromStr for Share {
 
 #[cfg(test)]
 mod tests {
+    use indicatif::ProgressBar;
+
     use super::*;
+    use crate::columns::StockArgs;
 
     fn read(text: &str) -> (Baskets, String) {
         let dir = tempfile::tempdir().unwrap();
         let (path, rejects) = (dir.path().join("baskets.csv"), dir.path().join("rejects.csv"));
         std::fs::write(&path, text).unwrap();
-        let mut file = Rejects::create(&rejects).ok().unwrap();
-        let found = Baskets::read(&path, &ProgressBar::hidden(), &mut file).ok().unwrap();
+        let mut file = Rejects::create(&rejects, false).unwrap();
+        let mut reader = SaleReader::open(&path, &StockArgs::of(&[]), &ProgressBar::hidden()).unwrap();
+        let found = Baskets::read(&mut reader, &mut file).unwrap();
         (found, std::fs::read_to_string(rejects).unwrap())
     }
 
@@ -166,6 +147,22 @@ mod tests {
         let lines: Vec<_> = rejects.lines().skip(1).map(|line| line.split(',').next().unwrap()).collect();
         assert_eq!(lines, ["5", "6", "7", "8", "9"]);
         assert!(rejects.contains("5,the quantity is 0: nothing was sold,\"t,1,S2,A,0\""), "{rejects}");
+    }
+
+    #[test]
+    fn other_forms_of_a_file_give_the_same_baskets() {
+        let (clean, _) = read("basket_id,store_id,product_id,quantity\n7,31,88,2\n7,31,89,1200\n");
+        for text in [
+            "basket_id,store_id,product_id,quantity\r7,31,88,2\r7,31,89,1200\r",
+            "basket_id,store_id,product_id,quantity\n7.0,31.0,88.0,2.0\n7.0,31.0,89.0,1200.0\n",
+            "Order ID;Location;SKU;Qty\n7;31;88;2,0\n7;31;89;1.200\nTotal;;;1.202\n",
+        ] {
+            let (found, rejects) = read(text);
+            assert_eq!(found.baskets, clean.baskets, "{text}");
+            assert_eq!((found.lines, rejects.lines().count()), (2, 1), "{rejects}");
+        }
+        let (found, rejects) = read("basket_id,store_id,product_id,quantity\n7,31,89,1,200\n");
+        assert_eq!((found.baskets.len(), rejects.lines().count()), (0, 2));
     }
 
     #[test]

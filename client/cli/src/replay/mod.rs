@@ -15,7 +15,7 @@ use std::time::Instant;
 use clap::{Args, value_parser};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::Problem;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use self::baskets::{Baskets, RowKey, Share};
 use self::buyers::Workload;
@@ -23,10 +23,12 @@ use self::reconcile::Reconciliation;
 use self::tally::Report;
 use crate::CliResult;
 use crate::audit::{agree, audit_all, check, show, value};
+use crate::columns::{SaleReader, StockArgs};
 use crate::failure::Failure;
 use crate::import::{BATCH, create};
-use crate::input::Rejects;
 use crate::output::Output;
+use crate::paths::check_outputs;
+use crate::rejects::Rejects;
 
 /// How many seconds the nodes may take to converge after the last basket.
 const AGREE_WITHIN: u64 = 60;
@@ -34,7 +36,8 @@ const AGREE_WITHIN: u64 = 60;
 /// Arguments of `holdfast replay`.
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
-    /// CSV file with the columns basket_id,store_id,product_id,quantity, in order of sale. May be gzipped
+    /// CSV, xlsx, JSON or Parquet file with the columns basket_id, store_id, product_id and quantity, or their usual synonyms, in
+    /// order of sale. May be gzipped
     file: PathBuf,
     /// Opening stock of each row as a fraction of the baskets' demand for it, rounded up
     #[arg(long, default_value = "0.9")]
@@ -64,6 +67,8 @@ pub struct ReplayArgs {
     /// Play the baskets through the order service at this address, as orders that are paid or cancelled
     #[arg(long, value_name = "HOST:PORT")]
     orders: Option<String>,
+    #[command(flatten)]
+    input: StockArgs,
 }
 
 fn buyers(text: &str) -> Result<usize, String> {
@@ -82,7 +87,7 @@ fn percent(text: &str) -> Result<f64, String> {
 
 impl ReplayArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let (mut found, rejects) = self.read(out)?;
+        let (mut found, rejects, input) = self.read(out)?;
         found.baskets.truncate(self.baskets.unwrap_or(usize::MAX));
         found.baskets = repeat_n(found.baskets, self.times.into()).flatten().collect();
         let opening = found.opening(self.share);
@@ -114,22 +119,37 @@ impl ReplayArgs {
             elapsed,
             trade,
         };
-        settle(client, out, &report, &opening).await
+        settle(client, out, &report, &opening, input).await
     }
 
-    fn read(&self, out: &Output) -> Result<(Baskets, Rejects), Failure> {
+    /// Reads the file. Also returns how it was read, for the JSON report.
+    fn read(&self, out: &Output) -> Result<(Baskets, Rejects, Value), Failure> {
         let path = self.reject_file.clone().unwrap_or_else(|| default_reject_file(&self.file));
-        if path == self.file {
-            return Err(Failure::Usage("--reject-file must be different from the input file".to_owned()));
-        }
+        check_outputs(&self.file, &[path.as_path()])?;
         let bar = out.byte_progress(0, "reading");
-        let mut rejects = Rejects::create(&path)?;
-        let found = Baskets::read(&self.file, &bar, &mut rejects)?;
+        let mut reader = SaleReader::open(&self.file, &self.input, &bar)?;
+        let mut rejects = Rejects::create(&path, self.input.raw)?;
+        let found = Baskets::read(&mut reader, &mut rejects)?;
         bar.finish_and_clear();
-        if rejects.count() > 0 {
-            out.line(&format!("{} lines were rejected, see {}", rejects.count(), path.display()))?;
+        out.note(&format!("read {}: {}", self.file.display(), reader.describe()));
+        if found.skipped > 0 {
+            out.note(&format!("{} total rows or repeated headers were skipped", found.skipped));
         }
-        Ok((found, rejects))
+        for warning in reader.warnings() {
+            out.note(&format!("warning: {warning}"));
+        }
+        let rejected = format!("{} lines were rejected, see {}", rejects.count(), path.display());
+        if found.baskets.is_empty() {
+            let cause =
+                if rejects.count() > 0 { rejected.as_str() } else { "it has no data below its header" };
+            return Err(Failure::Check(format!("{} has no usable line: {cause}", self.file.display())));
+        }
+        if rejects.count() > 0 {
+            out.line(&rejected)?;
+        }
+        let (detected, warnings) = (reader.detected(), reader.warnings());
+        let input = json!({"detected": detected, "skipped": found.skipped, "warnings": warnings});
+        Ok((found, rejects, input))
     }
 }
 
@@ -166,6 +186,7 @@ async fn settle(
     out: &Output,
     report: &Report,
     opening: &BTreeMap<RowKey, u64>,
+    input: Value,
 ) -> CliResult {
     for table in report.tables() {
         out.line(&format!("{table}\n"))?;
@@ -181,6 +202,7 @@ async fn settle(
         let mut told = report.value();
         told["account"] = account.as_ref().map_or(Value::Null, Reconciliation::value);
         told["audit"] = value(&audited, agreed.as_ref().ok());
+        told["input"] = input;
         out.json(&told)?;
     } else {
         show(out, &audited, agreed.as_ref().ok())?;
@@ -192,7 +214,10 @@ async fn settle(
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser;
+
     use super::*;
+    use crate::output::Format;
 
     #[test]
     fn rejects_are_told_here_unless_told_otherwise() {
@@ -200,6 +225,28 @@ mod tests {
             default_reject_file(Path::new("/data/week.csv.gz")),
             PathBuf::from("week.csv.rejects.csv")
         );
+    }
+
+    #[derive(Parser)]
+    struct Flags {
+        #[command(flatten)]
+        args: ReplayArgs,
+    }
+
+    #[test]
+    fn a_file_without_a_usable_line_fails_and_the_input_is_never_an_output() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = |name: &str| dir.path().join(name).display().to_string();
+        let exit_code = |reject_file: &str| {
+            let flags = Flags::parse_from(["replay", &path("in.csv"), "--reject-file", &path(reject_file)]);
+            flags.args.read(&Output::new(Format::Json)).err().map(|failure| failure.exit_code())
+        };
+        for (lines, expected) in [("", Some(1)), ("1,S1,A,x\n", Some(1)), ("1,S1,A,2\n", None)] {
+            let text = format!("basket_id,store_id,product_id,quantity\n{lines}");
+            std::fs::write(path("in.csv"), &text).unwrap();
+            assert_eq!((exit_code("rejects.csv"), exit_code("./in.csv")), (expected, Some(2)));
+            assert_eq!(std::fs::read_to_string(path("in.csv")).unwrap(), text);
+        }
     }
 
     #[test]

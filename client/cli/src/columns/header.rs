@@ -1,0 +1,259 @@
+//! Finds the column that holds a field, by the names that people and products give it or by `--column`.
+
+use std::str::FromStr;
+
+use super::warnings::quoted;
+
+/// The most column names that an error message lists.
+const MAX_LISTED_COLUMNS: usize = 30;
+
+/// Keys of columns that identify a store. Like every list of keys, it is separated by spaces.
+const STORE: &str = "store storecode storenumber storeno location locationid locationcode warehouse warehouseid \
+    warehousecode site siteid sitecode branch branchid branchcode shop shopid outlet outletid sourcecode filiale";
+/// Keys of columns that identify a store only if nothing better does.
+const STORE_NAME: &str = "storename locationname warehousename sitename branchname shopname outletname";
+/// Keys of columns that identify an item.
+pub const SKU: &str = "sku skuid skucode skunumber variantsku itemsku productsku itemcode itemnumber itemno \
+    productcode productnumber productno articlenumber articleno articlecode partnumber partno stockcode \
+    internalreference defaultcode artikelnummer";
+/// Keys of columns that identify an item only if nothing better does. Beside a SKU, they hold a name or a barcode.
+pub const ITEM_NAME: &str = "item product article barcode variantbarcode ean upc gtin";
+
+/// The names of the store's column, in stock files and in basket files.
+pub const STORE_NAMES: Names =
+    Names { field: Field::Store, exact: "storeId store_id", tiers: &[&["storeid"], &[STORE], &[STORE_NAME]] };
+
+/// A value that a column can hold.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Field {
+    Store,
+    Item,
+    Quantity,
+    SafetyStock,
+    BackorderLimit,
+    Retired,
+    Basket,
+}
+
+impl Field {
+    /// Returns the name of the field in `--column` and in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Store => "store",
+            Self::Item => "item",
+            Self::Quantity => "quantity",
+            Self::SafetyStock => "safetyStock",
+            Self::BackorderLimit => "backorderLimit",
+            Self::Retired => "retired",
+            Self::Basket => "basket",
+        }
+    }
+}
+
+/// One `--column FIELD=HEADER`.
+#[derive(Debug, Clone)]
+pub struct ColumnChoice {
+    field: Field,
+    /// Empty if the field is to be read from no column.
+    header: String,
+}
+
+impl FromStr for ColumnChoice {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (field, header) = text.split_once('=').ok_or("must be FIELD=HEADER, such as quantity=Stock")?;
+        let field = match key(field).as_str() {
+            "store" | "storeid" | "location" => Field::Store,
+            "item" | "itemid" | "sku" | "product" | "productid" => Field::Item,
+            "quantity" | "qty" | "available" | "onhand" => Field::Quantity,
+            "safetystock" => Field::SafetyStock,
+            "backorderlimit" => Field::BackorderLimit,
+            "retired" => Field::Retired,
+            "basket" | "basketid" => Field::Basket,
+            _ => {
+                return Err(format!(
+                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, retired or basket"
+                ));
+            }
+        };
+        Ok(Self { field, header: header.trim().to_owned() })
+    }
+}
+
+/// The names under which a field is found.
+pub struct Names {
+    pub field: Field,
+    /// Holdfast's own spellings, which win over other columns of the same tier.
+    pub exact: &'static str,
+    /// Lists of keys, best tier first. The first tier that matches decides, and two matches within it compete.
+    pub tiers: &'static [&'static [&'static str]],
+}
+
+/// The column names of a table.
+pub struct Header {
+    names: Vec<String>,
+    keys: Vec<String>,
+    choices: Vec<ColumnChoice>,
+}
+
+impl Header {
+    pub fn new(names: &[String], choices: &[ColumnChoice]) -> Self {
+        Self {
+            names: names.iter().map(|name| name.trim().to_owned()).collect(),
+            keys: names.iter().map(|name| key(name)).collect(),
+            choices: choices.to_vec(),
+        }
+    }
+
+    pub fn width(&self) -> usize {
+        self.names.len()
+    }
+
+    pub fn name(&self, column: usize) -> &str {
+        &self.names[column]
+    }
+
+    pub fn key(&self, column: usize) -> &str {
+        &self.keys[column]
+    }
+
+    /// Returns the first column that has one of the `keys`.
+    pub fn position(&self, keys: &str) -> Option<usize> {
+        self.keys.iter().position(|key| is_listed(keys, key))
+    }
+
+    /// Returns whether a column has one of the `keys`.
+    pub fn has(&self, keys: &str) -> bool {
+        self.position(keys).is_some()
+    }
+
+    /// Returns whether `--column` was given for `field`.
+    pub fn is_chosen(&self, field: Field) -> bool {
+        self.choice(field).is_some()
+    }
+
+    /// Checks that `--column` names only the `fields` that the command reads, and each only once.
+    pub fn check_choices(&self, fields: &[Field]) -> Result<(), String> {
+        for (index, choice) in self.choices.iter().enumerate() {
+            let name = choice.field.name();
+            if !fields.contains(&choice.field) {
+                return Err(format!("--column names the field {name}, which this command does not read"));
+            }
+            if self.choices[..index].iter().any(|earlier| earlier.field == choice.field) {
+                return Err(format!("--column names the field {name} twice"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether at least one column could hold the field.
+    pub fn offers(&self, names: &Names) -> bool {
+        !self.candidates(names).is_empty()
+    }
+
+    /// Returns the column of a field, if it has one. Fails if several compete, or if `--column` names one that is absent.
+    pub fn find(&self, names: &Names) -> Result<Option<usize>, String> {
+        let field = names.field.name();
+        match self.candidates(names)[..] {
+            [] => match self.choice(names.field) {
+                Some(header) if !header.is_empty() => Err(format!(
+                    "the header has no column {}, which --column names for {field}; its columns are {}",
+                    quoted(header),
+                    self.listed(0..self.width())
+                )),
+                _ => Ok(None),
+            },
+            [column] => Ok(Some(column)),
+            [first, second, ..] if self.names[first] == self.names[second] => Err(format!(
+                "the header has the column {} twice, as columns {} and {}; remove or rename one",
+                quoted(&self.names[first]),
+                first + 1,
+                second + 1
+            )),
+            ref several => Err(format!(
+                "the columns {} could each be the {field}; choose one with --column {field}=HEADER",
+                self.listed(several.iter().copied())
+            )),
+        }
+    }
+
+    /// Returns the column of a required field. `usual` is the name that an error gives it.
+    pub fn require(&self, names: &Names, usual: &str) -> Result<usize, String> {
+        self.find(names)?.ok_or_else(|| {
+            let or_store = if names.field == Field::Store { ", or give the store with --store" } else { "" };
+            format!(
+                "the header has no column {usual}; its columns are {}. Name one with --column {}=HEADER{or_store}",
+                self.listed(0..self.width()),
+                names.field.name()
+            )
+        })
+    }
+
+    /// Lists the names of `columns` for a message.
+    pub fn listed(&self, columns: impl ExactSizeIterator<Item = usize>) -> String {
+        let more = columns.len().saturating_sub(MAX_LISTED_COLUMNS);
+        let names: Vec<_> =
+            columns.take(MAX_LISTED_COLUMNS).map(|column| quoted(&self.names[column])).collect();
+        if more == 0 { names.join(", ") } else { format!("{} and {more} more", names.join(", ")) }
+    }
+
+    fn choice(&self, field: Field) -> Option<&str> {
+        self.choices.iter().find(|choice| choice.field == field).map(|choice| choice.header.as_str())
+    }
+
+    fn candidates(&self, names: &Names) -> Vec<usize> {
+        if let Some(header) = self.choice(names.field) {
+            return self.named(header);
+        }
+        let taken: Vec<usize> = self.choices.iter().flat_map(|choice| self.named(&choice.header)).collect();
+        for tier in names.tiers {
+            let is_in_tier = |column: usize| tier.iter().any(|keys| is_listed(keys, &self.keys[column]));
+            let found = self.columns(|column| is_in_tier(column) && !taken.contains(&column));
+            let exact: Vec<usize> =
+                found.iter().copied().filter(|column| is_listed(names.exact, &self.names[*column])).collect();
+            if !found.is_empty() {
+                return if exact.is_empty() { found } else { exact };
+            }
+        }
+        Vec::new()
+    }
+
+    /// Returns the columns that are spelled like `header` or, if there are none, those that have its key.
+    fn named(&self, header: &str) -> Vec<usize> {
+        let exact = self.columns(|column| !header.is_empty() && self.names[column] == header);
+        let wanted = key(header);
+        if exact.is_empty() && !wanted.is_empty() {
+            self.columns(|column| self.keys[column] == wanted)
+        } else {
+            exact
+        }
+    }
+
+    fn columns(&self, accepts: impl Fn(usize) -> bool) -> Vec<usize> {
+        (0..self.width()).filter(|column| accepts(*column)).collect()
+    }
+}
+
+/// Returns whether `word` is in a list that is separated by spaces.
+pub fn is_listed(list: &str, word: &str) -> bool {
+    list.split_ascii_whitespace().any(|listed| listed == word)
+}
+
+/// Reduces a name to the key by which it is compared: its letters and digits, in lower case.
+pub fn key(name: &str) -> String {
+    key_chars(name).collect()
+}
+
+/// Yields the characters of a name's key.
+pub fn key_chars(name: &str) -> impl Iterator<Item = char> {
+    name.chars().map(half_width).filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase)
+}
+
+/// Maps the full-width form of an ASCII character, which East Asian keyboards type, to that character.
+pub fn half_width(c: char) -> char {
+    match c {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(c) - 0xfee0).unwrap_or(c),
+        _ => c,
+    }
+}
