@@ -4,8 +4,10 @@
 mod audit;
 mod backup;
 mod bench;
+mod cell_text;
 mod cert;
 mod cluster;
+mod columns;
 mod compare;
 mod export;
 mod failure;
@@ -21,8 +23,10 @@ mod members;
 mod movements;
 mod orders;
 mod output;
+mod paths;
 mod program;
 mod recover;
+mod rejects;
 mod replay;
 mod restore;
 mod sink;
@@ -133,10 +137,14 @@ enum Command {
     /// Runs until interrupted. With -o json, prints one line per record with its cursor, and bookmark lines that contain only a
     /// cursor.
     Watch(watch::Watch),
-    /// Create rows from a CSV or JSON Lines file with storeId, itemId and available
+    /// Create rows from a stock file, or set them to its quantities
     ///
-    /// Existing rows are left unchanged, so an interrupted import can be resumed by running it again. Exits with 1 if any line
-    /// was rejected; the reject file lists those lines with the reasons.
+    /// Detects the file's format and columns. By default, existing rows are left unchanged and those that differ from the file
+    /// are reported. With --mode set, every quantity is applied as a count. In both modes, an interrupted import can be resumed
+    /// by running it again.
+    ///
+    /// Exits with 1 if the file has no usable row, or if any line was rejected; the reject file lists those lines with the
+    /// reasons.
     Import(import::Import),
     /// Export rows, movements or open holds as CSV, JSON Lines or Parquet
     ///

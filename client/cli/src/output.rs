@@ -9,6 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
 use crate::CliResult;
+use crate::cell_text::printable;
 use crate::failure::Failure;
 
 /// The output format.
@@ -43,14 +44,21 @@ impl Output {
 
     /// Prints a value as JSON.
     pub fn json<T: Serialize + ?Sized>(&self, value: &T) -> CliResult {
-        let mut text = serde_json::to_vec_pretty(value).expect("printed values have string keys");
-        text.push(b'\n');
-        self.raw(&text)
+        let text = serde_json::to_string_pretty(value).expect("printed values have string keys");
+        self.raw((escape_json_controls(text) + "\n").as_bytes())
+    }
+
+    /// Prints a remark to standard error in table format, and nothing in JSON format. The text may quote an input file.
+    pub fn note(&self, text: &str) {
+        if !self.is_json() {
+            // A closed standard error must not stop the command.
+            let _ = writeln!(std::io::stderr(), "{}", printable(text));
+        }
     }
 
     /// Prints a line of text in table format, and nothing in JSON format.
     pub fn line(&self, text: &str) -> CliResult {
-        if self.is_json() { Ok(()) } else { self.raw(format!("{text}\n").as_bytes()) }
+        if self.is_json() { Ok(()) } else { self.raw((printable_lines(text) + "\n").as_bytes()) }
     }
 
     /// Writes bytes to standard output. A closed pipe, as with `| head`, is not an error.
@@ -72,8 +80,8 @@ impl Output {
     pub fn failure(&self, failure: &Failure) {
         match failure {
             Failure::Program(_) if !self.is_json() => {}
-            failure if self.is_json() => eprintln!("{}", failure.value()),
-            failure => eprintln!("holdfast: {}", failure.text()),
+            failure if self.is_json() => eprintln!("{}", escape_json_controls(failure.value().to_string())),
+            failure => eprintln!("holdfast: {}", printable_lines(&failure.text())),
         }
     }
 
@@ -96,5 +104,41 @@ impl Output {
             Ok(style) => bar.with_style(style),
             Err(_) => bar,
         }
+    }
+}
+
+/// Makes every control character visible, except for line feeds.
+fn printable_lines(text: &str) -> String {
+    text.split('\n').map(printable).collect::<Vec<_>>().join("\n")
+}
+
+/// Escapes DEL and the C1 control characters, which JSON allows in strings but a terminal may act on.
+fn escape_json_controls(json: String) -> String {
+    let is_unescaped = |character: char| character.is_control() && character > ' ';
+    if !json.contains(is_unescaped) {
+        return json;
+    }
+    let mut escaped = String::with_capacity(json.len());
+    for character in json.chars() {
+        if is_unescaped(character) {
+            escaped.push_str(&format!("\\u{:04x}", u32::from(character)));
+        } else {
+            escaped.push(character);
+        }
+    }
+    escaped
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn control_characters_do_not_reach_the_terminal() {
+        let text = "a\u{1b}[2J\r\u{9b}\u{7f}\nb";
+        assert_eq!(printable_lines(text), "a\\u{1b}[2J\\r\\u{9b}\\u{7f}\nb");
+        let json = escape_json_controls(serde_json::to_string(text).unwrap());
+        assert!(!json.contains(char::is_control), "{json:?}");
+        assert_eq!(serde_json::from_str::<String>(&json).unwrap(), text);
     }
 }

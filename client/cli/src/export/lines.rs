@@ -1,6 +1,7 @@
 //! Writes the lines of an export as CSV, JSON Lines or Parquet.
 
 use std::io::{BufWriter, Write};
+use std::path::Path;
 
 use clap::ValueEnum;
 use serde::Serialize;
@@ -8,8 +9,8 @@ use serde_json::Value;
 
 use super::Column;
 use super::parquet_file::ParquetFile;
-use crate::CliResult;
 use crate::failure::Failure;
+use crate::{CliResult, cell_text};
 
 /// The file format of an export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -22,6 +23,18 @@ pub enum Form {
     Parquet,
 }
 
+impl Form {
+    /// Returns the format that a file's extension names, if any.
+    pub fn of_path(path: &Path) -> Option<Self> {
+        match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
+            "csv" => Some(Self::Csv),
+            "jsonl" | "ndjson" => Some(Self::Jsonl),
+            "parquet" => Some(Self::Parquet),
+            _ => None,
+        }
+    }
+}
+
 /// The destination of an export: a file or standard output.
 pub type Target = Box<dyn Write + Send>;
 
@@ -29,6 +42,7 @@ pub type Target = Box<dyn Write + Send>;
 pub struct ExportWriter {
     file: FormatWriter,
     columns: &'static [Column],
+    raw: bool,
     count: u64,
 }
 
@@ -44,8 +58,8 @@ pub fn write_error(error: impl std::fmt::Display) -> Failure {
 }
 
 impl ExportWriter {
-    /// Starts an export. For CSV, this writes the header line.
-    pub fn new(target: Target, form: Form, columns: &'static [Column]) -> Result<Self, Failure> {
+    /// Starts an export. For CSV, this writes the header line, and `raw` turns off the escaping of text cells.
+    pub fn new(target: Target, form: Form, columns: &'static [Column], raw: bool) -> Result<Self, Failure> {
         let file = match form {
             Form::Jsonl => FormatWriter::Jsonl(BufWriter::new(target)),
             Form::Parquet => FormatWriter::Parquet(Box::new(ParquetFile::new(target, columns)?)),
@@ -55,7 +69,7 @@ impl ExportWriter {
                 FormatWriter::Csv(Box::new(writer))
             }
         };
-        Ok(Self { file, columns, count: 0 })
+        Ok(Self { file, columns, raw, count: 0 })
     }
 
     /// Writes one value as a line.
@@ -68,7 +82,7 @@ impl ExportWriter {
             }
             FormatWriter::Csv(writer) => {
                 let value = serde_json::to_value(value).map_err(write_error)?;
-                let fields = self.columns.iter().map(|(name, _)| field(&value[*name]));
+                let fields = self.columns.iter().map(|(name, _)| field(&value[*name], self.raw));
                 writer.write_record(fields).map_err(write_error)
             }
             FormatWriter::Parquet(file) => file.put(&serde_json::to_value(value).map_err(write_error)?),
@@ -86,10 +100,11 @@ impl ExportWriter {
     }
 }
 
-fn field(value: &Value) -> String {
+fn field(value: &Value, raw: bool) -> String {
     match value {
         Value::Null => String::new(),
-        Value::String(text) => text.clone(),
+        Value::String(text) if raw => text.clone(),
+        Value::String(text) => cell_text::escape(text).into_owned(),
         other => other.to_string(),
     }
 }
@@ -116,7 +131,8 @@ mod tests {
     fn written(form: Form) -> String {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
-        let mut lines = ExportWriter::new(Box::new(File::create(&path).unwrap()), form, RECORD).ok().unwrap();
+        let mut lines =
+            ExportWriter::new(Box::new(File::create(&path).unwrap()), form, RECORD, false).ok().unwrap();
         lines.put(&sale()).ok().unwrap();
         assert_eq!(lines.finish().ok(), Some(1));
         std::fs::read_to_string(path).unwrap()
@@ -131,7 +147,7 @@ mod tests {
         let value = serde_json::to_value(sale()).unwrap();
         for (name, told) in value.as_object().unwrap() {
             let place = names.iter().position(|column| column == name).unwrap_or_else(|| panic!("{name}"));
-            assert_eq!(line[place], field(told));
+            assert_eq!(line[place], field(told, true));
         }
         assert_eq!(serde_json::from_str::<Value>(&written(Form::Jsonl)).unwrap(), value);
     }

@@ -127,9 +127,13 @@ pub struct Export {
     /// Output file. Defaults to standard output
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// File format
-    #[arg(long, value_enum, default_value = "csv")]
-    form: Form,
+    /// File format. Without it, the extension of --to decides (.csv, .jsonl, .ndjson or .parquet), and otherwise it is CSV
+    #[arg(long, visible_alias = "format", value_enum)]
+    form: Option<Form>,
+    /// Write CSV text cells exactly as stored, for programs. By default, an apostrophe goes before text that a spreadsheet would
+    /// run as a formula
+    #[arg(long)]
+    raw: bool,
     /// Export only this store
     #[arg(long)]
     store: Option<StoreId>,
@@ -152,7 +156,8 @@ impl Export {
             What::Movements => RECORD,
             What::Holds => HOLD,
         };
-        let mut lines = ExportWriter::new(target, self.form, columns)?;
+        let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
+        let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
                 let mut rows = client.snapshot(self.store.as_ref()).await?.into_rows();

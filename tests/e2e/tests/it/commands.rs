@@ -127,7 +127,7 @@ async fn an_import_goes_on_where_it_stopped_and_tells_what_it_cannot_use() {
     cluster.leader().await;
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("rows.csv");
-    std::fs::write(&file, "storeId,itemId,available\nS1,A,5\nS1,B,x\nS1,C C,1\nS2,A,7\n").unwrap();
+    std::fs::write(&file, "storeId,itemId,available\nS1,A,5\nS1,B,x\nS1,..,1\nS2,A,7\n").unwrap();
     let path = file.to_str().unwrap();
     let first = holdfast(&cluster, &["-o", "json", "import", path]).await;
     assert_eq!(first.status.code(), Some(1));

@@ -1,0 +1,84 @@
+//! Reads the cluster's state of the rows that a file names, from linearizable snapshots.
+
+use futures_util::TryStreamExt;
+use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::model::StoreId;
+use holdfast_sdk::{Client, Error};
+
+use super::table::{RowState, StockTable};
+
+/// The most stores that get a snapshot each. A node scans all rows for every snapshot, so one of all stores is cheaper beyond this.
+const MAX_STORE_SNAPSHOTS: usize = 16;
+
+/// How often a snapshot is started again after its node fails part-way.
+const MAX_RESTARTS: u32 = 3;
+
+/// A row that exists in the cluster.
+#[derive(Clone, Copy)]
+pub struct CurrentRow {
+    pub state: RowState,
+    /// The sum of all corrections from counts.
+    pub counted: i64,
+    /// The sequence number of the row's last movement.
+    pub last_seq: u64,
+    /// Whether the row has any movement besides its creation.
+    pub has_moved: bool,
+}
+
+/// The cluster's rows, by their position in the file's table. It stays empty if none of them exists.
+#[derive(Default)]
+pub struct CurrentRows(Vec<Option<CurrentRow>>);
+
+impl CurrentRows {
+    /// Reads every row of `table` that exists.
+    pub async fn fetch(client: &Client, table: &StockTable) -> Result<Self, Error> {
+        let mut current = Self::default();
+        if table.stores().len() > MAX_STORE_SNAPSHOTS {
+            match current.add_snapshot(client, table, None).await {
+                // A key that is limited to some stores must name each of them.
+                Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {}
+                result => return result.map(|()| current),
+            }
+        }
+        for store in table.stores() {
+            current.add_snapshot(client, table, Some(store)).await?;
+        }
+        Ok(current)
+    }
+
+    /// Returns the row at `position` of the table, if it exists.
+    pub fn get(&self, position: usize) -> Option<CurrentRow> {
+        self.0.get(position).copied().flatten()
+    }
+
+    async fn add_snapshot(
+        &mut self,
+        client: &Client,
+        table: &StockTable,
+        store: Option<&StoreId>,
+    ) -> Result<(), Error> {
+        let mut restarts = 0;
+        let mut rows = client.snapshot(store).await?.into_rows();
+        loop {
+            let row = match rows.try_next().await {
+                Ok(Some(row)) => row,
+                Ok(None) => return Ok(()),
+                Err(error) if error.may_pass() && restarts < MAX_RESTARTS => {
+                    restarts += 1;
+                    rows = client.snapshot(store).await?.into_rows();
+                    continue;
+                }
+                Err(error) => return Err(error),
+            };
+            let Some(position) = table.position(&row.store_id, &row.item_id) else { continue };
+            let state = RowState::from(&row);
+            self.0.resize(table.rows.len(), None);
+            self.0[position] = Some(CurrentRow {
+                state,
+                counted: row.counted,
+                last_seq: row.last_seq,
+                has_moved: row.version > 1,
+            });
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! Reads what has happened to rows since the time of a count. A dry run predicts the count's result from it, and a real run uses
+//! it to book each negative balance only once.
+
+use std::cmp::Reverse;
+use std::collections::HashMap;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_sdk::api::{ErrorCode, Movement, Record, time};
+use holdfast_sdk::model::{MAX_LOOKUP_MOVEMENTS, Refusal, Seq, UtcMillis};
+use holdfast_sdk::{Client, Error};
+use serde_json::Value;
+
+use super::commands::NEGATIVE_BALANCE;
+use super::current::CurrentRows;
+use super::table::FileRow;
+
+/// The number of rows whose history is read concurrently.
+const CONCURRENT_READS: usize = 16;
+
+/// The number of movements per request. Most rows move only a few times between an export and its import.
+const PAGE_SIZE: usize = 32;
+
+/// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
+const CLOCK_SLACK_MS: i64 = 2000;
+
+/// What happened to one row after the time of a count. The default describes a row that has not moved.
+#[derive(Clone, Copy, Default)]
+pub struct Since {
+    /// The net change in on hand, apart from counts.
+    pub net_change: i64,
+    /// The part of `net_change` that imports booked for a negative balance.
+    pub negative_balance: i64,
+    /// Whether the row has a later count, so that this one changes nothing.
+    pub is_superseded: bool,
+    /// If the cluster cannot look back as far as the count, the oldest sequence number that it can read.
+    out_of_reach: Option<u64>,
+    /// Whether the row's newest movement is from before the count.
+    is_idle: bool,
+}
+
+impl Since {
+    /// Returns the refusal that the count would get.
+    pub fn refusal(&self) -> Option<Refusal> {
+        self.out_of_reach.map(|oldest| Refusal::CursorCompacted { oldest: Seq(oldest) })
+    }
+}
+
+/// Reads the history of the existing rows at `positions`. Rows that have not moved since `as_of` are left out of the result.
+pub async fn read(
+    client: &Client,
+    rows: &[FileRow],
+    current: &CurrentRows,
+    mut positions: Vec<usize>,
+    as_of: UtcMillis,
+) -> Result<HashMap<usize, Since>, Error> {
+    let mut found = HashMap::new();
+    positions.retain(|&position| current.get(position).is_some());
+    if positions.is_empty() {
+        return Ok(found);
+    }
+    let ledger_start = ledger_start_after(client, as_of).await?;
+    positions
+        .retain(|&position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved));
+    // In this order, the first idle row proves that all further rows are idle.
+    positions.sort_by_key(|&position| Reverse(current.get(position).map(|row| row.last_seq)));
+    let mut reads = stream::iter(positions)
+        .map(|position| async move {
+            read_row(client, &rows[position], as_of, ledger_start).await.map(|since| (position, since))
+        })
+        .buffered(CONCURRENT_READS);
+    while let Some((position, since)) = reads.try_next().await? {
+        if since.is_idle {
+            break;
+        }
+        found.insert(position, since);
+    }
+    Ok(found)
+}
+
+/// Returns the ledger's oldest sequence number if records from after `as_of` may have been trimmed.
+async fn ledger_start_after(client: &Client, as_of: UtcMillis) -> Result<Option<u64>, Error> {
+    let oldest = match client.movements(0, None, None).try_next().await {
+        Err(Error::Refused(problem)) if problem.code == ErrorCode::CursorCompacted => {
+            problem.more.get("oldestSeq").and_then(Value::as_u64)
+        }
+        // A key that is limited to some stores cannot tell. The cluster still refuses a count that is too old.
+        Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => None,
+        Err(error) => return Err(error),
+        Ok(_) => None,
+    };
+    let Some(oldest) = oldest else { return Ok(None) };
+    let at = match client.movements(oldest.saturating_sub(1), None, None).try_next().await? {
+        Some(Record::Movement(movement)) => movement.at,
+        Some(Record::Order(event)) => event.at,
+        None => return Ok(None),
+    };
+    Ok((parse_time(&at)? > as_of).then_some(oldest))
+}
+
+async fn read_row(
+    client: &Client,
+    row: &FileRow,
+    as_of: UtcMillis,
+    ledger_start: Option<u64>,
+) -> Result<Since, Error> {
+    let mut since = Since { is_idle: ledger_start.is_none(), out_of_reach: ledger_start, ..Since::default() };
+    let mut history = client.history_in_pages(&row.store, &row.item, PAGE_SIZE);
+    // A `COUNTED` movement after `as_of`. Only the movement before it shows whether it is a count or cancels a late fact.
+    let mut counted: Option<Movement> = None;
+    let mut reads = 0;
+    while let Some(Record::Movement(movement)) = history.try_next().await? {
+        if counted.take().is_some_and(|counted| !cancels(&counted, &movement)) {
+            return Ok(Since { is_superseded: true, ..Since::default() });
+        }
+        if parse_time(&movement.at)?.0 < as_of.0 - CLOCK_SLACK_MS {
+            return Ok(Since { out_of_reach: None, ..since });
+        }
+        since.is_idle = false;
+        if movement.kind == "CREATED" {
+            return Ok(Since { out_of_reach: None, ..since });
+        }
+        if reads == MAX_LOOKUP_MOVEMENTS {
+            return Ok(Since { out_of_reach: Some(movement.seq + 1), ..since });
+        }
+        reads += 1;
+        if parse_time(movement.occurred_at.as_ref().unwrap_or(&movement.at))? <= as_of {
+            continue;
+        }
+        since.net_change = since.net_change.saturating_add(change_of(&movement));
+        if movement.reason.as_deref() == Some(NEGATIVE_BALANCE) {
+            since.negative_balance = since.negative_balance.saturating_add(change_of(&movement));
+        }
+        if movement.kind == "COUNTED" {
+            counted = Some(movement);
+        }
+    }
+    Ok(if counted.is_some() { Since { is_superseded: true, ..Since::default() } } else { since })
+}
+
+/// Returns whether `counted` is the correction that the cluster books after a sale or receipt which an earlier count includes.
+fn cancels(counted: &Movement, previous: &Movement) -> bool {
+    counted.occurred_at.is_none()
+        && counted.seq == previous.seq + 1
+        && counted.at == previous.at
+        && previous.occurred_at.is_some()
+        && counted.qty != 0
+        && counted.qty == -change_of(previous)
+}
+
+/// Returns the change in physical stock that a movement records.
+fn change_of(movement: &Movement) -> i64 {
+    match movement.kind.as_str() {
+        "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" => movement.qty,
+        "SOLD" | "CONFIRMED" | "TRANSFER_OUT" => -movement.qty,
+        _ => 0,
+    }
+}
+
+fn parse_time(text: &str) -> Result<UtcMillis, Error> {
+    time::parse(text).ok_or_else(|| Error::Protocol(format!("a movement has the invalid time {text:?}")))
+}
