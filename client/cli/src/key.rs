@@ -110,7 +110,7 @@ fn random_secret() -> String {
 
 /// Reads a secret from a file, trimming whitespace in the same way as the clients that use the file.
 fn read_secret(path: &Path) -> Result<String, Failure> {
-    let text = std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))?;
+    let text = holdfast_process::read_text(path).map_err(|error| Failure::file(path, &error))?;
     let secret = text.trim();
     if secret.len() < MIN_SECRET_BYTES || !secret.bytes().all(|byte| byte.is_ascii_graphic()) {
         let what = format!(

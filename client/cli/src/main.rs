@@ -29,6 +29,7 @@ mod recover;
 mod rejects;
 mod replay;
 mod restore;
+mod row_name;
 mod sink;
 mod sku;
 mod status;
@@ -214,7 +215,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = holdfast_process::parse_args::<Cli>();
     let out = Output::new(cli.output);
     let mut runtime = match &cli.command {
         Command::Bench(bench) if bench.runs_on_one_thread() => tokio::runtime::Builder::new_current_thread(),
@@ -297,7 +298,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
 /// Checks that the file of `--ca`, if it is set, can be read.
 fn ca_file(file: Option<PathBuf>) -> Result<Option<PathBuf>, Failure> {
     if let Some(path) = &file
-        && let Err(error) = std::fs::read(path)
+        && let Err(error) = holdfast_process::read_pem(path)
     {
         return Err(Failure::Usage(format!(
             "ca: cannot read {}: {error}; set --ca or HOLDFAST_CA to a PEM file with the nodes' CA certificate, such as their ca.crt",
@@ -312,7 +313,7 @@ fn api_key(key: Option<String>, file: Option<&Path>) -> Result<Option<ApiKey>, F
     match (key, file) {
         (Some(key), _) => Ok(Some(ApiKey::new(&key))),
         (None, Some(path)) => {
-            let text = std::fs::read_to_string(path).map_err(|error| {
+            let text = holdfast_process::read_text(path).map_err(|error| {
                 let fix = "set --api-key-file or HOLDFAST_API_KEY_FILE to a readable file with the API key";
                 Failure::file(path, &format!("{error}; {fix}"))
             })?;

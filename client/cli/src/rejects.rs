@@ -42,11 +42,6 @@ impl Rejects {
         self.count
     }
 
-    /// Returns the path of the reject file.
-    pub fn path(&self) -> &Path {
-        &self.path
-    }
-
     fn write(&mut self, fields: [&str; 3]) -> CliResult {
         self.csv.write_record(fields).map_err(|error| Failure::file(&self.path, &error))
     }
@@ -62,7 +57,7 @@ mod tests {
         rejects.add(7, reason, record).unwrap();
         rejects.flush().unwrap();
         assert_eq!(rejects.count(), 1);
-        std::fs::read_to_string(rejects.path()).unwrap()
+        std::fs::read_to_string(&rejects.path).unwrap()
     }
 
     #[test]

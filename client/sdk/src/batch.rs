@@ -35,6 +35,16 @@ impl Client {
         self.send_batch(commands, false).await
     }
 
+    /// Executes a batch without assigning IDs or idempotency keys, and retries it even if it may have been applied. Use this when
+    /// applying each command twice is harmless, as for a count with a stated time, and keys would only fill the cluster's table.
+    /// After a retry, the replies are those of the last attempt.
+    ///
+    /// # Errors
+    /// As [`Client::batch`].
+    pub async fn batch_repeatable(&self, commands: &[BatchCommand]) -> Result<Vec<Reply>, Error> {
+        self.send_batch(commands, true).await
+    }
+
     async fn send_batch(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
         let payload = Payload::Octets(codec::encode_fast(commands).into());
         let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable };

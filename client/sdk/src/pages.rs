@@ -153,7 +153,17 @@ impl Client {
         store: &StoreId,
         item: &ItemId,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
-        let path = row_path(store, item, &format!("/movements?limit={PAGE_SIZE}"));
+        self.history_in_pages(store, item, PAGE_SIZE)
+    }
+
+    /// Streams a row's movements, newest first, fetching `page_size` at a time. Small pages suit a caller that stops early.
+    pub fn history_in_pages(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        page_size: usize,
+    ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
+        let path = row_path(store, item, &format!("/movements?limit={page_size}"));
         self.pages::<MovementPage>(path, "before", None)
     }
 

@@ -4,10 +4,12 @@
 
 mod callers;
 mod errors;
+mod id_token;
 pub mod settings;
 mod tls;
 pub mod webhook;
 
 pub use callers::{Callers, require_access};
 pub use errors::{of_cluster, successful_body};
+pub use id_token::{id_token, is_basic_id};
 pub use tls::certificates;

@@ -24,6 +24,7 @@ use serde_json::value::RawValue;
 
 use crate::app::App;
 use crate::body::{EventResult, EventStatus};
+use crate::event_batch;
 use crate::registry::Letter;
 
 /// The maximum number of events in one request. They are sent to the cluster as a single batch.
@@ -118,9 +119,7 @@ pub async fn apply(
         .flatten()
         .map(|command| BatchCommand { command: command.clone(), idempotency_key: None })
         .collect();
-    let replies =
-        if requests.is_empty() { Vec::new() } else { client.batch(requests).await.map_err(of_cluster)? };
-    let mut replies = replies.into_iter();
+    let mut replies = event_batch::submit(client, requests).await?.into_iter();
     let outcomes: Vec<Outcome> = commands
         .into_iter()
         .map(|command| {
@@ -128,7 +127,7 @@ pub async fn apply(
             let left_out = || {
                 Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event")
             };
-            applied(&replies.next().ok_or_else(left_out)?)
+            applied(&replies.next().ok_or_else(left_out)??)
         })
         .collect();
     let letters: Vec<Letter> =
@@ -136,6 +135,7 @@ pub async fn apply(
     // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
         store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
+    event_batch::check_store_is_accepted(store, &kept)?;
     let mut kept = kept.into_iter();
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }

@@ -29,8 +29,8 @@ use crate::{
 /// The maximum number of commands in a batch.
 pub const MAX_BATCH_COMMANDS: usize = 10_000;
 
-/// The maximum JSON size of one command in a batch, in bytes. The largest valid hold and dead letter both fit. The limit bounds
-/// memory use: a dead letter's body is parsed into a tree, which can be a hundred times the size of its text.
+/// The maximum JSON size of one command in a batch, in bytes. It fits any dead letter, and 6,000 lines with the longest ids.
+/// The limit bounds memory use: a dead letter's body is parsed into a tree, which can be a hundred times the size of its text.
 pub const MAX_COMMAND_BYTES: usize = 2 << 20;
 
 /// The JSON body of a batch request.

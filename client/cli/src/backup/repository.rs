@@ -56,8 +56,10 @@ impl Repository {
         let (store, dir): (Arc<dyn ObjectStore>, _) = if text.starts_with(S3_SCHEME) {
             (Arc::new(bucket::open(text).map_err(failed)?), None)
         } else {
-            let files = LocalFileSystem::new_with_prefix(text).map_err(failed)?;
-            (Arc::new(files.with_fsync(true)), Some(text.into()))
+            let dir = holdfast_process::expand_home(text.as_ref())
+                .map_err(|error| Failure::Usage(format!("{text}: {error}")))?;
+            let files = LocalFileSystem::new_with_prefix(&dir).map_err(failed)?;
+            (Arc::new(files.with_fsync(true)), Some(dir))
         };
         Ok(Self { text: text.to_owned(), store, dir, last: None, is_for_once: false })
     }

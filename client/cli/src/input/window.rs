@@ -2,7 +2,7 @@
 
 use std::io::{self, Read};
 
-use super::record::MAX_RECORD_BYTES;
+use super::record::{MAX_RECORD_BYTES, too_long};
 
 /// The window holds at least this much unless the file ends: the longest record and its line end.
 const MIN_BYTES: usize = MAX_RECORD_BYTES + 4;
@@ -71,6 +71,9 @@ impl Window {
     /// Advances to the next line with content.
     pub fn skip_blank_lines(&mut self) -> Result<(), String> {
         while let Some(length) = blank_prefix(self.bytes()) {
+            if length >= MIN_BYTES {
+                return Err(too_long(self.line));
+            }
             self.consume(length)?;
         }
         Ok(())

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use async_nats::ConnectOptions;
+use holdfast_process::{expand_home, read_text};
 use percent_encoding::percent_decode_str;
 
 /// A SASL mechanism.
@@ -52,9 +53,9 @@ impl Options {
             match name {
                 "id" => options.id = Some(value),
                 "sasl" => options.sasl = sasl(&value)?,
-                "creds" => options.creds = Some(value.into()),
-                "cert" => options.cert = Some(value.into()),
-                "key" => options.key = Some(value.into()),
+                "creds" => options.creds = Some(expand_home(Path::new(&value))?),
+                "cert" => options.cert = Some(expand_home(Path::new(&value))?),
+                "key" => options.key = Some(expand_home(Path::new(&value))?),
                 _ => return Err("it has an option other than sasl, creds, cert, key and id"),
             }
         }
@@ -77,6 +78,6 @@ fn sasl(name: &str) -> Result<Sasl, &'static str> {
 /// # Errors
 /// Fails if the file cannot be read, or lacks the JWT or the seed.
 pub fn with_creds(options: ConnectOptions, path: &Path) -> Result<ConnectOptions, String> {
-    let loaded = std::fs::read_to_string(path).and_then(|text| options.credentials(&text));
+    let loaded = read_text(path).and_then(|text| options.credentials(&text));
     loaded.map_err(|error| format!("cannot use the NATS credentials in {}: {error}", path.display()))
 }

@@ -154,8 +154,8 @@ impl KeyStore {
 
     /// Reads the keys from a file. Returns whether they have changed.
     pub fn reload(&self, path: &Path) -> Result<bool, String> {
-        let document = std::fs::read(path).map_err(|error| error.to_string());
-        let replaced = document.and_then(|document| self.replace(&document, Origin::File));
+        let document = holdfast_process::read_text(path).map_err(|error| error.to_string());
+        let replaced = document.and_then(|document| self.replace(document.as_bytes(), Origin::File));
         replaced.map_err(|error| format!("{}: {error}", path.display()))
     }
 

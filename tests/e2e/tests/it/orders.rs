@@ -212,7 +212,7 @@ async fn what_is_wrong_with_an_order_is_said() {
     let path = format!("/orders/{unknown}/payment");
     for wrong in [
         json!({}),
-        json!({"paymentId": "p 1", "outcome": "FAILED"}),
+        json!({"paymentId": "p\n1", "outcome": "FAILED"}),
         json!({"paymentId": "p1", "outcome": "MAYBE"}),
         json!({"paymentId": "p1", "outcome": "FAILED", "amountMinor": 5}),
         json!({"paymentId": "p1", "outcome": "FAILED", "amountMinor": 5, "currency": "euro"}),

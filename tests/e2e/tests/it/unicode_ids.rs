@@ -70,7 +70,13 @@ async fn use_other_routes(http: &Http, address: &str) {
     assert!(snapshot.contains("TEE/RED/M") && !snapshot.contains("Main Street"), "{snapshot}");
     let (feed, credentials) =
         ("/feed?after=0&storeId=Ko%CC%88ln&itemId=MILK3%25", format!("Bearer {ADMIN_KEY}"));
-    let mut feed = Stream::try_open_with(address, feed, &[("authorization", &credentials)]).await.unwrap();
+    let mut feed = Stream::try_open_with(
+        address,
+        feed,
+        &[("authorization", &credentials), ("accept", "application/x-ndjson")],
+    )
+    .await
+    .unwrap();
     for line in feed.records(4).await {
         assert_eq!(line["record"]["storeId"], "Köln");
         assert_eq!(line["record"]["itemId"], "MILK3%");

@@ -94,6 +94,7 @@ fn oversized_records_are_refused() {
     assert_refused(format!("a,b\n{cell}"), "line 2: longer than");
     assert_refused(format!("a,b\n1,\"note\n{cell}\"\n"), "line 2: longer than");
     assert_refused(format!("[{{\"a\":\"{cell}\"}}]"), "line 1: longer than");
+    assert_refused("\0".repeat(3 << 20), "line 1: longer than");
     assert_refused(format!("a,b\n{}", ",".repeat(20_000)), "more than 16384 columns");
 }
 
