@@ -110,7 +110,7 @@ fn random_secret() -> String {
 
 /// Reads a secret from a file, trimming whitespace in the same way as the clients that use the file.
 fn read_secret(path: &Path) -> Result<String, Failure> {
-    let text = std::fs::read_to_string(path).map_err(|error| Failure::file(path, &error))?;
+    let text = holdfast_process::read_text(path).map_err(|error| Failure::file(path, &error))?;
     let secret = text.trim();
     if secret.len() < MIN_SECRET_BYTES || !secret.bytes().all(|byte| byte.is_ascii_graphic()) {
         let what = format!(
@@ -137,7 +137,13 @@ fn roles(roles: &[Role]) -> String {
 
 fn stores(stores: Option<&[StoreId]>) -> String {
     match stores {
-        Some(stores) => stores.iter().map(StoreId::as_str).collect::<Vec<_>>().join(", "),
+        Some(stores) => stores.iter().map(listed_store).collect::<Vec<_>>().join(", "),
         None => "all".to_owned(),
     }
+}
+
+/// Quotes a store's ID if it could be mistaken for several entries of a list, or for a quoted ID.
+fn listed_store(store: &StoreId) -> String {
+    let id = store.as_str();
+    if id.contains(", ") || id.starts_with('"') { json!(id).to_string() } else { id.to_owned() }
 }

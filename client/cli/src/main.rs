@@ -4,8 +4,10 @@
 mod audit;
 mod backup;
 mod bench;
+mod cell_text;
 mod cert;
 mod cluster;
+mod columns;
 mod compare;
 mod export;
 mod failure;
@@ -21,10 +23,13 @@ mod members;
 mod movements;
 mod orders;
 mod output;
+mod paths;
 mod program;
 mod recover;
+mod rejects;
 mod replay;
 mod restore;
+mod row_name;
 mod sink;
 mod sku;
 mod status;
@@ -133,10 +138,14 @@ enum Command {
     /// Runs until interrupted. With -o json, prints one line per record with its cursor, and bookmark lines that contain only a
     /// cursor.
     Watch(watch::Watch),
-    /// Create rows from a CSV or JSON Lines file with storeId, itemId and available
+    /// Create rows from a stock file, or set them to its quantities
     ///
-    /// Existing rows are left unchanged, so an interrupted import can be resumed by running it again. Exits with 1 if any line
-    /// was rejected; the reject file lists those lines with the reasons.
+    /// Detects the file's format and columns. By default, existing rows are left unchanged and those that differ from the file
+    /// are reported. With --mode set, every quantity is applied as a count. In both modes, an interrupted import can be resumed
+    /// by running it again.
+    ///
+    /// Exits with 1 if the file has no usable row, or if any line was rejected; the reject file lists those lines with the
+    /// reasons.
     Import(import::Import),
     /// Export rows, movements or open holds as CSV, JSON Lines or Parquet
     ///
@@ -206,7 +215,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = holdfast_process::parse_args::<Cli>();
     let out = Output::new(cli.output);
     let mut runtime = match &cli.command {
         Command::Bench(bench) if bench.runs_on_one_thread() => tokio::runtime::Builder::new_current_thread(),
@@ -289,7 +298,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
 /// Checks that the file of `--ca`, if it is set, can be read.
 fn ca_file(file: Option<PathBuf>) -> Result<Option<PathBuf>, Failure> {
     if let Some(path) = &file
-        && let Err(error) = std::fs::read(path)
+        && let Err(error) = holdfast_process::read_pem(path)
     {
         return Err(Failure::Usage(format!(
             "ca: cannot read {}: {error}; set --ca or HOLDFAST_CA to a PEM file with the nodes' CA certificate, such as their ca.crt",
@@ -304,7 +313,7 @@ fn api_key(key: Option<String>, file: Option<&Path>) -> Result<Option<ApiKey>, F
     match (key, file) {
         (Some(key), _) => Ok(Some(ApiKey::new(&key))),
         (None, Some(path)) => {
-            let text = std::fs::read_to_string(path).map_err(|error| {
+            let text = holdfast_process::read_text(path).map_err(|error| {
                 let fix = "set --api-key-file or HOLDFAST_API_KEY_FILE to a readable file with the API key";
                 Failure::file(path, &format!("{error}; {fix}"))
             })?;

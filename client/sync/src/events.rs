@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use holdfast_api::openapi;
 use holdfast_api::{BatchCommand, Count, ErrorCode, MAX_BATCH_COMMANDS, Problem, Receive, Sale};
+use holdfast_http::json::{decode, without_bom};
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::{
@@ -23,6 +24,7 @@ use serde_json::value::RawValue;
 
 use crate::app::App;
 use crate::body::{EventResult, EventStatus};
+use crate::event_batch;
 use crate::registry::Letter;
 
 /// The maximum number of events in one request. They are sent to the cluster as a single batch.
@@ -80,7 +82,7 @@ enum Member {
 pub fn read(body: &[u8]) -> Result<Vec<Box<RawValue>>, Unreadable> {
     let not_json = |error: serde_json::Error| Unreadable::NotEvents(format!("the body is not JSON: {error}"));
     let not_events = |reason: &str| Unreadable::NotEvents(reason.to_owned());
-    let whole: &RawValue = serde_json::from_slice(body).map_err(not_json)?;
+    let whole: &RawValue = serde_json::from_slice(without_bom(body)).map_err(not_json)?;
     let list = match whole.get().as_bytes() {
         [b'[', ..] => whole,
         [b'{', ..] => {
@@ -117,9 +119,7 @@ pub async fn apply(
         .flatten()
         .map(|command| BatchCommand { command: command.clone(), idempotency_key: None })
         .collect();
-    let replies =
-        if requests.is_empty() { Vec::new() } else { client.batch(requests).await.map_err(of_cluster)? };
-    let mut replies = replies.into_iter();
+    let mut replies = event_batch::submit(client, requests).await?.into_iter();
     let outcomes: Vec<Outcome> = commands
         .into_iter()
         .map(|command| {
@@ -127,7 +127,7 @@ pub async fn apply(
             let left_out = || {
                 Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event")
             };
-            applied(&replies.next().ok_or_else(left_out)?)
+            applied(&replies.next().ok_or_else(left_out)??)
         })
         .collect();
     let letters: Vec<Letter> =
@@ -135,6 +135,7 @@ pub async fn apply(
     // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
         store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
+    event_batch::check_store_is_accepted(store, &kept)?;
     let mut kept = kept.into_iter();
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }
@@ -159,7 +160,7 @@ pub async fn apply_again(
     store: &StoreId,
     body: &[u8],
 ) -> Result<EventResult, Problem> {
-    let event: &RawValue = serde_json::from_slice(body)
+    let event: &RawValue = serde_json::from_slice(without_bom(body))
         .map_err(|error| malformed(format!("the letter holds no event: {error}")))?;
     let command = command(store, event).map_err(malformed)?;
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
@@ -258,7 +259,7 @@ fn object(event: &RawValue) -> Option<&str> {
 fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let text = object(event).ok_or("an event must be a JSON object")?;
     let event: StoreEvent =
-        serde_json::from_str(text).map_err(|error| format!("the event cannot be read: {error}"))?;
+        decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
     let StoreEvent { event_id, occurred_at, kind, item_id, qty, counted, as_of_seq, reason, reference } =
         event;
     let (event_id, occurred_at) = (Some(event_id), Some(occurred_at));
