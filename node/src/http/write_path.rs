@@ -287,7 +287,9 @@ async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<
     if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
         return Ok(());
     }
-    Box::pin(replica.raise_model_version(Some(needed), left)).await
+    let raised = Box::pin(replica.raise_model_version(Some(needed), left)).await;
+    // A new cluster's first entry, or another request, may have raised the version beyond `needed` meanwhile.
+    if needed <= replica.read(Inventory::model_version) { Ok(()) } else { raised }
 }
 
 /// Runs an administrative change on the leader, builds the response with `answer`, and writes it to the audit log.
