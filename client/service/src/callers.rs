@@ -38,7 +38,7 @@ const TICKET_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 /// The SHA-256 of a credential, used as the cache key.
 type CredentialHash = [u8; 32];
 
-/// What a request authenticates with.
+/// The credential that a request presents.
 #[derive(Clone, Copy)]
 enum Credential<'a> {
     /// The `Authorization` header.

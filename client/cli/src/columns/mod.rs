@@ -55,7 +55,7 @@ pub struct StockRow {
     pub retired: Option<bool>,
 }
 
-/// What a record of a stock file turned out to be.
+/// The result of parsing one record of a stock file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum StockOutcome {
     Row(StockRow),

@@ -36,7 +36,7 @@ const QUANTITY: Names = Names {
     tiers: &[&["quantity"], &["qty quantitysold qtysold unitssold qtyordered menge"], &["units count"]],
 };
 
-/// What a record of a basket file turned out to be.
+/// The result of parsing one record of a basket file.
 #[derive(Debug, PartialEq, Eq)]
 pub enum SaleOutcome {
     /// One line of the basket with this ID.

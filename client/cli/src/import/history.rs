@@ -23,7 +23,7 @@ const PAGE_SIZE: usize = 32;
 /// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
 const CLOCK_SLACK_MS: i64 = 2000;
 
-/// What happened to one row after the time of a count. The default describes a row that has not moved.
+/// A summary of one row's movements after the time of a count. The default describes a row that has not moved.
 #[derive(Clone, Copy, Default)]
 pub struct Since {
     /// The net change in on hand, apart from counts.

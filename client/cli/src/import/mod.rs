@@ -31,7 +31,7 @@ use crate::output::Output;
 use crate::paths::check_outputs;
 use crate::rejects::Rejects;
 
-/// What an import does with a row that already exists.
+/// The import mode, which decides whether existing rows are updated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Mode {
     /// Create missing rows. Leave existing rows unchanged, and report those that differ from the file

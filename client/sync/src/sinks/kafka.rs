@@ -117,7 +117,7 @@ async fn connect(to: &Target) -> Result<Client, String> {
     builder.build().await.map_err(|error| root_cause(&error))
 }
 
-/// What a feed record in the topic says about the sink's position.
+/// The sink's checkpoint, as read from a feed record in the topic.
 struct Mark {
     timestamp_ms: i64,
     /// The cursor before the record's batch.
