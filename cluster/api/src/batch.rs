@@ -1,4 +1,5 @@
-//! Batches: many commands in one request and one log entry. Each command succeeds or fails independently.
+//! Batches: many commands in one request and one log entry. Each command succeeds or fails independently, unless
+//! the batch is atomic.
 //!
 //! In JSON, a command is an object with its name in `op`, the ids of the row, hold, transfer or order that it targets, and the
 //! body members of its own route: `{"op": "adjust", "storeId": "S1", "itemId": "A", "delta": -1, "reason": "broken"}`.
@@ -8,8 +9,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use holdfast_model::{
-    Command, DeadLetterId, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Reply, StoreId,
-    SubscriptionAction, SubscriptionId, TransferId, codec,
+    Command, DeadLetterId, GroupId, HoldId, ItemId, LetterAction, OrderAction, OrderId, Outcome, Refusal,
+    Reply, StoreId, SubscriptionAction, SubscriptionId, TransferId, codec,
 };
 #[cfg(feature = "openapi")]
 use schemars::{Schema, SchemaGenerator};
@@ -21,9 +22,10 @@ use serde_json::{Value, json};
 
 use crate::body::{Hold, Row, Transfer, settings};
 use crate::{
-    Adjust, Cancel, Close, ConfirmHold, Count, ErrorCode, Extend, NewDeadLetter, NewHold, NewSku,
-    NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder, Policy, Problem, Receive, ReceiveTransfer,
-    RefundOrder, ReleaseHold, ReplaceOrderLines, Retire, Sale, json_error_code,
+    Adjust, Cancel, CancelOrder, Close, ConfirmHold, Count, EndBlock, ErrorCode, Extend, Group, GroupStores,
+    NewBlock, NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines,
+    NewReturn, NewShipment, NewSku, NewSourcedHold, Order, Policy, Problem, Receive, ReceiveTransfer,
+    ReleaseHold, ReportPayment, ReportRefund, Retire, RowPolicy, Sale, json_error_code,
 };
 
 /// The maximum number of commands in a batch.
@@ -40,6 +42,32 @@ pub struct BatchBody {
     /// The commands, which are applied in order. A batch is not a transaction.
     #[serde(deserialize_with = "codec::at_most::<MAX_BATCH_COMMANDS, _, _>")]
     pub commands: Vec<BatchCommand>,
+}
+
+/// The JSON body of `POST /batch`. It accepts everything that [`BatchBody`] does.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct BatchRequest {
+    /// The commands, in the order in which they are applied.
+    #[serde(deserialize_with = "codec::at_most::<MAX_BATCH_COMMANDS, _, _>")]
+    pub commands: Vec<BatchCommand>,
+    /// Whether all commands take effect or none does. In the binary encoding, [`Command::Atomic`] precedes the commands instead.
+    #[serde(default)]
+    pub atomic: bool,
+}
+
+/// The problem for an atomic batch that was not applied. `failures` has the position and the problem of each refused command.
+pub fn aborted_batch(failures: impl IntoIterator<Item = (usize, Problem)>) -> Problem {
+    let failures: Vec<(usize, Problem)> = failures.into_iter().collect();
+    let mut problem = Problem::from(&Refusal::BatchAborted);
+    if let Some((index, first)) = failures.first() {
+        problem.detail =
+            format!("nothing was applied, because command {index} was refused: {}", first.detail);
+        problem.retryable = failures.iter().all(|(_, failure)| failure.retryable);
+    }
+    let listed = failures.into_iter().map(|(index, failure)| json!(failure.with("index", index)));
+    problem.with("failures", listed.collect::<Vec<_>>())
 }
 
 impl BatchBody {
@@ -65,7 +93,12 @@ impl<'de> Visitor<'de> for FirstError<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut body: A) -> Result<(), A::Error> {
-        if body.next_key::<String>()?.as_deref() == Some("commands") {
+        let mut key = body.next_key::<String>()?;
+        if key.as_deref() == Some("atomic") {
+            body.next_value::<bool>()?;
+            key = body.next_key()?;
+        }
+        if key.as_deref() == Some("commands") {
             body.next_value_seed(self)?;
         }
         Ok(())
@@ -238,12 +271,17 @@ operations! {
         | Command::Configure { .. }
         | Command::TrimLedger { .. }
         | Command::RaiseModelVersion { .. }
-        | Command::ApiKey { .. },
+        | Command::ApiKey { .. } | Command::Atomic { .. },
 
     Command::CreateSku { .. } =>
         "createSku" [] (body: NewSku) => body.into_command();
-    Command::Reserve { .. } =>
-        "reserve" [] (body: NewHold) => body.into_command();
+    Command::Reserve { .. } | Command::ReserveSourced { .. } => "reserve" [] (body: NewSourcedHold) => body.into_command()?;
+    Command::ReplaceHoldLines { .. } => "replaceHoldLines" ["holdId" hold: HoldId] (body: NewHoldLines) => body.into_command(hold)?;
+    Command::Block { .. } => "block" [] (body: NewBlock) => body.into_command();
+    Command::Unblock { write_off: false, .. } => "releaseBlock" ["holdId" hold: HoldId] (body: EndBlock) => body.into_release(hold);
+    Command::Unblock { write_off: true, .. } => "writeOff" ["holdId" hold: HoldId] (body: EndBlock) => body.into_write_off(hold);
+    Command::SetGroup { .. } => "setGroup" ["groupId" group: GroupId] (body: GroupStores) => body.into_command(group);
+    Command::DeleteGroup { .. } => "deleteGroup" ["groupId" group: GroupId] (_: Retire) => Command::DeleteGroup { group };
     Command::Confirm { .. } =>
         "confirm" ["holdId" hold: HoldId] (body: ConfirmHold) => body.into_command(hold);
     Command::Release { .. } =>
@@ -262,8 +300,8 @@ operations! {
     Command::Receive { .. } =>
         "receive" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Receive) =>
         body.into_command(store, item)?;
-    Command::SetPolicy { .. } =>
-        "policy" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Policy) =>
+    Command::SetPolicy { .. } | Command::SetLowStock { .. } =>
+        "policy" ["storeId" store: StoreId, "itemId" item: ItemId] (body: RowPolicy) =>
         body.into_command(store, item);
     Command::RetireSku { remove: false, .. } =>
         "retire" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
@@ -274,8 +312,7 @@ operations! {
     Command::RetireSku { remove: true, .. } =>
         "remove" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
         Command::RetireSku { store, item, remove: true };
-    Command::Transfer { .. } =>
-        "transfer" [] (body: NewTransfer) => body.into_command();
+    Command::Transfer { .. } | Command::Ship { .. } => "transfer" [] (body: NewShipment) => body.into_command()?;
     Command::ReceiveTransfer { .. } =>
         "receiveTransfer" ["transferId" transfer: TransferId] (body: ReceiveTransfer) =>
         Command::ReceiveTransfer { transfer, qty: body.qty };
@@ -285,19 +322,24 @@ operations! {
     Command::CancelTransfer { .. } =>
         "cancelTransfer" ["transferId" transfer: TransferId] (body: Cancel) =>
         Command::CancelTransfer { transfer, reason: body.reason };
-    Command::Order { action: OrderAction::Place { .. }, .. } =>
-        "placeOrder" [] (body: PlaceOrder) => body.into_command();
-    Command::Order { action: OrderAction::ReplaceLines { .. }, .. } =>
-        "replaceOrderLines" ["orderId" order: OrderId] (body: ReplaceOrderLines) => body.into_command(order);
-    Command::Order { action: OrderAction::Pay { .. }, .. } =>
-        "payOrder" ["orderId" order: OrderId] (body: PayOrder) => body.into_command(order)?;
-    Command::Order { action: OrderAction::Cancel { .. }, .. } =>
-        "cancelOrder" ["orderId" order: OrderId] (body: Cancel) =>
-        Command::Order { order, action: OrderAction::Cancel { reason: body.reason } };
-    Command::Order { action: OrderAction::Refund { .. }, .. } =>
-        "refundOrder" ["orderId" order: OrderId] (body: RefundOrder) => body.into_command(order);
-    Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. } =>
-        "subscribe" [] (body: NewSubscription) => body.into_command();
+    Command::Order { action: OrderAction::Place { .. } | OrderAction::Checkout(_), .. } =>
+        "placeOrder" [] (body: NewOrder) => body.into_command()?;
+    Command::Order { action: OrderAction::ReplaceLines { .. } | OrderAction::ReplaceSourced { .. }, .. } =>
+        "replaceOrderLines" ["orderId" order: OrderId] (body: NewOrderLines) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. } =>
+        "payOrder" ["orderId" order: OrderId] (body: ReportPayment) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Cancel { .. } | OrderAction::CancelLines { .. }, .. } =>
+        "cancelOrder" ["orderId" order: OrderId] (body: CancelOrder) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Refund { .. } | OrderAction::RefundLines { .. }, .. } =>
+        "refundOrder" ["orderId" order: OrderId] (body: ReportRefund) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Extend { .. }, .. } =>
+        "extendOrder" ["orderId" order: OrderId] (body: Extend) => body.into_order_command(order);
+    Command::Order { action: OrderAction::Fulfil { .. }, .. } =>
+        "fulfilOrder" ["orderId" order: OrderId] (body: NewFulfillment) => body.into_command(order);
+    Command::Order { action: OrderAction::Return(_), .. } =>
+        "returnOrder" ["orderId" order: OrderId] (body: NewReturn) => body.into_command(order);
+    Command::Subscription { action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. }, .. } =>
+        "subscribe" [] (body: NewFilteredSubscription) => body.into_command()?;
     Command::Subscription { action: SubscriptionAction::Unsubscribe, .. } =>
         "unsubscribe" ["subscriptionId" subscription: SubscriptionId] (_: Retire) =>
         Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe };
@@ -419,6 +461,8 @@ impl From<&Outcome> for AnswerBody {
             Outcome::Transfer(transfer) => Self::Transfer(transfer.into()),
             Outcome::Order(order) => Self::Order(order.into()),
             Outcome::Ticked => Self::Other(json!({})),
+            Outcome::Group(group) => Self::Other(json!(Group::from(group))),
+            Outcome::GroupDeleted(group) => Self::Other(json!({"groupId": group})),
             Outcome::Subscribed(id) | Outcome::Unsubscribed(id) => Self::Other(json!({"subscriptionId": id})),
             Outcome::DeadLetter(id) | Outcome::DeadLetterRemoved(id) => {
                 Self::Other(json!({"deadLetterId": id}))

@@ -1,14 +1,16 @@
 //! Response bodies for stock, holds, transfers, the ledger and cluster status, and their conversion from the model's views.
 
 use holdfast_model::{
-    self as model, Cause, Config, HoldStatus, HoldView, MovementKind, ReceiptKind, RowView, Setting,
-    TransferStatus, TransferView,
+    self as model, Cause, Config, HoldKind, HoldStatus, HoldView, MovementKind, ReceiptKind, RowView,
+    Setting, Signals, TransferStatus, TransferView,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 use crate::record::Record;
 use crate::time::rfc3339;
+
+use crate::IncomingTransfer;
 
 macro_rules! bodies {
     ($($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
@@ -65,6 +67,21 @@ bodies! {
         transferred_out: u64,
         /// The total units sold since the row was created.
         sold: u64,
+        /// The part of `reserved` that paid orders have yet to fulfil.
+        #[serde(default)]
+        committed: u64,
+        /// The part of `reserved` that is blocked.
+        #[serde(default)]
+        blocked: u64,
+        /// The quantity in transit to the row, from other stores and from suppliers.
+        #[serde(default)]
+        incoming: u64,
+        /// The sellable quantity at or below which the row is low on stock, if one is set.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_stock_at: Option<u64>,
+        /// In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        incoming_transfers: Vec<IncomingTransfer>,
     }
     /// A page of stock rows.
     RowPage {
@@ -91,6 +108,12 @@ bodies! {
         released: u64,
         /// The quantity freed when the hold expired.
         expired: u64,
+        /// For a block, the quantity that was written off.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        written_off: Option<u64>,
+        /// For an order, the part of `confirmed` that has come back. Absent if none has.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        returned: Option<u64>,
     }
     /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
     Hold {
@@ -109,6 +132,12 @@ bodies! {
         order_id: Option<String>,
         /// The hold's quantities, one line per stock row.
         lines: Vec<HoldLine>,
+        /// `COMMITTED` for a paid order with deferred fulfillment, or `BLOCK`. Absent for an ordinary reservation.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        kind: Option<String>,
+        /// Why a block's units must not be sold.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
     }
     /// A shipment of one item between two stores. received + shortfall + returned + inTransit = qty.
     Transfer {
@@ -132,6 +161,15 @@ bodies! {
         shortfall: u64,
         /// The quantity returned to the source store.
         returned: u64,
+        /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        kind: Option<String>,
+        /// The name of a delivery's supplier.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        supplier: Option<String>,
+        /// When the goods are expected, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expected_at: Option<String>,
     }
     /// A ledger record of one change to one stock row.
     Movement {
@@ -192,6 +230,22 @@ bodies! {
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         receipt_kind: Option<String>,
+        /// The row's committed quantity after the movement. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        committed: Option<u64>,
+        /// The row's blocked quantity after the movement. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        blocked: Option<u64>,
+        /// The row's low-stock level after the movement. Absent if it has none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_stock_at: Option<u64>,
+        /// The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+        /// `LOW_STOCK_CLEARED`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        signals: Vec<String>,
+        /// For a movement of a transfer, what is still in transit, and to which store.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        incoming: Option<Box<IncomingTransfer>>,
     }
     /// A page of ledger records.
     MovementPage {
@@ -345,6 +399,11 @@ impl From<&RowView> for Row {
             transferred_in: row.transferred_in,
             transferred_out: row.transferred_out,
             sold: row.sold,
+            committed: row.detail.committed,
+            blocked: row.detail.blocked,
+            incoming: row.detail.incoming,
+            low_stock_at: row.detail.low_stock_at,
+            incoming_transfers: Vec::new(),
         }
     }
 }
@@ -360,19 +419,26 @@ pub fn hold_json(hold: &HoldView) -> Vec<u8> {
 
 impl From<&HoldView> for Hold {
     fn from(hold: &HoldView) -> Self {
+        let is_block = hold.detail.kind == HoldKind::Block;
+        let is_written_off = is_block && hold.status == HoldStatus::Confirmed;
         let lines = hold.lines.iter().map(|line| HoldLine {
             store_id: line.row.store.to_string(),
             item_id: line.row.item.to_string(),
             requested: line.requested,
             granted: line.granted,
             reserved: line.reserved,
-            confirmed: line.confirmed,
+            confirmed: if is_block { 0 } else { line.confirmed },
+            written_off: is_block.then_some(line.confirmed),
+            returned: None,
             released: line.released,
             expired: line.expired,
         });
         Self {
             hold_id: hold.hold.to_string(),
-            status: status_name(hold.status).to_owned(),
+            status: if is_written_off { "WRITTEN_OFF" } else { status_name(hold.status) }.to_owned(),
+            kind: (hold.detail.kind != HoldKind::Reservation)
+                .then(|| hold_kind_name(hold.detail.kind).to_owned()),
+            reason: hold.detail.reason.as_ref().map(ToString::to_string),
             expires_at: hold.expires_at_utc.map(rfc3339),
             expires_in_ms: hold.expires_in_ms,
             owner: hold.owner.as_ref().map(ToString::to_string),
@@ -388,13 +454,20 @@ impl From<&TransferView> for Transfer {
             transfer_id: transfer.transfer.to_string(),
             status: transfer_status_name(transfer.status).to_owned(),
             item_id: transfer.item.to_string(),
-            from_store_id: transfer.from.to_string(),
+            from_store_id: if transfer.detail.is_delivery {
+                String::new()
+            } else {
+                transfer.from.to_string()
+            },
             to_store_id: transfer.to.to_string(),
             qty: transfer.qty,
             received: transfer.received,
             in_transit: transfer.in_transit(),
             shortfall: transfer.shortfall,
             returned: transfer.returned,
+            kind: transfer.detail.is_delivery.then(|| "DELIVERY".to_owned()),
+            supplier: transfer.detail.supplier.as_ref().map(ToString::to_string),
+            expected_at: transfer.detail.expected_at.map(rfc3339),
         }
     }
 }
@@ -424,14 +497,31 @@ impl From<&model::Movement> for Movement {
             reference: movement.reference.as_ref().map(ToString::to_string),
             occurred_at: None,
             receipt_kind: None,
+            committed: None,
+            blocked: None,
+            low_stock_at: None,
+            signals: Vec::new(),
+            incoming: None,
         };
+        if let Some(detail) = &movement.detail {
+            [body.committed, body.blocked] =
+                [detail.committed, detail.blocked].map(|qty| (qty > 0).then_some(qty));
+            body.low_stock_at = detail.low_stock_at;
+            body.signals = signal_names(detail.signals);
+            body.incoming = detail.incoming.as_ref().map(|incoming| Box::new(incoming.into()));
+            body.order_id = detail.returned_from.as_ref().map(ToString::to_string);
+        }
         match &movement.cause {
             Cause::Row => {}
             Cause::Hold { hold, order, .. } => {
                 body.hold_id = Some(hold.to_string());
                 body.order_id = order.as_ref().map(ToString::to_string);
             }
-            Cause::Transfer { transfer } => body.transfer_id = Some(transfer.to_string()),
+            Cause::Transfer { transfer } => {
+                body.transfer_id = Some(transfer.to_string());
+                let is_delivery = movement.kind == MovementKind::Received;
+                body.receipt_kind = is_delivery.then(|| receipt_kind_name(ReceiptKind::Delivery).to_owned());
+            }
             Cause::Event { event } => body.event_id = Some(event.to_string()),
             Cause::Fact(fact) => {
                 body.event_id = fact.event.as_ref().map(ToString::to_string);
@@ -490,6 +580,22 @@ pub const fn transfer_status_name(status: TransferStatus) -> &'static str {
     }
 }
 
+/// The name of a hold's kind in JSON.
+#[must_use]
+pub const fn hold_kind_name(kind: HoldKind) -> &'static str {
+    match kind {
+        HoldKind::Committed => "COMMITTED",
+        HoldKind::Block => "BLOCK",
+        _ => "RESERVATION",
+    }
+}
+
+/// The names of `signals` in JSON.
+#[must_use]
+pub fn signal_names(signals: Signals) -> Vec<String> {
+    signals.iter().map(|signal| signal.name().to_owned()).collect()
+}
+
 const fn receipt_kind_name(kind: ReceiptKind) -> &'static str {
     match kind {
         ReceiptKind::Delivery => "DELIVERY",
@@ -517,5 +623,9 @@ pub const fn kind_name(kind: MovementKind) -> &'static str {
         MovementKind::Policy => "POLICY",
         MovementKind::Retired => "RETIRED",
         MovementKind::Reactivated => "REACTIVATED",
+        MovementKind::Committed => "COMMITTED",
+        MovementKind::Blocked => "BLOCKED",
+        MovementKind::WrittenOff => "WRITTEN_OFF",
+        MovementKind::Expected => "EXPECTED",
     }
 }

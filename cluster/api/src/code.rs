@@ -201,6 +201,38 @@ codes! {
     ApiKeysFull = "api_keys_full", 503, "The API key limit has been reached";
     /// The node is fetching its ledger from other members.
     LedgerRebuilding = "ledger_rebuilding", 503, "The ledger is being rebuilt";
+    /// The group does not exist.
+    UnknownGroup = "unknown_group", 404, "There is no such group";
+    /// The order has no refund with this `refundId`.
+    UnknownRefund = "unknown_refund", 404, "The order has no such refund";
+    /// The hold is blocked stock. Release it or write it off under `/blocks`.
+    HoldIsBlock = "hold_is_block", 409, "The hold is a block";
+    /// The hold is a reservation. Confirm or release it under `/holds`.
+    NotABlock = "not_a_block", 409, "The hold is not a block";
+    /// A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity.
+    ExceedsOrder = "exceeds_order", 409, "The quantity exceeds what the order has open";
+    /// A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
+    OverReturn = "over_return", 409, "The quantity exceeds what has left";
+    /// The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
+    TotalsChanged = "totals_changed", 409, "A paid order's item totals cannot change";
+    /// The order has a fulfillment with this id and different lines.
+    FulfillmentExists = "fulfillment_exists", 409, "The fulfillment id is already in use";
+    /// The order has a refund with this id and different lines or a different amount.
+    RefundExists = "refund_exists", 409, "The refund id is already in use";
+    /// The order has a return with this id and different content.
+    ReturnExists = "return_exists", 409, "The return id is already in use";
+    /// The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+    RefundExceedsPayment = "refund_exceeds_payment", 409, "The refund exceeds the payment";
+    /// The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
+    OrderHistoryFull = "order_history_full", 409, "The order has too many recorded lines";
+    /// There are already 10,000 groups. Delete one first.
+    GroupsFull = "groups_full", 409, "The group limit has been reached";
+    /// A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
+    BatchAborted = "batch_aborted", 409, "The atomic batch was not applied";
+    /// A group must have 1 to 1,000 stores.
+    GroupSize = "group_size", 422, "The group has too few or too many stores";
+    /// An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
+    TooManyPairs = "too_many_pairs", 422, "The request covers too many item and store pairs";
 }
 
 impl ErrorCode {
@@ -288,6 +320,22 @@ impl ErrorCode {
             | Self::ModelVersion
             | Self::InvalidMembership
             | Self::BackupBase
+            | Self::UnknownGroup
+            | Self::UnknownRefund
+            | Self::HoldIsBlock
+            | Self::NotABlock
+            | Self::ExceedsOrder
+            | Self::OverReturn
+            | Self::TotalsChanged
+            | Self::FulfillmentExists
+            | Self::RefundExists
+            | Self::ReturnExists
+            | Self::RefundExceedsPayment
+            | Self::OrderHistoryFull
+            | Self::GroupsFull
+            | Self::BatchAborted
+            | Self::GroupSize
+            | Self::TooManyPairs
             | Self::LedgerDamaged => false,
         }
     }

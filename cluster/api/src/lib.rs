@@ -2,17 +2,21 @@
 //! compile against it. This crate does no I/O.
 
 pub mod access;
+mod availability;
 mod batch;
 mod body;
 mod calls;
+mod cart;
 mod code;
 mod cursor;
 mod feed;
+mod fulfillment;
 #[cfg(test)]
 mod fuzz;
 mod idempotency;
 mod json_error;
 mod keys;
+mod macros;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod order;
@@ -24,6 +28,7 @@ mod record;
 mod registry;
 mod request;
 pub mod routes;
+mod supply;
 pub mod ticket;
 pub mod time;
 mod topology;
@@ -33,18 +38,22 @@ use std::time::Duration;
 /// The version of every Holdfast binary, followed by the commit it was built from if that is known.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERSION_SUFFIX"));
 
+pub use availability::*;
 pub use batch::{
-    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, MAX_BATCH_COMMANDS, MAX_COMMAND_BYTES,
-    WireBatch, WireReplies,
+    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, BatchResult, MAX_BATCH_COMMANDS,
+    MAX_COMMAND_BYTES, WireBatch, WireReplies, aborted_batch,
 };
 pub use body::{
     Audit, Digest, Hold, HoldLine, MemberState, Movement, MovementPage, Row, RowPage, Settings, Status,
-    Transfer, Violation, hold_json, kind_name, settings, status_name, transfer_status_name,
+    Transfer, Violation, hold_json, hold_kind_name, kind_name, settings, signal_names, status_name,
+    transfer_status_name,
 };
 pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
+pub use cart::*;
 pub use code::ErrorCode;
 pub use cursor::{Cursor, CursorError, Epoch};
 pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
+pub use fulfillment::*;
 pub use idempotency::{quote_idempotency_key, unquote_idempotency_key};
 pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
@@ -56,6 +65,7 @@ pub use problem::{PROBLEM_JSON, Problem};
 pub use record::{OrderEvent, Record, record_kind_name};
 pub use registry::*;
 pub use request::*;
+pub use supply::*;
 pub use topology::Topology;
 
 /// HTTP header names.

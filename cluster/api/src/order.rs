@@ -1,8 +1,11 @@
 //! Request and response bodies for orders, used by the node, the order service and the SDK.
 
+use std::collections::BTreeMap;
+
+use crate::fulfillment::{Fulfillment, Refund, Return, amount_of, fulfillment_name};
 use holdfast_model::{
-    Amount, Command, Currency, HoldId, OrderAction, OrderEventKind, OrderId, OrderStatus, OrderView, Owner,
-    Payment as PaymentView, PaymentId, PaymentOutcome, PaymentState, Reference,
+    Amount, Command, Currency, FulfillmentMode, HoldId, OrderAction, OrderEventKind, OrderId, OrderStatus,
+    OrderView, Owner, Payment as PaymentView, PaymentId, PaymentOutcome, PaymentState, Reference,
 };
 use serde::{Deserialize, Serialize};
 
@@ -119,13 +122,7 @@ impl PayOrder {
             "FAILED" => PaymentOutcome::Failed,
             other => return Err(format!("outcome must be SUCCEEDED or FAILED, got {other:?}")),
         };
-        let amount = match (self.amount_minor, self.currency) {
-            (None, None) => None,
-            (Some(units), Some(currency)) => {
-                Some(Amount::new(units, currency).map_err(|error| error.to_string())?)
-            }
-            _ => return Err("amountMinor and currency must be given together".to_owned()),
-        };
+        let amount = amount_of(self.amount_minor, self.currency)?;
         let (payment, reacquire) = (self.payment_id, self.reacquire);
         Ok(Command::Order { order, action: OrderAction::Pay { payment, outcome, amount, reacquire } })
     }
@@ -164,6 +161,19 @@ pub struct Order {
     pub lines: Vec<HoldLine>,
     /// The order's payments, in the order in which they were first reported.
     pub payments: Vec<Payment>,
+    /// `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
+    /// cancelled.
+    #[serde(default = "immediate")]
+    pub fulfillment: String,
+    /// The shipments and pick-ups, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fulfillments: Vec<Fulfillment>,
+    /// The refunds for units that were cancelled after payment, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunds: Vec<Refund>,
+    /// The returns, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returns: Vec<Return>,
 }
 
 /// A payment of an order.
@@ -194,9 +204,21 @@ pub struct OrderPage {
     pub next: Option<u64>,
 }
 
+fn immediate() -> String {
+    fulfillment_name(FulfillmentMode::Immediate).to_owned()
+}
+
 impl From<&OrderView> for Order {
     fn from(order: &OrderView) -> Self {
-        let hold = Hold::from(&order.hold);
+        let mut hold = Hold::from(&order.hold);
+        let detail = order.detail.iter();
+        let mut returned = BTreeMap::new();
+        for line in detail.clone().flat_map(|detail| &detail.returns).flat_map(|part| &part.lines) {
+            *returned.entry((line.store.as_str(), line.item.as_str())).or_default() += line.qty.get();
+        }
+        for line in &mut hold.lines {
+            line.returned = returned.get(&(line.store_id.as_str(), line.item_id.as_str())).copied();
+        }
         Self {
             order_id: order.order.to_string(),
             status: order_status_name(order.status).to_owned(),
@@ -208,6 +230,14 @@ impl From<&OrderView> for Order {
             refund_due: order.is_refund_due(),
             lines: hold.lines,
             payments: order.payments.iter().map(Payment::from).collect(),
+            fulfillment: fulfillment_name(order.fulfillment()).to_owned(),
+            fulfillments: detail
+                .clone()
+                .flat_map(|detail| &detail.fulfillments)
+                .map(Fulfillment::from)
+                .collect(),
+            refunds: detail.clone().flat_map(|detail| &detail.refunds).map(Refund::from).collect(),
+            returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
         }
     }
 }
@@ -244,9 +274,9 @@ impl OrderFilter {
         if name == payment_state_name(PaymentState::RefundDue) {
             return Ok(Self::RefundDue);
         }
-        let known = OrderStatus::ALL.into_iter().find(|&status| order_status_name(status) == name);
+        let known = OrderStatus::all().find(|&status| order_status_name(status) == name);
         known.map(Self::Status).ok_or_else(|| {
-            format!("status must be PLACED, PAID, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
+            format!("status must be PLACED, PAID, FULFILLED, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
         })
     }
 }
@@ -259,6 +289,7 @@ pub const fn order_status_name(status: OrderStatus) -> &'static str {
         OrderStatus::Paid => "PAID",
         OrderStatus::Cancelled => "CANCELLED",
         OrderStatus::Expired => "EXPIRED",
+        OrderStatus::Fulfilled => "FULFILLED",
     }
 }
 
@@ -285,6 +316,10 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::Expired => "ORDER_EXPIRED",
         OrderEventKind::RefundDue => "ORDER_REFUND_DUE",
         OrderEventKind::Refunded => "ORDER_REFUNDED",
+        OrderEventKind::Fulfilled => "ORDER_FULFILLED",
+        OrderEventKind::LinesCancelled => "ORDER_LINES_CANCELLED",
+        OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
+        OrderEventKind::Returned => "ORDER_RETURNED",
     }
 }
 

@@ -4,15 +4,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::{ErrorCode, Hold, Status};
 
-/// A list of open holds.
+/// One page of holds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct HoldList {
-    /// The holds, earliest deadline first.
+    /// The holds. Open ones are ordered by deadline, with undated ones last, and ended ones by when they ended.
     pub holds: Vec<Hold>,
-    /// The number of open holds, including those not listed. For a single row, this includes holds without a deadline.
+    /// The number of matching holds on all pages.
     pub total: u64,
+    /// The value of `after` for the next page, or null on the last page.
+    #[serde(default)]
+    pub next: Option<String>,
 }
 
 /// Counts of refused commands.

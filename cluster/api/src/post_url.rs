@@ -40,9 +40,11 @@ pub fn read_post_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Webho
 /// Fails if the URL is not a valid webhook target.
 pub fn check_post_url_in(command: &Command) -> Result<(), PostUrlError> {
     match command {
-        Command::Subscription { action: SubscriptionAction::Subscribe { url, .. }, .. } => {
-            check_post_url(url)
-        }
+        Command::Subscription {
+            action:
+                SubscriptionAction::Subscribe { url, .. } | SubscriptionAction::SubscribeToSignals { url, .. },
+            ..
+        } => check_post_url(url),
         _ => Ok(()),
     }
 }

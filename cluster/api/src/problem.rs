@@ -1,6 +1,9 @@
 //! Error responses in `application/problem+json` format (RFC 9457), and the conversion of the model's refusals into them.
 
-use holdfast_model::{MAX_LOOKUP_MOVEMENTS, Refusal, RowKey, ShortLine};
+use holdfast_model::{
+    MAX_GROUP_STORES, MAX_GROUPS, MAX_LOOKUP_MOVEMENTS, MAX_PAIRS, MAX_RECORDED_LINES, OrderPart, Refusal,
+    RowKey, ShortLine, Source, UnsourcedLine,
+};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -62,8 +65,12 @@ fn row(key: &RowKey) -> Value {
 }
 
 fn named(rows: &[RowKey]) -> String {
-    let names: Vec<String> = rows.iter().take(3).map(|row| format!("{}/{}", row.store, row.item)).collect();
-    let more = rows.len().saturating_sub(3);
+    first_few(rows.iter().map(|row| format!("{}/{}", row.store, row.item)))
+}
+
+fn first_few(all: impl ExactSizeIterator<Item = String>) -> String {
+    let more = all.len().saturating_sub(3);
+    let names: Vec<String> = all.take(3).collect();
     if more == 0 { names.join(", ") } else { format!("{} and {more} more", names.join(", ")) }
 }
 
@@ -84,6 +91,20 @@ fn with_lines(code: ErrorCode, what: &str, lines: &[ShortLine], omitted: u32) ->
         })
         .collect();
     with_omitted(Problem::new(code, format!("{what}: {}", named(&rows))).with("lines", listed), omitted)
+}
+
+fn unsourced(lines: &[UnsourcedLine], omitted: u32) -> Problem {
+    let source = |line: &UnsourcedLine| match &line.source {
+        Source::Store(store) => ("storeId", store.to_string()),
+        Source::Group { group, .. } => ("groupId", group.to_string()),
+    };
+    let listed = lines.iter().map(|line| {
+        let (member, id) = source(line);
+        json!({member: id, "itemId": line.item, "requested": line.requested, "available": line.available})
+    });
+    let names = lines.iter().map(|line| format!("{}/{}", source(line).1, line.item));
+    let problem = Problem::new(ErrorCode::InsufficientStock, format!("short of: {}", first_few(names)));
+    with_omitted(problem.with("lines", listed.collect::<Vec<_>>()), omitted)
 }
 
 fn with_omitted(problem: Problem, omitted: u32) -> Problem {
@@ -224,7 +245,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::KeyRequired => Self::new(
                 Code::IdempotencyKeyRequired,
-                "a partial confirm, release or receipt requires an Idempotency-Key header",
+                "a partial confirm, release, write-off, cancellation or receipt requires an Idempotency-Key header",
             ),
             Refusal::KeyReused => Self::new(
                 Code::IdempotencyKeyReused,
@@ -308,7 +329,36 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::TooManyStores, format!("an API key can list at most {limit} stores"))
                     .with("limit", *limit)
             }
-            Refusal::StaleLookup => {
+            Refusal::UnknownGroup { group } => Self::new(Code::UnknownGroup, format!("there is no group {group}")).with("groupId", group.as_str()),
+Refusal::GroupSize { got } => Self::new(Code::GroupSize, format!("a group must have 1 to {MAX_GROUP_STORES} stores, got {got}")).with("limit", MAX_GROUP_STORES),
+Refusal::GroupsFull => Self::new(Code::GroupsFull, format!("the limit is {MAX_GROUPS} groups; delete one first")).with("limit", MAX_GROUPS),
+Refusal::TooManyPairs { got } => Self::new(Code::TooManyPairs, format!("{got} item and store pairs, at most {MAX_PAIRS} are allowed")).with("limit", MAX_PAIRS),
+Refusal::Unsourced { lines, omitted } => unsourced(lines, *omitted),
+Refusal::HoldIsBlock { hold } => Self::new(Code::HoldIsBlock, format!("{hold} is blocked stock; use /blocks/{hold}/release or /write-off")),
+Refusal::NotABlock { hold } => Self::new(Code::NotABlock, format!("{hold} is a reservation; use /holds/{hold}/confirm or /release")),
+Refusal::ExceedsOrder { lines, omitted } => with_lines(Code::ExceedsOrder, "the order has fewer open units of", lines, *omitted),
+Refusal::OverReturn { lines, omitted } => with_lines(Code::OverReturn, "more would come back than has left of", lines, *omitted),
+Refusal::TotalsChanged { order, items, omitted } => {
+    let listed: Vec<Value> = items.iter().map(|total| json!({"itemId": total.item, "requested": total.requested, "open": total.open})).collect();
+    let detail = format!("{order} is paid, so its lines must add up to its open units of each item");
+    with_omitted(Self::new(Code::TotalsChanged, detail).with("items", listed), *omitted)
+}
+Refusal::PartExists { part } => {
+    let (code, what, id) = match part {
+        OrderPart::Fulfillment(id) => (Code::FulfillmentExists, "fulfillment", id.as_str()),
+        OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
+        OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
+    };
+    Self::new(code, format!("the order already has a {what} {id} with different content"))
+}
+Refusal::UnknownRefund { refund } => Self::new(Code::UnknownRefund, format!("the order has no refund {refund}")),
+Refusal::RefundExceedsPayment { remaining } => {
+    let (units, currency) = (remaining.minor_units(), remaining.currency().to_string());
+    Self::new(Code::RefundExceedsPayment, format!("at most {units} minor units of {currency} can still be refunded")).with("remainingMinor", units).with("currency", currency)
+}
+Refusal::OrderHistoryFull => Self::new(Code::OrderHistoryFull, format!("an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns")).with("limit", MAX_RECORDED_LINES),
+Refusal::BatchAborted => Self::new(Code::BatchAborted, "nothing was applied, because a command of the atomic batch was refused"),
+Refusal::StaleLookup => {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
             }
         }
@@ -318,7 +368,7 @@ impl From<&Refusal> for Problem {
 /// Explains a `model_version` refusal. Unicode ids are the only feature for which a node does not raise the version itself.
 fn model_version_detail(current: u32, supported: u32) -> String {
     let needed = holdfast_model::UNICODE_IDS_VERSION;
-    if current < needed && needed <= supported {
+    if current < needed && needed == supported {
         format!(
             "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
              need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"

@@ -4,6 +4,7 @@ use holdfast_model as model;
 use serde::{Deserialize, Serialize};
 
 use crate::body::{Movement, kind_name};
+use crate::fulfillment::{OrderUnits, units_of};
 use crate::order::{order_event_name, order_status_name};
 use crate::time::rfc3339;
 
@@ -43,6 +44,18 @@ pub struct OrderEvent {
     /// The order's external reference. It is present only on `ORDER_PLACED` events.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
+    /// The fulfillment that the event records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fulfillment_id: Option<String>,
+    /// The refund for cancelled units that the event records. The event's amount is then the refund's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refund_id: Option<String>,
+    /// The return that the event records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub return_id: Option<String>,
+    /// The units of that fulfillment, refund or return.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lines: Vec<OrderUnits>,
 }
 
 /// A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart.
@@ -96,6 +109,13 @@ impl Record {
 
 impl From<&model::OrderEvent> for OrderEvent {
     fn from(event: &model::OrderEvent) -> Self {
+        let (mut fulfillment_id, mut refund_id, mut return_id) = (None, None, None);
+        match event.detail.as_ref().map(|detail| &detail.part) {
+            Some(model::OrderPart::Fulfillment(id)) => fulfillment_id = Some(id.to_string()),
+            Some(model::OrderPart::Refund(id)) => refund_id = Some(id.to_string()),
+            Some(model::OrderPart::Return(id)) => return_id = Some(id.to_string()),
+            None => {}
+        }
         Self {
             seq: event.seq.0,
             at: rfc3339(event.at_utc),
@@ -109,6 +129,10 @@ impl From<&model::OrderEvent> for OrderEvent {
             actor: event.actor.as_ref().map(ToString::to_string),
             reason: event.reason.as_ref().map(ToString::to_string),
             reference: event.reference.as_ref().map(ToString::to_string),
+            fulfillment_id,
+            refund_id,
+            return_id,
+            lines: event.detail.as_ref().map(|detail| units_of(&detail.lines)).unwrap_or_default(),
         }
     }
 }

@@ -1,10 +1,13 @@
 //! Request and response bodies for the registry, which holds the stores' webhook subscriptions and dead letters.
 
+use crate::macros::open_requests;
+use crate::signal_names;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_model::{
     Command, DeadLetterId, DeadLetterView, Description, Direction, LetterAction, LetterBody, LetterStatus,
-    Reason, Secret, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView, WebhookUrl,
+    Reason, Secret, Signal, Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView,
+    WebhookUrl,
 };
 use serde::{Deserialize, Serialize};
 
@@ -67,6 +70,9 @@ pub struct Subscription {
     /// The webhook signing secrets, current one first. Present only if the request asked for them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secrets: Option<Vec<Secret>>,
+    /// If present, only movements with one of these signals are sent.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub signals: Vec<String>,
 }
 
 /// A page of subscriptions.
@@ -124,6 +130,58 @@ impl NewSubscription {
     }
 }
 
+open_requests! {
+    /// Creates a webhook subscription or rotates its secret. It accepts everything that `NewSubscription` does.
+    NewFilteredSubscription {
+        /// The store whose movements are sent.
+        store_id: StoreId,
+        /// The URL that webhook messages are posted to.
+        #[serde(deserialize_with = "read_post_url")]
+        url: WebhookUrl,
+        /// The secret with which webhook messages are signed.
+        secret: Secret,
+        ;
+        /// The caller's id for the subscription, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        subscription_id: Option<SubscriptionId>,
+        /// A human-readable description.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        description: Option<Description>,
+        /// If not empty, only movements with one of these signals are sent.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[cfg_attr(feature = "openapi", schemars(extend("items" = {"enum": ["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]})))]
+        signals: Vec<String>,
+    }
+}
+
+/// Parses the names of signals.
+///
+/// # Errors
+/// If a name is unknown.
+pub fn parse_signals<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<Signals, String> {
+    names.into_iter().map(|name| name.parse::<Signal>().map_err(|error| error.to_string())).collect()
+}
+
+impl NewFilteredSubscription {
+    /// Converts the body into its command, which is the released one if there is no filter.
+    ///
+    /// # Errors
+    /// If a signal is unknown.
+    pub fn into_command(self) -> Result<Command, String> {
+        let signals = parse_signals(self.signals.iter().map(String::as_str))?;
+        let Self { subscription_id, store_id: store, url, secret, description, .. } = self;
+        let action = if signals.is_empty() {
+            SubscriptionAction::Subscribe { store, url, secret, description }
+        } else {
+            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals }
+        };
+        Ok(Command::Subscription {
+            subscription: subscription_id.unwrap_or(SubscriptionId::from_uuid(uuid::Uuid::nil())),
+            action,
+        })
+    }
+}
+
 impl NewDeadLetter {
     /// Creates the request for a store's dead letter, encoding `body` as base64.
     #[must_use]
@@ -173,6 +231,7 @@ impl Subscription {
             url: view.url.to_string(),
             description: view.description.as_ref().map(ToString::to_string),
             secrets: with_secrets.then(|| view.secrets.clone()),
+            signals: signal_names(view.signals),
         }
     }
 }

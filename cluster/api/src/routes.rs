@@ -129,6 +129,7 @@ route_table! {
             SetPolicy: ("PUT", "/inventory/{storeId}/items/{itemId}/policy", STOCK, Named),
             Retire: ("POST", "/inventory/{storeId}/items/{itemId}/retire", STOCK, Named),
             Reactivate: ("POST", "/inventory/{storeId}/items/{itemId}/reactivate", STOCK, Named),
+            OrdersAtRisk: ("GET", "/inventory/{storeId}/items/{itemId}/orders-at-risk", READ, Named),
         }
         /// Routes for single-line holds, addressed by their row. The order service serves these too.
         RowHoldRoute {
@@ -139,15 +140,17 @@ route_table! {
         /// Routes for holds with any number of lines.
         HoldRoute {
             Create: ("POST", "/holds", SELL, Named),
-            List: ("GET", "/holds", READ, AllStores),
+            List: ("GET", "/holds", READ, LookedUp),
             Get: ("GET", "/holds/{holdId}", READ, LookedUp),
             Confirm: ("POST", "/holds/{holdId}/confirm", SELL, Named),
             Release: ("POST", "/holds/{holdId}/release", SELL, Named),
             Extend: ("POST", "/holds/{holdId}/extend", SELL, Named),
+            ReplaceLines: ("PUT", "/holds/{holdId}/lines", SELL, Named),
         }
         /// Routes for transfers between stores.
         TransferRoute {
             Create: ("POST", "/transfers", STOCK, Named),
+            List: ("GET", "/transfers", READ, LookedUp),
             Get: ("GET", "/transfers/{transferId}", READ, LookedUp),
             Receive: ("POST", "/transfers/{transferId}/receive", STOCK, Named),
             Close: ("POST", "/transfers/{transferId}/close", STOCK, Named),
@@ -156,12 +159,29 @@ route_table! {
         /// Routes for orders. The order service serves these too.
         OrderRoute {
             Place: ("POST", "/orders", SELL, Named),
-            List: ("GET", "/orders", READ, AllStores),
+            List: ("GET", "/orders", READ, LookedUp),
             Get: ("GET", "/orders/{orderId}", READ, LookedUp),
             ReplaceLines: ("PUT", "/orders/{orderId}/lines", SELL, Named),
             Pay: ("POST", "/orders/{orderId}/payment", SELL, Named),
             Cancel: ("POST", "/orders/{orderId}/cancel", SELL, Named),
             Refund: ("POST", "/orders/{orderId}/refund", SELL, Named),
+            Extend: ("POST", "/orders/{orderId}/extend", SELL, Named),
+            // These two commands accept the sell role or the stock role, which the write path checks.
+            Fulfil: ("POST", "/orders/{orderId}/fulfillments", ANY_ROLE, Named),
+            Return: ("POST", "/orders/{orderId}/returns", ANY_ROLE, Named),
+        }
+        /// Routes for blocked stock. A block is a hold, so `HoldRoute` reads and lists it.
+        BlockRoute {
+            Create: ("POST", "/blocks", STOCK, Named),
+            Release: ("POST", "/blocks/{holdId}/release", STOCK, Named),
+            WriteOff: ("POST", "/blocks/{holdId}/write-off", STOCK, Named),
+        }
+        /// Routes for groups of stores.
+        GroupRoute {
+            List: ("GET", "/groups", READ, AllStores),
+            Get: ("GET", "/groups/{groupId}", READ, LookedUp),
+            Set: ("PUT", "/groups/{groupId}", STOCK, AllStores),
+            Delete: ("DELETE", "/groups/{groupId}", STOCK, AllStores),
         }
         /// Routes for subscriptions and dead letters. Reads need the admin role too, because they can reveal webhook secrets.
         RegistryRoute {
@@ -264,6 +284,10 @@ route_table! {
         }
     }
     both {
+        /// The route that reads many items in many stores. It changes nothing, and is a POST only for the size of its query.
+        AvailabilityRoute {
+            Read: ("POST", "/availability", READ, LookedUp),
+        }
         /// The route that issues a feed ticket. The sync service relays it to the cluster.
         TicketRoute {
             Issue: ("POST", "/feed/tickets", READ, NoStore),

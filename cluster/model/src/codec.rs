@@ -81,6 +81,12 @@ by_serde!(
     crate::Config,
     crate::ConfigChange,
     crate::Fact,
+    crate::GroupView,
+    crate::MovementDetail,
+    crate::OrderEventDetail,
+    crate::Origin,
+    crate::SourcedLine,
+    crate::reply_codec::OutcomeDetail,
     crate::LetterAction,
     crate::OrderAction,
     crate::OrderEvent,
@@ -89,6 +95,30 @@ by_serde!(
     crate::SubscriptionAction,
     crate::TransferView
 );
+
+/// Implements bincode's native traits for a struct whose released encoding is the listed fields. Its `detail` field is omitted, as
+/// `#[serde(skip)]` omits it from the equivalent serde encoding.
+macro_rules! without_detail {
+    ($name:ident { $($field:ident),* $(,)? }) => {
+        impl $crate::codec::Encode for $name {
+            #[inline]
+            fn encode<E: bincode::enc::Encoder>(&self, encoder: &mut E) -> Result<(), bincode::error::EncodeError> {
+                $($crate::codec::Encode::encode(&self.$field, encoder)?;)*
+                Ok(())
+            }
+        }
+
+        impl<'de, C> $crate::codec::BorrowDecode<'de, C> for $name {
+            #[inline]
+            fn borrow_decode<D: bincode::de::BorrowDecoder<'de, Context = C>>(
+                decoder: &mut D,
+            ) -> Result<Self, bincode::error::DecodeError> {
+                Ok(Self { $($field: $crate::codec::BorrowDecode::borrow_decode(decoder)?,)* detail: Default::default() })
+            }
+        }
+    };
+}
+pub(crate) use without_detail;
 
 /// An error in decoding a record.
 #[derive(Debug, thiserror::Error)]

@@ -5,9 +5,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Amount, ApiKeyAction, ConfigChange, DeadLetterId, EventId, Fact, HoldId, ItemId, LetterAction,
-    OrderId, Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, Seq, StoreId, SubscriptionAction,
-    SubscriptionId, TransferId, UtcMillis,
+    Actor, Amount, ApiKeyAction, Checkout, ConfigChange, DeadLetterId, EventId, Fact, FulfillmentId, GroupId,
+    HoldId, ItemId, LetterAction, OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason,
+    Reference, RefundId, ReturnRequest, Seq, SourcedLine, StoreId, SubscriptionAction, SubscriptionId,
+    TransferId, UtcMillis,
 };
 
 /// One line of a hold: a quantity of an item in a store.
@@ -261,6 +262,102 @@ pub enum Command {
         /// The item of the row to reactivate.
         item: ItemId,
     },
+    /// Like `Reserve`, but a line may name a group of stores.
+    ReserveSourced {
+        /// The id of the new hold.
+        hold: HoldId,
+        /// The lines to bind to rows and reserve.
+        lines: Vec<SourcedLine>,
+        /// The hold's time to live, in milliseconds of cluster time. `None` means that it never expires.
+        ttl_ms: Option<u64>,
+        /// Whether to reserve as much of each line as is available instead of refusing the command.
+        allow_partial: bool,
+        /// The caller's label for the hold's owner, such as a cart id.
+        owner: Option<Owner>,
+    },
+    /// Replaces what an open hold reserves, all or nothing. The hold keeps its id and deadline, and its own units count as available.
+    ReplaceHoldLines {
+        /// The hold whose lines are replaced.
+        hold: HoldId,
+        /// The lines that the hold reserves afterwards.
+        lines: Vec<SourcedLine>,
+    },
+    /// Takes units off sale in a new hold without a deadline. It is never refused for lack of stock.
+    Block {
+        /// The id of the new hold.
+        hold: HoldId,
+        /// The units to block.
+        lines: Vec<Line>,
+        /// Why the units must not be sold, such as "damaged".
+        reason: Reason,
+        /// A reference to the external document behind the block, such as a recall notice.
+        reference: Option<Reference>,
+    },
+    /// Ends all or part of a block.
+    Unblock {
+        /// The block.
+        hold: HoldId,
+        /// The units to end. `None` means all that are still blocked.
+        lines: Option<Vec<Line>>,
+        /// Whether the units leave the on-hand quantity. Otherwise they become sellable.
+        write_off: bool,
+        /// A free-text reason. `None` repeats the reason of the block on a write-off.
+        reason: Option<Reason>,
+        /// A reference to the external document behind the change.
+        reference: Option<Reference>,
+    },
+    /// Starts a transfer with an expected arrival, or announces a supplier's delivery. The transfer commands end both.
+    Ship {
+        /// The id of the new transfer.
+        transfer: TransferId,
+        /// The item to send.
+        item: ItemId,
+        /// The source store or the supplier.
+        from: Box<Origin>,
+        /// The destination store.
+        to: StoreId,
+        /// The number of units to send.
+        qty: Quantity,
+        /// When the goods are expected.
+        expected_at: Option<UtcMillis>,
+        /// A free-text reason for the transfer.
+        reason: Option<Reason>,
+        /// A reference to the external document behind the transfer, such as a purchase order.
+        reference: Option<Reference>,
+    },
+    /// Like `SetPolicy`, and also sets or removes the row's low-stock level.
+    SetLowStock {
+        /// The store of the row whose policy changes.
+        store: StoreId,
+        /// The item of the row whose policy changes.
+        item: ItemId,
+        /// The sellable quantity at or below which the row is low on stock. `None` removes the level.
+        low_stock_at: Option<u64>,
+        /// The number of units that holds may not reserve. `None` leaves it unchanged.
+        safety_stock: Option<u64>,
+        /// The number of units that may be sold before they are in stock. `None` leaves it unchanged.
+        backorder_limit: Option<u64>,
+        /// If set, the command is refused unless the row has this version.
+        expected_version: Option<u64>,
+    },
+    /// Creates or replaces a group of stores. Holds that were sourced from it keep their rows.
+    SetGroup {
+        /// The id of the group.
+        group: GroupId,
+        /// The stores in order of preference. A repeated store keeps its first position.
+        stores: Vec<StoreId>,
+    },
+    /// Deletes a group of stores.
+    DeleteGroup {
+        /// The id of the group.
+        group: GroupId,
+    },
+    /// Makes the requests that follow it in the entry one transaction: if any is refused, none has an effect. It is a marker and not
+    /// a container, so that each command keeps its own idempotency key and reply, and no decoder recurses.
+    Atomic {
+        /// The number of requests in the transaction.
+        commands: u32,
+    },
 }
 
 /// An operation on an order.
@@ -280,6 +377,7 @@ pub enum OrderAction {
         reference: Option<Reference>,
     },
     /// Replaces all of the order's lines atomically. Stock that the order already reserves counts as available to it.
+    /// After the payment of a deferred order, this moves its open units to other stores.
     ReplaceLines {
         /// The id of the replacement hold, which inherits the old hold's deadline.
         hold: HoldId,
@@ -297,7 +395,7 @@ pub enum OrderAction {
         /// Whether an expired order should reserve its stock again and sell it in the same step.
         reacquire: bool,
     },
-    /// Cancels an unpaid order and releases its goods.
+    /// Cancels an unpaid order, or the open units of a paid order with deferred fulfillment.
     Cancel {
         /// A free-text reason for the cancellation.
         reason: Option<Reason>,
@@ -307,6 +405,58 @@ pub enum OrderAction {
         /// The id of the payment that was refunded.
         payment: PaymentId,
     },
+    /// Creates an order with deferred fulfillment, with lines from groups, or from a cart.
+    Checkout(Box<Checkout>),
+    /// Like `ReplaceLines`, but a line may name a group of stores.
+    ReplaceSourced {
+        /// The id of the replacement hold.
+        hold: HoldId,
+        /// The lines that replace the order's open lines.
+        lines: Vec<SourcedLine>,
+    },
+    /// Like `Pay`, but sells nothing if the order's lines were replaced after the buyer saw them.
+    PayForHold {
+        /// The hold that the order had when the buyer agreed to pay.
+        hold: HoldId,
+        /// The id that the payment provider assigned to the payment.
+        payment: PaymentId,
+        /// Whether the payment succeeded.
+        outcome: PaymentOutcome,
+        /// The amount of the payment.
+        amount: Option<Amount>,
+        /// Whether an expired order should reserve its stock again in the same step.
+        reacquire: bool,
+    },
+    /// Moves an unpaid order's deadline to `ttl_ms` from now. It never moves the deadline earlier.
+    Extend {
+        /// The new time to live, in milliseconds of cluster time from now.
+        ttl_ms: u64,
+    },
+    /// Records that committed units of a paid order have left their stores.
+    Fulfil {
+        /// The caller's id for the fulfillment, which makes retries idempotent.
+        fulfillment: FulfillmentId,
+        /// The units that left. `None` means all open units.
+        lines: Option<Vec<Line>>,
+    },
+    /// Releases committed units of a paid order, and records a refund for them.
+    CancelLines {
+        /// The id of the refund, which makes retries idempotent. With `None`, the state machine derives one from the order's id.
+        refund: Option<RefundId>,
+        /// The units to cancel. `None` means all open units.
+        lines: Option<Vec<Line>>,
+        /// The amount to refund. With `None`, cancelling a whole order refunds the payment's amount.
+        amount: Option<Amount>,
+        /// A free-text reason for the cancellation.
+        reason: Option<Reason>,
+    },
+    /// Records that the refund for cancelled units has been paid.
+    RefundLines {
+        /// The refund that was paid.
+        refund: RefundId,
+    },
+    /// Takes back units that have left with the order.
+    Return(Box<ReturnRequest>),
 }
 
 /// The ledger position at which a stock count was taken. Before model version 3, the leader fills in `on_hand` from the ledger.

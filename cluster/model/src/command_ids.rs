@@ -2,7 +2,10 @@
 //! the normalization check of binary requests, and memory estimates.
 
 use crate::id_rules::{Rule, is_ascii_id};
-use crate::{ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, SubscriptionAction};
+use crate::{
+    ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, Origin, Source,
+    SubscriptionAction,
+};
 
 impl Command {
     /// Whether the command has an id that is longer than 64 bytes, or has a character other than ASCII letters, digits and
@@ -37,6 +40,7 @@ impl Command {
             | Self::Adjust { store, item, .. }
             | Self::SetPolicy { store, item, .. }
             | Self::RetireSku { store, item, .. }
+            | Self::SetLowStock { store, item, .. }
             | Self::ReactivateSku { store, item } => {
                 visit(store.as_str());
                 visit(item.as_str());
@@ -61,27 +65,77 @@ impl Command {
             Self::Reserve { lines, .. }
             | Self::Confirm { lines: Some(lines), .. }
             | Self::Release { lines: Some(lines), .. }
+            | Self::Block { lines, .. }
+            | Self::Unblock { lines: Some(lines), .. }
             | Self::Order {
                 action: OrderAction::Place { lines, .. } | OrderAction::ReplaceLines { lines, .. },
                 ..
             } => {
-                for Line { store, item, .. } in lines {
-                    visit(store.as_str());
-                    visit(item.as_str());
+                visit_lines(lines, &mut visit);
+            }
+            Self::ReserveSourced { .. }
+            | Self::ReplaceHoldLines { .. }
+            | Self::Order { action: OrderAction::Checkout(_) | OrderAction::ReplaceSourced { .. }, .. } => {
+                for line in self.sourced_lines() {
+                    visit(match &line.source {
+                        Source::Store(store) => store.as_str(),
+                        Source::Group { group, .. } => group.as_str(),
+                    });
+                    visit(line.item.as_str());
                 }
             }
+            Self::Order { action: OrderAction::Fulfil { fulfillment, lines }, .. } => {
+                visit(fulfillment.as_str());
+                visit_lines(lines.as_deref().unwrap_or_default(), &mut visit);
+            }
+            Self::Order { action: OrderAction::CancelLines { refund, lines, .. }, .. } => {
+                if let Some(refund) = refund {
+                    visit(refund.as_str());
+                }
+                visit_lines(lines.as_deref().unwrap_or_default(), &mut visit);
+            }
+            Self::Order { action: OrderAction::RefundLines { refund }, .. } => visit(refund.as_str()),
+            Self::Order { action: OrderAction::Return(request), .. } => {
+                visit(request.id.as_str());
+                if let Some(to) = &request.to {
+                    visit(to.as_str());
+                }
+                visit_lines(&request.lines, &mut visit);
+            }
+            Self::Ship { item, from, to, .. } => {
+                visit(item.as_str());
+                if let Origin::Store(from) = &**from {
+                    visit(from.as_str());
+                }
+                visit(to.as_str());
+            }
+            Self::SetGroup { group, stores } => {
+                visit(group.as_str());
+                for store in stores {
+                    visit(store.as_str());
+                }
+            }
+            Self::DeleteGroup { group } => visit(group.as_str()),
             Self::Transfer { item, from, to, .. } => {
                 visit(item.as_str());
                 visit(from.as_str());
                 visit(to.as_str());
             }
             Self::Order {
-                action: OrderAction::Pay { payment, .. } | OrderAction::Refund { payment },
+                action:
+                    OrderAction::Pay { payment, .. }
+                    | OrderAction::PayForHold { payment, .. }
+                    | OrderAction::Refund { payment },
                 ..
             } => {
                 visit(payment.as_str());
             }
-            Self::Subscription { action: SubscriptionAction::Subscribe { store, .. }, .. }
+            Self::Subscription {
+                action:
+                    SubscriptionAction::Subscribe { store, .. }
+                    | SubscriptionAction::SubscribeToSignals { store, .. },
+                ..
+            }
             | Self::DeadLetter { action: LetterAction::Keep { store, .. }, .. } => visit(store.as_str()),
             Self::ApiKey { action: ApiKeyAction::Create { stores, .. }, .. } => {
                 for store in stores.iter().flatten() {
@@ -95,7 +149,9 @@ impl Command {
             | Self::ReceiveTransfer { .. }
             | Self::CloseTransfer { .. }
             | Self::CancelTransfer { .. }
-            | Self::Order { action: OrderAction::Cancel { .. }, .. }
+            | Self::Order { action: OrderAction::Cancel { .. } | OrderAction::Extend { .. }, .. }
+            | Self::Unblock { lines: None, .. }
+            | Self::Atomic { .. }
             | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
             | Self::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
             | Self::Configure { .. }
@@ -103,6 +159,14 @@ impl Command {
             | Self::RaiseModelVersion { .. }
             | Self::ApiKey { action: ApiKeyAction::Revoke, .. } => {}
         }
+    }
+}
+
+#[inline]
+fn visit_lines<'a>(lines: &'a [Line], visit: &mut impl FnMut(&'a str)) {
+    for Line { store, item, .. } in lines {
+        visit(store.as_str());
+        visit(item.as_str());
     }
 }
 

@@ -8,13 +8,14 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{AtMost, BorrowDecode, Encode};
 use crate::id_rules::MAX_ASCII_ID_BYTES;
 use crate::{
-    Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Line, Movement, OrderAction, Record, Reply,
-    Seq, SubscriptionAction,
+    Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, Record, Reply, Seq,
+    SubscriptionAction,
 };
 
 /// One committed log entry: a cluster timestamp and a batch of commands.
 ///
-/// An entry is not a transaction. Its commands are applied in order, and each succeeds or is refused independently.
+/// An entry is not a transaction. Its commands are applied in order, and each succeeds or is refused independently, except
+/// for those that [`Command::Atomic`] groups.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     /// The cluster time at which the leader proposed the entry.
@@ -65,23 +66,17 @@ impl Request {
     /// Estimates the request's memory use in bytes, for callers that queue many. The encoded request is never larger.
     #[must_use]
     pub fn memory_bytes(&self) -> usize {
-        let lines = |lines: &[Line]| lines.len() * LINE_BYTES;
+        let lines =
+            self.command.properties().lines.unwrap_or_default().len() + self.command.sourced_lines().len();
         let more = match &self.command {
-            Command::Reserve { lines: some, .. }
-            | Command::Confirm { lines: Some(some), .. }
-            | Command::Release { lines: Some(some), .. } => lines(some),
-            Command::Order { action, .. } => match action {
-                OrderAction::Place { lines: some, .. } | OrderAction::ReplaceLines { lines: some, .. } => {
-                    lines(some)
-                }
-                OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => 0,
-            },
             Command::DeadLetter { action: LetterAction::Keep { body, .. }, .. } => body.as_bytes().len(),
-            Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. } => {
-                stores.len() * LINE_BYTES
-            }
-            Command::Subscription { action: SubscriptionAction::Subscribe { .. }, .. } => SUBSCRIPTION_BYTES,
-            _ => 0,
+            Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. }
+            | Command::SetGroup { stores, .. } => stores.len() * LINE_BYTES,
+            Command::Subscription {
+                action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. },
+                ..
+            } => SUBSCRIPTION_BYTES,
+            _ => lines * LINE_BYTES,
         };
         // The bounds above allow for 64 bytes per id.
         let mut long_ids = 0;

@@ -213,6 +213,23 @@ text_id!(
     Reference, "reference", Rule::Text
 );
 
+text_id!(
+    /// The id of a group of stores: 1 to 128 bytes of printable Unicode.
+    GroupId, "groupId", Rule::UnicodeId
+);
+text_id!(
+    /// The caller's id for a shipment or a pick-up, unique within its order: 1 to 128 bytes of printable Unicode.
+    FulfillmentId, "fulfillmentId", Rule::UnicodeId
+);
+text_id!(
+    /// The caller's id for a return, unique within its order: 1 to 128 bytes of printable Unicode.
+    ReturnId, "returnId", Rule::UnicodeId
+);
+text_id!(
+    /// The id of the refund for units that were cancelled after payment: 1 to 128 bytes of printable Unicode.
+    RefundId, "refundId", Rule::UnicodeId
+);
+
 macro_rules! uuid_id {
     ($(#[$doc:meta])* $name:ident, $what:literal, $prefix:literal) => {
         $(#[$doc])*

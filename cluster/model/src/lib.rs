@@ -16,8 +16,10 @@ mod collections;
 mod command;
 mod command_ids;
 mod config;
+mod detail;
 mod entry;
 mod fact;
+mod fulfillment;
 mod id_rules;
 mod ids;
 mod inventory;
@@ -30,10 +32,14 @@ pub mod planted;
 mod properties;
 mod quantity;
 mod record;
+mod record_codec;
 mod refusal;
 mod registry;
+mod reply_codec;
 #[cfg(feature = "schema")]
 mod schema;
+mod signal;
+mod sourcing;
 mod time;
 mod view;
 
@@ -43,16 +49,22 @@ pub use api_key::{
 };
 pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use config::{Config, ConfigChange, Setting};
+pub use detail::{HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail};
 pub use entry::{Applied, Entry, Request};
 pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
+pub use fulfillment::{
+    ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
+    OrderEventDetail, OrderPart, Refund, Return, ReturnRequest,
+};
 pub use id_rules::MAX_ID_BYTES;
 pub use ids::{
-    Actor, DeadLetterId, Description, EventId, HoldId, IdError, ItemId, OrderId, Owner, PaymentId, Reason,
-    Reference, StoreId, SubscriptionId, TransferId,
+    Actor, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId, OrderId,
+    Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId, TransferId,
 };
 pub use inventory::{
-    Audit, CountQuery, Frozen, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Piece, Replay,
-    RestoreError, Stats, UNICODE_IDS_VERSION, Violation,
+    Audit, CountQuery, FULFILLMENT_VERSION, Frozen, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS,
+    MODEL_VERSION, OrderQuery, OrderSelection, Page, PairAvailability, Piece, Replay, RestoreError,
+    RowFilter, Scan, Stats, TransferFilter, UNICODE_IDS_VERSION, Violation,
 };
 pub use key::{Key, fingerprint};
 pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
@@ -68,6 +80,9 @@ pub use registry::{
     DeadLetterView, Direction, LetterAction, LetterBody, LetterStatus, Secret, SecretError,
     SubscriptionAction, SubscriptionView, UrlError, WebhookUrl,
 };
+pub use reply_codec::{decode_replies, encode_released_replies, encode_replies};
+pub use signal::{Signal, SignalError, Signals};
+pub use sourcing::{GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine};
 pub use time::{ClusterTime, UtcMillis};
 pub use view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,

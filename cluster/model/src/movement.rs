@@ -3,10 +3,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{BorrowDecode, Encode};
+use crate::codec::{BorrowDecode, Encode, without_detail};
 use crate::{
-    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, OrderId, Reason, ReceiptKind, Reference, StoreId,
-    TransferId, UtcMillis,
+    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReceiptKind,
+    Reference, Signals, StoreId, TransferId, UtcMillis,
 };
 
 /// The sequence number of a ledger record. Numbers start at 1, have no gaps and are the same on every member. 0 means "before the
@@ -51,7 +51,7 @@ pub enum MovementKind {
     Created,
     /// A hold reserved `qty` units, which moved from available to reserved.
     Reserved,
-    /// A hold was confirmed, which sold `qty` reserved units.
+    /// A hold was confirmed or an order was fulfilled, which sold `qty` reserved units.
     Confirmed,
     /// A hold released `qty` units, which moved from reserved back to available.
     Released,
@@ -74,12 +74,20 @@ pub enum MovementKind {
     TransferIn,
     /// `qty` that was in transit to this store will never arrive; no balance changed.
     Shortfall,
-    /// The safety stock or backorder limit changed; no balance changed.
+    /// The safety stock, backorder limit or low-stock level changed; no balance changed.
     Policy,
     /// The row was retired and accepts no new holds. On a row that is already retired, this kind means that the row was removed.
     Retired,
     /// A retired row was reactivated and accepts new holds again; no balance changed.
     Reactivated,
+    /// A payment committed `qty` reserved units, which stay on hand until they are fulfilled; no balance changed.
+    Committed,
+    /// `qty` units were blocked, and moved from available to reserved.
+    Blocked,
+    /// `qty` blocked units were written off. They left the on-hand quantity as an adjustment, not as a sale.
+    WrittenOff,
+    /// A delivery of `qty` units was announced, or withdrawn if `qty` is negative; no balance changed.
+    Expected,
 }
 
 impl MovementKind {
@@ -105,7 +113,13 @@ impl MovementKind {
 
     /// All movement kinds that this release supports.
     pub fn all() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain([Self::Reactivated])
+        Self::ALL.into_iter().chain([
+            Self::Reactivated,
+            Self::Committed,
+            Self::Blocked,
+            Self::WrittenOff,
+            Self::Expected,
+        ])
     }
 }
 
@@ -186,7 +200,7 @@ impl FactCause {
 }
 
 /// An immutable record of one change to one stock row, with the resulting balances.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Movement {
     /// The movement's position in the ledger.
     pub seq: Seq,
@@ -218,9 +232,36 @@ pub struct Movement {
     pub reason: Option<Reason>,
     /// A reference to the external document behind the change, such as a delivery note.
     pub reference: Option<Reference>,
+    /// Further balances, stock signals and goods in transit. `None` stands for the default of each.
+    #[serde(skip)]
+    pub detail: Option<Box<MovementDetail>>,
 }
 
+without_detail!(Movement {
+    seq,
+    at,
+    at_utc,
+    kind,
+    store,
+    item,
+    qty,
+    available,
+    reserved,
+    version,
+    prev_seq,
+    cause,
+    actor,
+    reason,
+    reference,
+});
+
 impl Movement {
+    /// The thresholds that the movement's command took the row across.
+    #[must_use]
+    pub fn signals(&self) -> Signals {
+        self.detail.as_ref().map(|detail| detail.signals).unwrap_or_default()
+    }
+
     /// The row's on-hand quantity after the movement.
     #[must_use]
     pub const fn on_hand(&self) -> i64 {

@@ -13,17 +13,23 @@ use crate::{MAX_TOTAL, PaymentId};
 pub enum OrderStatus {
     /// The order awaits payment, and its hold reserves the goods.
     Placed,
-    /// A payment was accepted, and the goods are sold.
+    /// A payment was accepted. The goods are sold, or committed if fulfillment is deferred.
     Paid,
-    /// The order was cancelled before it was paid.
+    /// The order was cancelled before any of its goods left.
     Cancelled,
     /// The order's hold expired before the order was paid.
     Expired,
+    /// A deferred order has no open units left, and at least one was fulfilled.
+    Fulfilled,
 }
 
 impl OrderStatus {
-    /// All order statuses, in declaration order.
+    /// The order statuses before model version 5. The array's length is part of the released API, so use [`Self::all`].
     pub const ALL: [Self; 4] = [Self::Placed, Self::Paid, Self::Cancelled, Self::Expired];
+    /// All order statuses that this release supports.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain([Self::Fulfilled])
+    }
 }
 
 /// The result of a payment attempt, as reported by the payment provider.

@@ -4,13 +4,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Config, DeadLetterId, HoldView, OrderView, Refusal, RowView, Seq, SubscriptionId, TransferView,
+    Actor, Config, DeadLetterId, GroupId, GroupView, HoldView, OrderView, Refusal, RowView, Seq,
+    SubscriptionId, TransferView,
 };
 
 /// The result of a successful command. Views show the state immediately after the command.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
 pub enum Outcome {
-    /// The clock advanced.
+    /// The clock advanced, or an atomic batch was applied.
     Ticked,
     /// A row was created or changed.
     Row(RowView),
@@ -40,6 +41,10 @@ pub enum Outcome {
     ApiKeyCreated(Actor),
     /// An API key was revoked.
     ApiKeyRevoked(Actor),
+    /// A group was created or replaced.
+    Group(GroupView),
+    /// A group was deleted.
+    GroupDeleted(GroupId),
 }
 
 /// The reply to one command.

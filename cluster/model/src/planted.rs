@@ -41,11 +41,15 @@ pub enum Bug {
     /// Planted bug: a sale that occurred before the latest stock count is subtracted from the counted quantity, which already
     /// reflects it.
     LateSaleSubtractedAfterCount,
+    /// Planted bug: paying a deferred order takes its goods off the books while they are still on the shelf.
+    DeferredSoldAtPayment,
+    /// Planted bug: a return ignores the order's earlier returns.
+    ReturnedTwice,
 }
 
 impl Bug {
     /// Every planted bug.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 19] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
         Self::ConfirmedAfterExpiry,
@@ -63,6 +67,8 @@ impl Bug {
         Self::LeaderRestored,
         Self::LeaseForgotten,
         Self::LateSaleSubtractedAfterCount,
+        Self::DeferredSoldAtPayment,
+        Self::ReturnedTwice,
     ];
 }
 

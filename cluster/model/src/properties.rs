@@ -5,8 +5,8 @@
 use uuid::Uuid;
 
 use crate::{
-    Actor, Command, DeadLetterId, FactKind, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction,
-    OrderId, Role, StoreId, SubscriptionAction, SubscriptionId, TransferId,
+    Actor, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction,
+    OrderId, Origin, Role, SourcedLine, StoreId, SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -14,9 +14,11 @@ use crate::{
 pub struct Properties<'a> {
     /// The role that the caller needs.
     pub role: Role,
+    /// Another role that is also sufficient. Goods are handed over and taken back by tills and by stockrooms.
+    pub other_role: Option<Role>,
     /// What the command acts on, which determines the stores that the caller needs access to.
     pub target: Target<'a>,
-    /// The lines that the command carries, if any.
+    /// The lines with a fixed store that the command carries, if any. See also [`Command::sourced_lines`].
     pub lines: Option<&'a [Line]>,
     /// Whether the command makes the state grow, which decides whether it is accepted while disk space is low.
     pub effect: Effect,
@@ -64,6 +66,8 @@ pub enum Target<'a> {
     ApiKey(&'a Actor),
     /// Cluster-wide state that belongs to no single store, such as the settings or the ledger.
     Cluster,
+    /// Nothing. The command only marks the start of an atomic batch.
+    Batch,
 }
 
 /// Whether a command adds to the state.
@@ -90,6 +94,7 @@ impl<'a> Properties<'a> {
     ) -> Self {
         Self {
             role,
+            other_role: None,
             target,
             lines: None,
             effect,
@@ -107,6 +112,10 @@ impl<'a> Properties<'a> {
     const fn with_lines(self, lines: Option<&'a [Line]>) -> Self {
         Self { lines, ..self }
     }
+}
+
+const fn as_slice(lines: &Option<Vec<Line>>) -> Option<&[Line]> {
+    if let Some(lines) = lines { Some(lines.as_slice()) } else { None }
 }
 
 impl Command {
@@ -151,7 +160,7 @@ impl Command {
                     .with_lines(Some(lines.as_slice()))
             }
             Self::Confirm { hold, lines, .. } | Self::Release { hold, lines, .. } => {
-                let part = if let Some(lines) = lines { Some(lines.as_slice()) } else { None };
+                let part = as_slice(lines);
                 Properties::new(Sell, Target::Hold(*hold), Updates, part.is_none(), 1).with_lines(part)
             }
             Self::Extend { hold, .. } => Properties::new(Sell, Target::Hold(*hold), Updates, false, 1),
@@ -181,12 +190,38 @@ impl Command {
                     OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. } => {
                         Properties::new(Sell, target, Updates, true, 1)
                     }
+                    OrderAction::Checkout(_) => {
+                        Properties::new(Sell, target, Creates, !order.uuid().is_nil(), 5)
+                    }
+                    OrderAction::ReplaceSourced { hold, .. } => {
+                        Properties::new(Sell, target, Grows, !hold.uuid().is_nil(), 5)
+                    }
+                    OrderAction::PayForHold { .. } | OrderAction::RefundLines { .. } => {
+                        Properties::new(Sell, target, Updates, true, 5)
+                    }
+                    OrderAction::Extend { .. } => Properties::new(Sell, target, Updates, false, 5),
+                    OrderAction::Fulfil { lines, .. } => Properties {
+                        other_role: Some(Stock),
+                        ..Properties::new(Sell, target, Updates, true, 5).with_lines(as_slice(lines))
+                    },
+                    OrderAction::CancelLines { refund, lines, .. } => {
+                        Properties::new(Sell, target, Updates, refund.is_some() || lines.is_none(), 5)
+                            .with_lines(as_slice(lines))
+                    }
+                    OrderAction::Return(request) => Properties {
+                        other_role: Some(Stock),
+                        ..Properties::new(Sell, target, Updates, true, 5)
+                            .with_lines(Some(request.lines.as_slice()))
+                    },
                 }
             }
 
             Self::Subscription { subscription, action } => match action {
                 SubscriptionAction::Subscribe { store, .. } => {
                     Properties::new(Admin, Target::Store(store), Creates, !subscription.uuid().is_nil(), 1)
+                }
+                SubscriptionAction::SubscribeToSignals { store, .. } => {
+                    Properties::new(Admin, Target::Store(store), Creates, !subscription.uuid().is_nil(), 5)
                 }
                 SubscriptionAction::Unsubscribe => {
                     Properties::new(Admin, Target::Subscription(*subscription), Updates, false, 1)
@@ -200,6 +235,37 @@ impl Command {
                 LetterAction::Remove => Properties::new(Admin, Target::Cluster, Updates, false, 1),
             },
 
+            Self::ReserveSourced { hold, .. } => {
+                Properties::new(Sell, Target::NewHold(*hold), Creates, !hold.uuid().is_nil(), 5)
+            }
+            Self::ReplaceHoldLines { hold, .. } => {
+                Properties::new(Sell, Target::Hold(*hold), Grows, false, 5)
+            }
+            Self::Block { hold, lines, .. } => {
+                Properties::new(Stock, Target::NewHold(*hold), Creates, !hold.uuid().is_nil(), 5)
+                    .with_lines(Some(lines.as_slice()))
+            }
+            Self::Unblock { hold, lines, .. } => {
+                Properties::new(Stock, Target::Hold(*hold), Updates, lines.is_none(), 5)
+                    .with_lines(as_slice(lines))
+            }
+            Self::Ship { transfer, item, from, to, .. } => {
+                let from = match &**from {
+                    Origin::Store(from) => from,
+                    Origin::Supplier(_) => to,
+                };
+                let target = Target::NewTransfer { transfer: *transfer, item, from, to };
+                Properties::new(Stock, target, Creates, !transfer.uuid().is_nil(), 5)
+            }
+            Self::SetLowStock { store, item, .. } => {
+                Properties::new(Stock, Target::Row(store, item), Updates, false, 5)
+            }
+            Self::SetGroup { .. } => Properties::new(Stock, Target::Cluster, Grows, false, 5),
+            Self::DeleteGroup { .. } => Properties::new(Stock, Target::Cluster, Updates, false, 5),
+            Self::Atomic { .. } => Properties {
+                batchable: false,
+                ..Properties::new(Role::Read, Target::Batch, Updates, true, 5)
+            },
             Self::Tick | Self::Configure { .. } | Self::TrimLedger { .. } => {
                 Properties::administrative(Target::Cluster, 1)
             }
@@ -222,27 +288,79 @@ impl Command {
         self.properties().needs_lookup
     }
 
+    /// The lines of a command whose lines may name groups. Empty for other commands.
+    #[must_use]
+    pub fn sourced_lines(&self) -> &[SourcedLine] {
+        match self {
+            Self::ReserveSourced { lines, .. }
+            | Self::ReplaceHoldLines { lines, .. }
+            | Self::Order { action: OrderAction::ReplaceSourced { lines, .. }, .. } => lines,
+            Self::Order { action: OrderAction::Checkout(checkout), .. } => match &checkout.goods {
+                Goods::Lines { lines, .. } => lines,
+                Goods::Cart(_) => &[],
+            },
+            _ => &[],
+        }
+    }
+
+    /// The hold that this command turns into an order, if any.
+    #[must_use]
+    pub fn cart(&self) -> Option<HoldId> {
+        let Self::Order { action: OrderAction::Checkout(checkout), .. } = self else { return None };
+        match checkout.goods {
+            Goods::Cart(hold) => Some(hold),
+            Goods::Lines { .. } => None,
+        }
+    }
+
     /// Replaces each nil ID of a resource that this command creates with one from `new_id`.
     pub fn assign_ids(&mut self, mut new_id: impl FnMut() -> Uuid) {
         let mut or_new = |id: Uuid| if id.is_nil() { new_id() } else { id };
         match self {
             Self::Reserve { hold, .. }
-            | Self::Order { action: OrderAction::ReplaceLines { hold, .. }, .. } => {
+            | Self::ReserveSourced { hold, .. }
+            | Self::Block { hold, .. }
+            | Self::Order {
+                action: OrderAction::ReplaceLines { hold, .. } | OrderAction::ReplaceSourced { hold, .. },
+                ..
+            } => {
                 *hold = HoldId::from_uuid(or_new(hold.uuid()));
             }
             Self::Order { order, action: OrderAction::Place { hold, .. } } => {
                 *order = OrderId::from_uuid(or_new(order.uuid()));
                 *hold = HoldId::from_uuid(or_new(hold.uuid()));
             }
-            Self::Transfer { transfer, .. } => *transfer = TransferId::from_uuid(or_new(transfer.uuid())),
-            Self::Subscription { subscription, action: SubscriptionAction::Subscribe { .. } } => {
+            Self::Order { order, action: OrderAction::Checkout(checkout) } => {
+                *order = OrderId::from_uuid(or_new(order.uuid()));
+                if let Goods::Lines { hold, .. } = &mut checkout.goods {
+                    *hold = HoldId::from_uuid(or_new(hold.uuid()));
+                }
+            }
+            Self::Order { action: OrderAction::Return(request), .. } => {
+                request.block = request.block.map(|hold| HoldId::from_uuid(or_new(hold.uuid())));
+            }
+            Self::Transfer { transfer, .. } | Self::Ship { transfer, .. } => {
+                *transfer = TransferId::from_uuid(or_new(transfer.uuid()))
+            }
+            Self::Subscription {
+                subscription,
+                action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. },
+            } => {
                 *subscription = SubscriptionId::from_uuid(or_new(subscription.uuid()));
             }
             Self::DeadLetter { letter, action: LetterAction::Keep { .. } } => {
                 *letter = DeadLetterId::from_uuid(or_new(letter.uuid()));
             }
             Self::Order {
-                action: OrderAction::Pay { .. } | OrderAction::Cancel { .. } | OrderAction::Refund { .. },
+                action:
+                    OrderAction::Pay { .. }
+                    | OrderAction::Cancel { .. }
+                    | OrderAction::Refund { .. }
+                    | OrderAction::PayForHold { .. }
+                    | OrderAction::Extend { .. }
+                    | OrderAction::Fulfil { .. }
+                    | OrderAction::CancelLines { .. }
+                    | OrderAction::RefundLines { .. },
                 ..
             }
             | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
@@ -266,7 +384,13 @@ impl Command {
             | Self::RaiseModelVersion { .. }
             | Self::ApiKey { .. }
             | Self::Fact(_)
-            | Self::ReactivateSku { .. } => {}
+            | Self::ReactivateSku { .. }
+            | Self::ReplaceHoldLines { .. }
+            | Self::Unblock { .. }
+            | Self::SetLowStock { .. }
+            | Self::SetGroup { .. }
+            | Self::DeleteGroup { .. }
+            | Self::Atomic { .. } => {}
         }
     }
 

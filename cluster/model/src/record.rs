@@ -3,10 +3,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Amount, ClusterTime, HoldId, ItemId, Movement, OrderId, OrderStatus, PaymentId, Reason, Reference,
-    Seq, StoreId, UtcMillis,
+    Actor, Amount, ClusterTime, HoldId, ItemId, Movement, OrderEventDetail, OrderId, OrderStatus, PaymentId,
+    Reason, Reference, Seq, StoreId, UtcMillis,
 };
 
 /// The type of an order event.
@@ -16,7 +15,7 @@ pub enum OrderEventKind {
     Placed,
     /// The order's lines were replaced, and a new hold reserves them.
     LinesReplaced,
-    /// A payment was accepted, and the goods are sold.
+    /// A payment was accepted. The goods are sold, or committed if fulfillment is deferred.
     Paid,
     /// A payment failed. The order's status did not change.
     PaymentFailed,
@@ -28,10 +27,18 @@ pub enum OrderEventKind {
     RefundDue,
     /// A refund that was due has been paid.
     Refunded,
+    /// Units of a paid order left their stores. The order's status tells whether any are still open.
+    Fulfilled,
+    /// Units of a paid order were cancelled, and a refund for them is due.
+    LinesCancelled,
+    /// The refund for cancelled units has been paid.
+    LinesRefunded,
+    /// Units that had left with the order came back.
+    Returned,
 }
 
 impl OrderEventKind {
-    /// All order event kinds, in declaration order.
+    /// The order event kinds before model version 5. The array's length is part of the released API, so use [`Self::all`].
     pub const ALL: [Self; 8] = [
         Self::Placed,
         Self::LinesReplaced,
@@ -42,6 +49,15 @@ impl OrderEventKind {
         Self::RefundDue,
         Self::Refunded,
     ];
+    /// All order event kinds that this release supports.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain([
+            Self::Fulfilled,
+            Self::LinesCancelled,
+            Self::LinesRefunded,
+            Self::Returned,
+        ])
+    }
 }
 
 /// An immutable record of one change to one order. It directly follows the movements that the same change caused.
@@ -63,7 +79,7 @@ pub struct OrderEvent {
     pub hold: HoldId,
     /// The payment, if the event concerns one.
     pub payment: Option<PaymentId>,
-    /// The payment's amount, if it was reported.
+    /// The amount of the payment, or of the refund for cancelled units, if it was reported.
     pub amount: Option<Amount>,
     /// The caller that made the request.
     pub actor: Option<Actor>,
@@ -71,10 +87,13 @@ pub struct OrderEvent {
     pub reason: Option<Reason>,
     /// The order's external reference. Only the `Placed` event carries it.
     pub reference: Option<Reference>,
+    /// The fulfillment, refund or return, if the event concerns one.
+    #[serde(skip)]
+    pub detail: Option<Box<OrderEventDetail>>,
 }
 
 /// One record of the ledger. Each takes one sequence number.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Record {
     /// A change of a stock row.
     Movement(Movement),

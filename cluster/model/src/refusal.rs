@@ -4,8 +4,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, DeadLetterId, HoldId, HoldStatus, OrderId, OrderStatus, PaymentId, PaymentState, RowKey, Seq,
-    Setting, SubscriptionId, TransferId, TransferStatus,
+    Actor, Amount, ChangedTotal, DeadLetterId, GroupId, HoldId, HoldStatus, OrderId, OrderPart, OrderStatus,
+    PaymentId, PaymentState, RefundId, RowKey, Seq, Setting, SubscriptionId, TransferId, TransferStatus,
+    UnsourcedLine,
 };
 
 /// A requested line (store, item and quantity) that asks for more units than are available.
@@ -320,4 +321,80 @@ pub enum Refusal {
     /// The result of the leader's ledger look-up, which a stock count taken in the past must carry, is missing or outdated. This
     /// refusal is never stored in the dedup table. The leader repeats the look-up, so a client never receives the refusal.
     StaleLookup,
+    /// The group does not exist.
+    UnknownGroup {
+        /// The group that the command named.
+        group: GroupId,
+    },
+    /// The group has no stores, or more than [`crate::MAX_GROUP_STORES`].
+    GroupSize {
+        /// The number of stores in the request.
+        got: u64,
+    },
+    /// There are already [`crate::MAX_GROUPS`] groups.
+    GroupsFull,
+    /// The request covers more than [`crate::MAX_PAIRS`] item and store pairs.
+    TooManyPairs {
+        /// The number of pairs in the request.
+        got: u64,
+    },
+    /// There is not enough stock for one or more lines of a command that names a group.
+    Unsourced {
+        /// The lines that lack stock.
+        lines: Vec<UnsourcedLine>,
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// The hold is a block, so it cannot be sold, released as a reservation or changed.
+    HoldIsBlock {
+        /// The hold that the command named.
+        hold: HoldId,
+    },
+    /// The hold is not a block, so it cannot be unblocked or written off.
+    NotABlock {
+        /// The hold that the command named.
+        hold: HoldId,
+    },
+    /// One or more lines fulfil or cancel more than the order has open.
+    ExceedsOrder {
+        /// The lines that request too much. Their `available` is the open quantity.
+        lines: Vec<ShortLine>,
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// One or more lines return more than has left with the order and not come back.
+    OverReturn {
+        /// The lines that return too much. Their `available` is the quantity that can still come back.
+        lines: Vec<ShortLine>,
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// Moving a paid order's open units would change the total of one or more items.
+    TotalsChanged {
+        /// The order that the command named.
+        order: OrderId,
+        /// The items whose totals differ.
+        items: Vec<ChangedTotal>,
+        /// The number of further items that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// The order already has a fulfillment, refund or return with this id and different content.
+    PartExists {
+        /// The id that the command tried to reuse.
+        part: OrderPart,
+    },
+    /// The order has no such refund.
+    UnknownRefund {
+        /// The refund that the command named.
+        refund: RefundId,
+    },
+    /// The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+    RefundExceedsPayment {
+        /// The part of the payment that no refund has claimed.
+        remaining: Amount,
+    },
+    /// The order has reached [`crate::MAX_RECORDED_LINES`] in its fulfillments, refunds or returns.
+    OrderHistoryFull,
+    /// The command had no effect, because another command of its atomic batch was refused.
+    BatchAborted,
 }

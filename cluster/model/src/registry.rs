@@ -8,7 +8,7 @@ use std::sync::Arc;
 use serde::de::{Deserialize, Deserializer, Error, Visitor};
 use serde::ser::{Serialize, Serializer};
 
-use crate::{ClusterTime, DeadLetterId, Description, Reason, StoreId, SubscriptionId, UtcMillis};
+use crate::{ClusterTime, DeadLetterId, Description, Reason, Signals, StoreId, SubscriptionId, UtcMillis};
 
 /// The maximum length of a webhook URL, in bytes.
 pub(crate) const MAX_URL_BYTES: usize = 2048;
@@ -208,6 +208,19 @@ pub enum SubscriptionAction {
     },
     /// Deletes the subscription and its secrets.
     Unsubscribe,
+    /// Like `Subscribe`, but only movements with one of `signals` are sent.
+    SubscribeToSignals {
+        /// The store whose movements are sent.
+        store: StoreId,
+        /// The URL that webhook messages are posted to.
+        url: WebhookUrl,
+        /// The secret with which webhook messages are signed.
+        secret: Secret,
+        /// A human-readable description of the subscription.
+        description: Option<Description>,
+        /// The signals to send.
+        signals: Signals,
+    },
 }
 
 /// An operation on a dead letter.
@@ -244,6 +257,9 @@ pub struct SubscriptionView {
     pub secrets: Vec<Secret>,
     /// A human-readable description of the subscription.
     pub description: Option<Description>,
+    /// If not empty, only movements with one of these signals are sent.
+    #[serde(skip)]
+    pub signals: Signals,
 }
 
 /// The current state of a dead letter.

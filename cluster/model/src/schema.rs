@@ -10,8 +10,9 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use crate::id_rules::{DOT_SEGMENTS, MAX_ASCII_ID_BYTES, MAX_ID_BYTES, MAX_TEXT_BYTES, SPACES, UNPRINTABLE};
 use crate::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
-    Actor, Currency, DeadLetterId, Description, EventId, HoldId, ItemId, MAX_TOTAL, OrderId, Owner,
-    PaymentId, Quantity, Reason, Reference, Secret, StoreId, SubscriptionId, TransferId, WebhookUrl,
+    Actor, Currency, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, ItemId, MAX_TOTAL,
+    OrderId, Owner, PaymentId, Quantity, Reason, Reference, RefundId, ReturnId, Secret, StoreId,
+    SubscriptionId, TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -32,6 +33,10 @@ schemas! {
     StoreId = id("A store of the chain.", "S1");
     ItemId = id("An item that stores sell.", "SKU-2");
     EventId = id("The id that a store assigned to an event. Unique within the store.", "E-1");
+    GroupId = id("An ordered group of stores.", "north");
+    FulfillmentId = id("The caller's id for a shipment or a pick-up. Unique within the order.", "parcel-1");
+    ReturnId = id("The caller's id for a return. Unique within the order.", "rma-1");
+    RefundId = id("The id of a refund for cancelled units. It is the refund's idempotency key.", "refund-7731-1");
     Actor = ascii_id("The caller that requested a change.", "till-4");
     Owner = ascii_id("The owner of a hold, as named by the caller.", "cart-7");
     PaymentId = id("The payment provider's id for a payment.", "pi_31");

@@ -2,10 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{BorrowDecode, Encode};
+use crate::codec::{BorrowDecode, Encode, without_detail};
 use crate::{
-    ClusterTime, HoldId, ItemId, OrderId, OrderStatus, Owner, Payment, PaymentState, Policy, Reference, Seq,
-    StoreId, TransferId, UtcMillis,
+    ClusterTime, FulfillmentMode, HoldDetail, HoldId, ItemId, Line, OrderDetail, OrderId, OrderStatus, Owner,
+    Payment, PaymentState, Policy, Reference, Refund, RowDetail, Seq, StoreId, TransferDetail, TransferId,
+    UtcMillis,
 };
 
 /// The key of a stock row: an item in a store.
@@ -20,7 +21,7 @@ pub struct RowKey {
 }
 
 /// The current state of a stock row.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowView {
     /// The store and item that identify the row.
     pub row: RowKey,
@@ -50,7 +51,27 @@ pub struct RowView {
     pub transferred_out: u64,
     /// The total sold, through confirmed holds and recorded sales.
     pub sold: u64,
+    /// The committed, blocked and incoming quantities, and the low-stock level.
+    #[serde(skip)]
+    pub detail: RowDetail,
 }
+
+without_detail!(RowView {
+    row,
+    available,
+    reserved,
+    version,
+    last_seq,
+    policy,
+    retired,
+    opening,
+    received,
+    adjusted,
+    counted,
+    transferred_in,
+    transferred_out,
+    sold,
+});
 
 impl RowView {
     /// The quantity that is physically present according to the books. It is negative if more was sold than was in stock.
@@ -112,7 +133,7 @@ pub struct HoldLineView {
 }
 
 /// The current state of a hold.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, BorrowDecode, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldView {
     /// The id that identifies the hold in commands and reads.
     pub hold: HoldId,
@@ -130,6 +151,18 @@ pub struct HoldView {
     pub order: Option<OrderId>,
     /// The hold's lines, in request order.
     pub lines: Vec<HoldLineView>,
+    /// The hold's kind, and the reason of a block.
+    #[serde(skip)]
+    pub detail: HoldDetail,
+}
+
+without_detail!(HoldView { hold, status, expires_at, expires_at_utc, expires_in_ms, owner, order, lines });
+
+impl HoldView {
+    /// Removes the lines of other stores than `stores`, for a caller that may see only those.
+    pub fn restrict_to(&mut self, stores: &[StoreId]) {
+        self.lines.retain(|line| stores.contains(&line.row.store));
+    }
 }
 
 /// The current state of an order.
@@ -145,13 +178,38 @@ pub struct OrderView {
     pub hold: HoldView,
     /// The order's payments, in the order in which they were first reported.
     pub payments: Vec<Payment>,
+    /// The fulfillment mode and the history after payment. `None` stands for an immediate order without returns.
+    #[serde(skip)]
+    pub detail: Option<Box<OrderDetail>>,
 }
 
 impl OrderView {
-    /// Whether any payment must be refunded to the buyer.
+    /// Whether a payment, or the price of cancelled units, must be refunded to the buyer.
     #[must_use]
     pub fn is_refund_due(&self) -> bool {
         self.payments.iter().any(|payment| payment.state == PaymentState::RefundDue)
+            || self.detail.iter().flat_map(|detail| &detail.refunds).any(Refund::is_due)
+    }
+
+    /// When the order's goods leave the store's on-hand quantity.
+    #[must_use]
+    pub fn fulfillment(&self) -> FulfillmentMode {
+        self.detail.as_ref().map(|detail| detail.fulfillment).unwrap_or_default()
+    }
+
+    /// Removes the lines of other stores than `stores`, and the fulfillments, refunds and returns that concern none of `stores`.
+    pub fn restrict_to(&mut self, stores: &[StoreId]) {
+        self.hold.restrict_to(stores);
+        let Some(detail) = &mut self.detail else { return };
+        let has_own_lines = |lines: &mut Vec<Line>| {
+            lines.retain(|line| stores.contains(&line.store));
+            !lines.is_empty()
+        };
+        detail.fulfillments.retain_mut(|fulfillment| has_own_lines(&mut fulfillment.lines));
+        detail.refunds.retain_mut(|refund| has_own_lines(&mut refund.lines));
+        detail.returns.retain_mut(|back| {
+            back.to.as_ref().is_some_and(|to| stores.contains(to)) || has_own_lines(&mut back.lines)
+        });
     }
 }
 
@@ -187,6 +245,9 @@ pub struct TransferView {
     pub shortfall: u64,
     /// The quantity that returned to the source store on cancellation.
     pub returned: u64,
+    /// The expected arrival, and the supplier of an expected delivery.
+    #[serde(skip)]
+    pub detail: TransferDetail,
 }
 
 impl TransferView {

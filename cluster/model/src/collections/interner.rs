@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 use super::index::Index;
 use super::paged::Paged;
 
-/// Strings of one type, numbered in order of first use. A string is never removed.
+/// Strings of one type, numbered in order of first use. Only a rollback removes a string.
 #[derive(Clone)]
 pub struct Interner<T> {
     names: Paged<Name<T>>,
@@ -50,6 +50,16 @@ impl<T: Clone + AsRef<str>> Interner<T> {
         let ix = self.names.push(Name { text: text.clone(), hash: hash_of(text.as_ref()) });
         self.index.insert(xxh3_64(text.as_ref().as_bytes()), ix);
         ix
+    }
+
+    /// Removes the strings that were interned after the first `len`, to roll back a transaction.
+    pub fn truncate(&mut self, len: usize) {
+        while self.names.len() > len
+            && let Some(name) = self.names.pop()
+        {
+            let ix = u32::try_from(self.names.len()).expect("fewer than 2^32 strings");
+            self.index.remove(xxh3_64(name.text.as_ref().as_bytes()), ix);
+        }
     }
 
     pub fn text(&self, ix: u32) -> &T {

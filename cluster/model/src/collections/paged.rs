@@ -70,6 +70,17 @@ impl<T: Clone, const PAGE: usize> Paged<T, PAGE> {
         ix
     }
 
+    /// Removes the last element. Snapshots that share its page keep it.
+    pub fn pop(&mut self) -> Option<T> {
+        if self.rest.is_empty() {
+            if self.pages.is_empty() {
+                self.pages = self.groups.pop()?.to_vec();
+            }
+            self.rest.extend_from_slice(&*self.pages.pop()?);
+        }
+        self.rest.pop()
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         let pages = self.groups.iter().flat_map(|group| group.iter()).chain(&self.pages);
         pages.flat_map(|page| page.iter()).chain(&self.rest)

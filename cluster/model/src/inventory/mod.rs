@@ -1,7 +1,7 @@
 //! The inventory state machine. The owner of the log calls [`Inventory::apply`] with every committed entry, in order.
 //!
 //! This file holds `apply`: it advances the clock, deduplicates each request, runs its command and builds the reply.
-//! Everything else either serves `apply` or only reads. Each folder uses only those listed below it:
+//! `transaction` adds atomic batches. Everything else either serves `apply` or only reads. Each folder uses only those listed below it:
 //!
 //! | folder | contents |
 //! |---|---|
@@ -21,17 +21,21 @@ mod dedup;
 mod snapshot;
 mod state;
 mod tables;
+mod transaction;
 
 pub use audit::{Audit, Replay, Violation};
 pub use snapshot::{Frozen, Piece, RestoreError};
 pub use state::{
-    CountQuery, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Page, Stats, UNICODE_IDS_VERSION,
+    CountQuery, FULFILLMENT_VERSION, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION,
+    OrderQuery, OrderSelection, Page, PairAvailability, RowFilter, Scan, Stats, TransferFilter,
+    UNICODE_IDS_VERSION,
 };
 
 use self::commands::{Step, Success};
 use self::dedup::{DedupLookup, DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
+use self::tables::undo::Undo;
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
 /// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still
@@ -55,6 +59,8 @@ impl Inventory {
     /// - **A refusal changes nothing** except the clock, overdue holds and the idempotency key table.
     /// - **Unicode ids need [`UNICODE_IDS_VERSION`].** Before it, a command with one gets [`Refusal::ModelVersion`]. That refusal is
     ///   not stored under its key, so the command can be retried after the version has been raised.
+    /// - **Atomic batches.** The requests that [`Command::Atomic`] groups take effect together or not at all. If any is refused, it
+    ///   gets its own refusal, and the marker and the other requests get [`Refusal::BatchAborted`].
     /// - **No total exceeds [`crate::MAX_TOTAL`].** A command that would exceed it gets [`Refusal::QuantityOutOfRange`].
     ///
     /// This function is deterministic, and no entry makes it panic.
@@ -76,22 +82,22 @@ impl Inventory {
         take: &mut dyn FnMut(&mut Vec<Record>),
     ) -> Applied {
         if is_asked {
-            let replies = Vec::with_capacity(entry.requests.len());
             let decide =
                 |inventory: &mut Self, step: &mut _, request: &_| Some(inventory.decide(step, request));
-            self.apply_with(entry, replies, decide, take)
+            self.apply_with(entry, true, decide, take)
         } else {
-            self.apply_with(entry, Vec::new(), Self::execute, take)
+            self.apply_with(entry, false, Self::execute, take)
         }
     }
 
     fn apply_with(
         &mut self,
         entry: &Entry,
-        mut replies: Vec<Reply>,
+        is_asked: bool,
         mut decide: impl FnMut(&mut Self, &mut Step, &Request) -> Option<Reply>,
         take: &mut dyn FnMut(&mut Vec<Record>),
     ) -> Applied {
+        let mut replies = Vec::with_capacity(if is_asked { entry.requests.len() } else { 0 });
         if let Some(offset) = entry.utc_offset_ms {
             self.clock.utc_offset_ms = Some(offset);
         }
@@ -101,14 +107,26 @@ impl Inventory {
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
         self.evict(entry.requests.len());
-        for next in entry.requests.chunks(PREFETCH_REQUESTS) {
-            self.prefetch_requests(next);
-            for request in next {
-                let current = self.clock.model_version;
-                if current < UNICODE_IDS_VERSION && request.command.has_unicode_id() {
-                    replies.push(refused(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION }));
-                } else if let Some(reply) = decide(self, &mut step, request) {
-                    replies.push(reply);
+        let mut rest = &entry.requests[..];
+        while let Some((first, others)) = rest.split_first() {
+            if let Command::Atomic { commands } = first.command {
+                let batch;
+                (batch, rest) = others.split_at(others.len().min(commands as usize));
+                let all = self.apply_atomically(&mut step, first, batch);
+                replies.extend(all.into_iter().filter(|reply| is_asked || reply.result.is_err()));
+            } else {
+                let is_plain = |request: &&Request| !matches!(request.command, Command::Atomic { .. });
+                let next;
+                (next, rest) =
+                    rest.split_at(rest.iter().take(PREFETCH_REQUESTS).take_while(is_plain).count());
+                self.prefetch_requests(next);
+                for request in next {
+                    if let Some(refusal) = self.version_refusal(&request.command) {
+                        replies.push(refused(refusal));
+                    } else if let Some(reply) = decide(self, &mut step, request) {
+                        replies.push(reply);
+                    }
+                    step.mark_signals();
                 }
             }
             if step.records.len() >= DRAIN_THRESHOLD {
@@ -116,6 +134,21 @@ impl Inventory {
             }
         }
         Applied { replies, records: step.records, trim_before: step.trim_before }
+    }
+
+    /// The refusal for a command that the model version in force does not have. It is never stored under the request's key.
+    #[inline]
+    fn version_refusal(&self, command: &Command) -> Option<Refusal> {
+        let current = self.clock.model_version;
+        if current >= FULFILLMENT_VERSION {
+            return None;
+        }
+        if current < UNICODE_IDS_VERSION && command.has_unicode_id() {
+            return Some(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION });
+        }
+        let is_newer = command.model_version() == FULFILLMENT_VERSION
+            && !matches!(command, Command::RaiseModelVersion { .. });
+        is_newer.then_some(Refusal::ModelVersion { current, supported: FULFILLMENT_VERSION })
     }
 
     /// Applies one request, and returns a reply only if it is refused.
@@ -145,12 +178,18 @@ impl Inventory {
             return refused(Refusal::KeyTableFull { cap_bytes });
         }
         let reply = self.decide_once(step, request);
-        if let Some(record) = self.record(key, &reply, command) {
+        self.store_under_key(key, &reply, command);
+        reply
+    }
+
+    /// Stores a reply under a key that is not in the table, unless it is a refusal that is never stored.
+    fn store_under_key(&mut self, key: Key, reply: &Reply, command: &Command) {
+        if let Some(record) = self.record(key, reply, command) {
             self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Key));
             self.keys.push(record);
+            self.undo.push(|| Undo::KeyAdded);
             self.renew_retention(command);
         }
-        reply
     }
 
     /// Applies a request, unless it carries a store event id that was already seen: then returns the stored reply or a refusal. The
@@ -174,6 +213,7 @@ impl Inventory {
         {
             self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
             self.events.push(record);
+            self.undo.push(|| Undo::EventAdded);
         }
         reply
     }

@@ -12,9 +12,9 @@ pub use replay::Replay;
 pub use report::{Audit, Violation};
 
 use self::replay::OpenQuantity;
-use crate::Seq;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::rows::{self, Row, RowNames};
+use crate::{HoldKind, RowKey, Seq};
 
 /// Placeholder hashes of a store id and an item id, for comparing the digests of two rows that are known to have the same key.
 const PLACEHOLDER_NAMES: RowNames = RowNames { store: 0, item: 0 };
@@ -27,6 +27,7 @@ impl Frozen {
         let mut audit = Audit::default();
         let reserved = self.audit_holds(&mut audit);
         self.audit_rows(&mut audit, &reserved);
+        self.audit_row_extras(&mut audit);
         self.audit_items(&mut audit);
         self.audit_keys(&mut audit);
         self.audit_orders(&mut audit);
@@ -67,7 +68,7 @@ impl Frozen {
     /// Compares each stock row in the state with the row that `replay` rebuilt from the ledger.
     fn audit_replayed_rows(&self, audit: &mut Audit, replay: &Replay) {
         let mut met = 0;
-        for row in self.rows.iter().filter(|row| !row.removed) {
+        for (ix, row) in (0_u32..).zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
             let same = match replay.slot_of(store, item).and_then(|place| replay.row(place)) {
                 None => row.last_seq < replay.first_seq().0,
@@ -79,7 +80,9 @@ impl Frozen {
                         told_row.digest(PLACEHOLDER_NAMES)
                             == Row { number: told_row.number, ..row.clone() }.digest(PLACEHOLDER_NAMES)
                     };
-                    balances(told_row) == balances(row) && (!told.whole || same_sums())
+                    balances(told_row) == balances(row)
+                        && told.extra == self.extras.get(ix)
+                        && (!told.whole || same_sums())
                 }
             };
             if !same {
@@ -101,7 +104,8 @@ impl Frozen {
         let place = |row: &Row| replay.slot_of(self.stores.text(row.store), self.items.text(row.item));
         let places: Vec<Option<u32>> = self.rows.iter().map(place).collect();
         for hold in self.holds() {
-            let is_older = hold.made_seq < replay.first_seq().0 + hold.lines.len() as u64;
+            // The ledger can also start among the movements that created a hold.
+            let is_older = hold.made_seq < replay.first_seq().0 || replay.first_hold() == Some(hold.id);
             let is_older = is_older && replay.first_seq() > Seq(1);
             for line in hold.lines.iter().filter(|line| line.reserved > 0) {
                 let told = places[line.row as usize].and_then(|place| replay.open().get(&(hold.id, place)));
@@ -180,13 +184,39 @@ impl Frozen {
         }
     }
 
+    /// Checks that each row's committed and blocked quantities are what the holds of those kinds reserve.
+    fn audit_row_extras(&self, audit: &mut Audit) {
+        let mut parts: BTreeMap<u32, [i128; 2]> = self
+            .extras
+            .iter()
+            .map(|(row, extra)| (row, [extra.committed, extra.blocked].map(i128::from)))
+            .collect();
+        for hold in self.holds() {
+            let part = match hold.kind {
+                HoldKind::Reservation => continue,
+                HoldKind::Committed => 0,
+                HoldKind::Block => 1,
+            };
+            if hold.deadline().is_some() {
+                audit.fault(3, || format!("hold {}: it is {:?} and has a deadline", hold.id, hold.kind));
+            }
+            for (row, qty) in hold.reserved_lines() {
+                parts.entry(row).or_default()[part] -= i128::from(qty);
+            }
+        }
+        for (row, [committed, blocked]) in parts.into_iter().filter(|(_, excess)| *excess != [0, 0]) {
+            let RowKey { store, item } = rows::key(self.rows.get(row), &self.stores, &self.items);
+            audit.fault(2, || format!("row {store}/{item}: committed and blocked differ from its holds by {committed} and {blocked}"));
+        }
+    }
+
     /// Checks, for each item across all stores, that every unit sent has arrived, is in transit or was booked as a shortfall.
     fn audit_items(&self, audit: &mut Audit) {
         let mut open: BTreeMap<u32, i128> = BTreeMap::new();
         for row in self.rows.iter().filter(|row| !row.removed) {
             *open.entry(row.item).or_default() += row.net_out();
         }
-        for transfer in self.transfers() {
+        for transfer in self.transfers().filter(|transfer| !transfer.is_delivery()) {
             let item = self.rows.get(transfer.from).item;
             *open.entry(item).or_default() -= i128::from(transfer.in_transit());
         }

@@ -1,7 +1,7 @@
 //! Audits orders (invariant 6): an order, its hold and the ledger must agree. Also checks the integrity of subscriptions and
 //! dead letters. Called by [`Frozen::audit`] and [`Frozen::audit_from`].
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::replay::Replay;
 use super::report::Audit;
@@ -9,7 +9,7 @@ use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_numbers};
-use crate::{HoldId, HoldStatus, OrderStatus, PaymentState, Seq};
+use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, PaymentState, Seq, StoreId};
 
 impl Frozen {
     /// Checks each order against its hold and its payments, and that no hold belongs to a missing order.
@@ -20,7 +20,7 @@ impl Frozen {
             audit.orders += 1;
             let id = order.id;
             match kept.remove(&order.hold).filter(|hold| hold.order == Some(id)) {
-                Some(hold) if hold.status() == status_of_hold(order.status) => {}
+                Some(hold) if hold.status() == status_of_hold(order) => self.audit_parts(audit, order, hold),
                 Some(hold) => audit.fault(6, || {
                     format!("order {id} is {:?}, its hold is {:?}", order.status, hold.status())
                 }),
@@ -32,6 +32,34 @@ impl Frozen {
         }
         if let Some(hold) = kept.keys().next() {
             audit.fault(6, || format!("hold {hold} belongs to an order that does not exist"));
+        }
+    }
+
+    /// Checks an order's fulfillments, refunds and returns against its hold: what left is recorded, and no more came back.
+    fn audit_parts(&self, audit: &mut Audit, order: &Order, hold: &Hold) {
+        let Some(detail) = &order.detail else { return };
+        let fulfilled = totals(detail.fulfillments.iter().flat_map(|part| &part.lines));
+        let cancelled = totals(detail.refunds.iter().flat_map(|part| &part.lines));
+        let returned = totals(detail.returns.iter().flat_map(|part| &part.lines));
+        let mut unmatched = [&fulfilled, &cancelled, &returned].map(BTreeMap::len);
+        for line in hold.lines.iter() {
+            let row = self.rows.get(line.row);
+            let key = (self.stores.text(row.store), self.items.text(row.item));
+            let found = [&fulfilled, &cancelled, &returned]
+                .map(|totals| totals.get(&key).copied().unwrap_or_default());
+            (0..found.len()).for_each(|list| unmatched[list] -= usize::from(found[list] > 0));
+            let (left, released) = (u128::from(line.confirmed), u128::from(line.released));
+            if (order.is_deferred() && found[0] != left) || found[1] > released || found[2] > left {
+                audit.fault(6, || format!("order {}: {}/{} has {left} sold and {released} released, but {found:?} fulfilled, cancelled and returned", order.id, key.0, key.1));
+            }
+        }
+        if unmatched != [0; 3] {
+            audit.fault(6, || {
+                format!(
+                    "order {}: a fulfillment, refund or return names a row that the order does not have",
+                    order.id
+                )
+            });
         }
     }
 
@@ -72,6 +100,15 @@ impl Frozen {
                 }
             }
         }
+        let stored = self.orders().flat_map(|order| order.refunds().iter().map(|refund| (order.id, refund)));
+        let stored = stored.filter(|(_, refund)| refund.is_due() && refund.seq >= first);
+        if stored.map(|(order, refund)| (order, refund.id.clone())).collect::<BTreeSet<_>>()
+            != *replay.due_for_lines()
+        {
+            audit.fault(4, || {
+                "the refunds that are due for cancelled units differ from the ledger".to_owned()
+            });
+        }
         let more = replay.placed().len() - placed;
         if more > 0 {
             audit.fault(4, || format!("{more} orders await payment in the ledger but not in the state"));
@@ -83,18 +120,28 @@ impl Frozen {
     }
 }
 
-fn status_of_hold(status: OrderStatus) -> HoldStatus {
-    match status {
+fn totals<'a>(lines: impl Iterator<Item = &'a Line>) -> BTreeMap<(&'a StoreId, &'a ItemId), u128> {
+    let mut totals = BTreeMap::new();
+    for line in lines {
+        *totals.entry((&line.store, &line.item)).or_default() += u128::from(line.qty.get());
+    }
+    totals
+}
+
+fn status_of_hold(order: &Order) -> HoldStatus {
+    match order.status {
         OrderStatus::Placed => HoldStatus::Held,
-        OrderStatus::Paid => HoldStatus::Confirmed,
+        OrderStatus::Paid if order.is_deferred() => HoldStatus::Held,
+        OrderStatus::Paid | OrderStatus::Fulfilled => HoldStatus::Confirmed,
         OrderStatus::Cancelled => HoldStatus::Released,
         OrderStatus::Expired => HoldStatus::Expired,
     }
 }
 
-/// Whether the order has one accepted payment if it is paid and none otherwise, and has an end time unless it awaits payment.
+/// Whether the order has one accepted payment if it was paid and none otherwise, and has an end time unless it is open.
 fn is_consistent(order: &Order) -> bool {
-    let is_paid = order.status == OrderStatus::Paid;
+    let is_paid =
+        matches!(order.status, OrderStatus::Paid | OrderStatus::Fulfilled) || !order.refunds().is_empty();
     order.count(PaymentState::Accepted) == usize::from(is_paid)
-        && order.ended_at.is_none() == (order.status == OrderStatus::Placed)
+        && order.ended_at.is_none() == (order.status == OrderStatus::Placed || order.awaits_fulfillment())
 }

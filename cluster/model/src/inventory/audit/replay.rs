@@ -12,10 +12,11 @@ use crate::collections::index::Index;
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::collections::u56::{TooLarge, U56};
+use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::{
-    Cause, HoldId, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderStatus,
-    PaymentId, Record, Seq, StoreId,
+    Cause, HoldId, ItemId, Movement, MovementDetail, MovementKind, OrderEvent, OrderEventKind, OrderId,
+    OrderPart, OrderStatus, PaymentId, Record, RefundId, Seq, StoreId,
 };
 
 /// The stock rows and open hold quantities, rebuilt from the ledger.
@@ -25,6 +26,8 @@ use crate::{
 pub struct Replay {
     first: Seq,
     last_seq: Seq,
+    /// The hold that the first record concerns.
+    first_hold: Option<HoldId>,
     /// The creation number of the next row. It is correct only if the ledger is untrimmed.
     next_number: Number,
     /// Store and item ids, in order of first appearance in the ledger.
@@ -41,12 +44,17 @@ pub struct Replay {
     placed: BTreeSet<OrderId>,
     /// Payments for which a refund is due.
     due: BTreeSet<(OrderId, PaymentId)>,
+    /// Paid orders that have committed units.
+    committed: BTreeSet<OrderId>,
+    /// Refunds that are due for cancelled units.
+    due_for_lines: BTreeSet<(OrderId, RefundId)>,
 }
 
 /// A row as rebuilt from the ledger.
 #[derive(Clone)]
 pub(super) struct ReplayedRow {
     pub row: Row,
+    pub extra: RowExtra,
     /// Whether the ledger contains the row's first movement.
     pub whole: bool,
     /// Whether the row predates the ledger and its last movement is its only retained `Retired` movement. That movement may have
@@ -79,7 +87,22 @@ impl Replay {
         let (rows, places) = (Paged::default(), Index::default());
         let (open, shortfalls) = (BTreeMap::new(), BTreeMap::new());
         let (placed, due) = (BTreeSet::new(), BTreeSet::new());
-        Self { first, last_seq, next_number, stores, items, rows, places, open, shortfalls, placed, due }
+        Self {
+            first,
+            last_seq,
+            first_hold: None,
+            next_number,
+            stores,
+            items,
+            rows,
+            places,
+            open,
+            shortfalls,
+            placed,
+            due,
+            committed: BTreeSet::new(),
+            due_for_lines: BTreeSet::new(),
+        }
     }
 
     /// The sequence number at which the replay starts.
@@ -92,6 +115,10 @@ impl Replay {
     #[must_use]
     pub fn last_seq(&self) -> Seq {
         self.last_seq
+    }
+
+    pub(super) fn first_hold(&self) -> Option<HoldId> {
+        self.first_hold
     }
 
     /// Whether the replay starts at or before `start`.
@@ -135,6 +162,11 @@ impl Replay {
         &self.due
     }
 
+    /// Refunds that are due for cancelled units.
+    pub(super) fn due_for_lines(&self) -> &BTreeSet<(OrderId, RefundId)> {
+        &self.due_for_lines
+    }
+
     /// The total shortfall of an item's transfers since the start of the ledger.
     pub(super) fn shortfall(&self, item: &ItemId) -> u64 {
         self.shortfalls.get(item).copied().unwrap_or_default()
@@ -144,7 +176,10 @@ impl Replay {
     /// ledger was trimmed.
     #[must_use]
     pub fn stock_digest(&self) -> u128 {
-        let digest = |told: &ReplayedRow| told.row.digest(rows::names(&told.row, &self.stores, &self.items));
+        let digest = |told: &ReplayedRow| {
+            let names = rows::names(&told.row, &self.stores, &self.items);
+            told.row.digest(names).wrapping_add(told.extra.digest(names))
+        };
         self.rows().fold(0, |sum, told| sum.wrapping_add(digest(told)))
     }
 
@@ -170,6 +205,11 @@ impl Replay {
     fn replay_movement(&mut self, movement: &Movement) -> Result<(), String> {
         let place = self.replay_row(movement)?;
         self.replay_hold(movement, place)?;
+        if let (MovementKind::Committed, Cause::Hold { order: Some(order), .. }) =
+            (movement.kind, &movement.cause)
+        {
+            self.committed.insert(*order);
+        }
         if movement.kind == MovementKind::Shortfall {
             let sum = self.shortfalls.entry(movement.item.clone()).or_default();
             *sum = sum.saturating_add(movement.qty.unsigned_abs());
@@ -181,12 +221,18 @@ impl Replay {
     fn replay_order(&mut self, event: &OrderEvent) -> Result<(), String> {
         let is_placed = event.status == OrderStatus::Placed;
         let may_be_placed = self.placed.contains(&event.order) || self.first > Seq(1);
+        let may_be_committed = self.committed.contains(&event.order) || self.first > Seq(1);
         let is_possible = match event.kind {
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
+            OrderEventKind::LinesReplaced if event.status == OrderStatus::Paid => may_be_committed,
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
+            OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled => !is_placed && may_be_committed,
+            OrderEventKind::LinesRefunded | OrderEventKind::Returned => !is_placed,
             // An expired order can still be paid.
             OrderEventKind::Paid => event.status == OrderStatus::Paid,
-            OrderEventKind::Cancelled => event.status == OrderStatus::Cancelled && may_be_placed,
+            OrderEventKind::Cancelled => {
+                event.status == OrderStatus::Cancelled && (may_be_placed || may_be_committed)
+            }
             OrderEventKind::Expired => event.status == OrderStatus::Expired && may_be_placed,
             OrderEventKind::PaymentFailed | OrderEventKind::RefundDue | OrderEventKind::Refunded => {
                 self.first > Seq(1) || self.placed.contains(&event.order) == is_placed
@@ -203,12 +249,25 @@ impl Replay {
         } else {
             self.placed.remove(&event.order);
         }
+        if event.status != OrderStatus::Paid && event.detail.is_some() {
+            self.committed.remove(&event.order);
+        }
         self.replay_refund(event)
     }
 
     fn replay_refund(&mut self, event: &OrderEvent) -> Result<(), String> {
         let due = event.payment.clone().map(|payment| (event.order, payment));
+        let for_lines = match event.detail.as_ref().map(|detail| &detail.part) {
+            Some(OrderPart::Refund(refund)) => Some((event.order, refund.clone())),
+            Some(OrderPart::Fulfillment(_) | OrderPart::Return(_)) | None => None,
+        };
         let is_possible = match (event.kind, due) {
+            (OrderEventKind::LinesCancelled, Some(_)) => {
+                for_lines.is_some_and(|due| self.due_for_lines.insert(due))
+            }
+            (OrderEventKind::LinesRefunded, Some(_)) => {
+                for_lines.is_some_and(|due| self.due_for_lines.remove(&due) || self.first > Seq(1))
+            }
             (OrderEventKind::RefundDue, Some(due)) => self.due.insert(due),
             (OrderEventKind::Refunded, Some(due)) => self.due.remove(&due) || self.first > Seq(1),
             (OrderEventKind::Paid | OrderEventKind::PaymentFailed, Some(_)) => true,
@@ -216,7 +275,9 @@ impl Replay {
                 OrderEventKind::Placed
                 | OrderEventKind::LinesReplaced
                 | OrderEventKind::Cancelled
-                | OrderEventKind::Expired,
+                | OrderEventKind::Expired
+                | OrderEventKind::Fulfilled
+                | OrderEventKind::Returned,
                 None,
             ) => true,
             _ => false,
@@ -264,6 +325,9 @@ impl Replay {
     /// Updates the quantity that the movement's hold still reserves on the row in slot `place`.
     fn replay_hold(&mut self, movement: &Movement, place: u32) -> Result<(), String> {
         let Cause::Hold { hold, .. } = movement.cause else { return Ok(()) };
+        if movement.seq == self.first {
+            self.first_hold = Some(hold);
+        }
         let (qty, is_whole) = (movement.qty.unsigned_abs(), self.first == Seq(1));
         let entry = self.open.entry((hold, place));
         let told = match &entry {
@@ -272,19 +336,27 @@ impl Replay {
         };
         let now = match (movement.kind, told) {
             // A line is reserved on creation or on reacquisition. In both cases nothing of it is open beforehand.
-            (MovementKind::Reserved, None | Some(OpenQuantity::Less(_))) => OpenQuantity::Exactly(qty),
-            (MovementKind::Extended, Some(OpenQuantity::Exactly(open))) if open != qty => {
+            (MovementKind::Reserved | MovementKind::Blocked, None | Some(OpenQuantity::Less(_))) => {
+                OpenQuantity::Exactly(qty)
+            }
+            (MovementKind::Extended | MovementKind::Committed, Some(OpenQuantity::Exactly(open)))
+                if open != qty =>
+            {
                 return Err(format!(
                     "it extends a different quantity than the {open} that the hold reserves"
                 ));
             }
-            (MovementKind::Extended, None) if is_whole => {
+            (MovementKind::Extended | MovementKind::Committed, None) if is_whole => {
                 return Err("it extends a hold that reserves nothing".to_owned());
             }
-            (MovementKind::Extended, _) => OpenQuantity::Exactly(qty),
-            (MovementKind::Confirmed | MovementKind::Released | MovementKind::Expired, told) => {
-                less(told, qty, is_whole).ok_or("it ends more units than the hold reserves")?
-            }
+            (MovementKind::Extended | MovementKind::Committed, _) => OpenQuantity::Exactly(qty),
+            (
+                MovementKind::Confirmed
+                | MovementKind::Released
+                | MovementKind::Expired
+                | MovementKind::WrittenOff,
+                told,
+            ) => less(told, qty, is_whole).ok_or("it ends more units than the hold reserves")?,
             _ => return Err("the hold reserves more than it was granted".to_owned()),
         };
         match (entry, now) {
@@ -311,7 +383,7 @@ fn less(told: Option<OpenQuantity>, qty: u64, is_whole: bool) -> Option<OpenQuan
 impl ReplayedRow {
     /// An empty row, ready for its `Created` movement.
     fn new(names: (u32, u32), number: Number) -> Self {
-        Self { row: Row::new(names, number, 0), whole: true, maybe_gone: false }
+        Self { row: Row::new(names, number, 0), extra: RowExtra::default(), whole: true, maybe_gone: false }
     }
 
     /// The interned numbers of the row's store and item.
@@ -327,7 +399,16 @@ impl ReplayedRow {
         row.reserved = movement.reserved.checked_add_signed(reserved.checked_neg()?)?;
         row.version = movement.version.checked_sub(1)?.try_into().ok()?;
         row.last_seq = movement.prev_seq.0;
-        Some(Self { row, whole: false, maybe_gone: false })
+        // The movement does not tell whether the units that it ends were committed or blocked, so assume that they were not.
+        let mut extra = extra_after(movement);
+        let qty = movement.qty.unsigned_abs();
+        match movement.kind {
+            MovementKind::Committed => extra.committed = extra.committed.checked_sub(qty)?,
+            MovementKind::Blocked => extra.blocked = extra.blocked.checked_sub(qty)?,
+            MovementKind::WrittenOff => extra.blocked = extra.blocked.checked_add(qty)?,
+            _ => {}
+        }
+        Some(Self { row, extra, whole: false, maybe_gone: false })
     }
 
     fn follow(&mut self, movement: &Movement) -> Result<(), String> {
@@ -345,16 +426,51 @@ impl ReplayedRow {
         }
         row.version = movement.version.try_into().map_err(|error: TooLarge| error.to_string())?;
         row.last_seq = movement.seq.0;
+        let before = std::mem::replace(&mut self.extra, extra_after(movement));
+        if !is_possible_change(before, self.extra, movement) {
+            return Err(format!(
+                "it cannot follow {} committed, {} blocked and the low-stock level {:?}",
+                before.committed, before.blocked, before.low_stock_at
+            ));
+        }
         self.maybe_gone = !self.whole && movement.kind == MovementKind::Retired;
         Ok(())
     }
+}
+
+/// The committed and blocked quantities and the low-stock level that a movement states for its row.
+fn extra_after(movement: &Movement) -> RowExtra {
+    let extra = |detail: &MovementDetail| RowExtra {
+        committed: detail.committed,
+        blocked: detail.blocked,
+        low_stock_at: detail.low_stock_at,
+    };
+    movement.detail.as_deref().map(extra).unwrap_or_default()
+}
+
+/// Whether `movement` can change a row's committed and blocked quantities and its low-stock level from `before` to `after`.
+fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) -> bool {
+    let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
+    let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
+    let qty = i128::from(movement.qty);
+    let possible: &[(i128, i128)] = match movement.kind {
+        MovementKind::Committed => &[(qty, 0)],
+        MovementKind::Blocked => &[(0, qty)],
+        MovementKind::WrittenOff => &[(0, -qty)],
+        MovementKind::Confirmed => &[(0, 0), (-qty, 0)],
+        MovementKind::Released => &[(0, 0), (-qty, 0), (0, -qty)],
+        _ => &[(0, 0)],
+    };
+    possible.contains(&change)
+        && (before.low_stock_at == after.low_stock_at
+            || matches!(movement.kind, MovementKind::Policy | MovementKind::Retired))
 }
 
 /// A movement's changes to the available and reserved quantities, or `None` if its quantity is invalid.
 fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let qty = movement.qty;
     let possible = match movement.kind {
-        MovementKind::Adjusted | MovementKind::Counted => true,
+        MovementKind::Adjusted | MovementKind::Counted | MovementKind::Expected => true,
         MovementKind::Policy | MovementKind::Retired | MovementKind::Reactivated => qty == 0,
         _ => qty >= 0,
     };
@@ -368,14 +484,16 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
         | MovementKind::Counted
         | MovementKind::TransferIn => (qty, 0),
         MovementKind::Sold | MovementKind::TransferOut => (-qty, 0),
-        MovementKind::Reserved => (-qty, qty),
-        MovementKind::Confirmed => (0, -qty),
+        MovementKind::Reserved | MovementKind::Blocked => (-qty, qty),
+        MovementKind::Confirmed | MovementKind::WrittenOff => (0, -qty),
         MovementKind::Released | MovementKind::Expired => (qty, -qty),
         MovementKind::Extended
         | MovementKind::Shortfall
         | MovementKind::Policy
         | MovementKind::Retired
-        | MovementKind::Reactivated => (0, 0),
+        | MovementKind::Reactivated
+        | MovementKind::Committed
+        | MovementKind::Expected => (0, 0),
     })
 }
 
@@ -396,6 +514,7 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         MovementKind::TransferOut => add(&mut row.transferred_out),
         MovementKind::TransferIn => add(&mut row.transferred_in),
         MovementKind::Adjusted => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),
+        MovementKind::WrittenOff => row.adjusted.checked_sub(signed).map(|sum| row.adjusted = sum),
         MovementKind::Counted => row.counted.checked_add(signed).map(|sum| row.counted = sum),
         MovementKind::Policy => {
             let Cause::Policy(policy) = movement.cause else { return None };
@@ -413,7 +532,10 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         | MovementKind::Released
         | MovementKind::Expired
         | MovementKind::Extended
-        | MovementKind::Shortfall => Some(()),
+        | MovementKind::Shortfall
+        | MovementKind::Committed
+        | MovementKind::Blocked
+        | MovementKind::Expected => Some(()),
     }
 }
 

@@ -4,7 +4,19 @@
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::{Inventory, MODEL_VERSION, TIMED_FACTS_VERSION};
-use crate::{Cause, Config, ConfigChange, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting};
+use crate::inventory::tables::undo::Undo;
+use crate::{
+    Cause, Config, ConfigChange, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting,
+};
+
+/// The fields of a row's policy that a command sets. `None` leaves a field unchanged.
+#[derive(Clone, Copy)]
+pub struct PolicyChange {
+    pub safety_stock: Option<u64>,
+    pub backorder_limit: Option<u64>,
+    /// `Some(None)` removes the level.
+    pub low_stock_at: Option<Option<u64>>,
+}
 
 impl Inventory {
     pub(super) fn set_policy(
@@ -12,7 +24,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         name: RowName<'_>,
-        (safety_stock, backorder_limit): (Option<u64>, Option<u64>),
+        PolicyChange { safety_stock, backorder_limit, low_stock_at }: PolicyChange,
         expected_version: Option<u64>,
     ) -> Decision {
         let ix = self.known_row(name)?;
@@ -22,13 +34,22 @@ impl Inventory {
             safety_stock: safety_stock.unwrap_or(old.safety_stock),
             backorder_limit: backorder_limit.unwrap_or(old.backorder_limit),
         };
-        if !policy.is_possible() {
+        let old_level = self.extras.get(ix).low_stock_at;
+        let level = low_stock_at.unwrap_or(old_level);
+        if !policy.is_possible() || level > Some(MAX_TOTAL) {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix)) });
         }
-        if policy != old {
-            self.book(step, by, ix, (MovementKind::Policy, 0, Cause::Policy(policy)), |row| {
-                row.set_policy(policy);
-            });
+        if (policy, level) != (old, old_level) {
+            self.book_with_extra(
+                step,
+                by,
+                ix,
+                (MovementKind::Policy, 0, Cause::Policy(policy)),
+                |row, extra| {
+                    row.set_policy(policy);
+                    extra.low_stock_at = level;
+                },
+            );
         }
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
@@ -98,7 +119,11 @@ impl Inventory {
     /// Removes a retired row, and records the removal with a second `Retired` movement. The row's net transferred quantity is added
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
-        self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_| {});
+        self.book_with_extra(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
+            extra.low_stock_at = None
+        });
+        step.ignore_last_crossing();
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         let view = self.row_view(ix);
         self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix));
         let row = self.rows.get(ix);

@@ -8,7 +8,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
-use crate::{Cause, ClusterTime, Command, MovementKind};
+use crate::{Cause, ClusterTime, Command, HoldKind, MovementKind};
 
 /// The base limit on how many records of each kind one log entry evicts after their retention window; each command in the entry
 /// raises it by two. The limit bounds the time to apply the entry. A command adds at most one record of each kind, so a backlog
@@ -23,6 +23,7 @@ impl Inventory {
                 Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
                 _ => return,
             }
+            step.mark_signals();
         }
     }
 
@@ -55,7 +56,13 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            self.unreserve(step, Attribution::default(), row, qty, (MovementKind::Expired, cause.clone()));
+            self.unreserve(
+                step,
+                Attribution::default(),
+                row,
+                qty,
+                (MovementKind::Expired, cause.clone(), HoldKind::Reservation),
+            );
         }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_hold(ix, |hold| {
@@ -76,9 +83,10 @@ impl Inventory {
         by: Attribution<'_>,
         row: u32,
         qty: u64,
-        (kind, cause): (MovementKind, Cause),
+        (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {
-        self.book(step, by, row, (kind, signed(qty), cause), |row| {
+        self.book_with_extra(step, by, row, (kind, signed(qty), cause), |row, extra| {
+            extra.unreserve(held_as, qty);
             row.reserved -= qty;
             row.available += signed(qty);
         });
@@ -135,7 +143,13 @@ impl Inventory {
     }
 
     fn drop_hold(&mut self, ix: u32) {
-        let digest = self.hold_digest(self.holds.get(ix));
+        let hold = self.holds.get(ix);
+        let mut digest = self.hold_digest(hold);
+        if hold.kind == HoldKind::Block
+            && let Some(block) = self.blocks.find(hold.id.uuid())
+        {
+            digest = digest.wrapping_add(self.blocks.remove(block).digest());
+        }
         self.sums.holds = self.sums.holds.wrapping_sub(digest);
         self.holds.evict(ix);
     }

@@ -12,6 +12,7 @@ use crate::fact::FactRef;
 use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::timeline::BeyondWindow;
+use crate::inventory::tables::undo::Undo;
 use crate::{
     Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
     Quantity, Reason, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
@@ -56,6 +57,7 @@ impl Inventory {
             };
         }
         let ix = self.known_row(name)?;
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         match fact.kind {
             FactKind::Sale(qty) => self.book_change(step, by, ix, &fact, qty, None)?,
             FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, &fact, qty, Some(kind))?,

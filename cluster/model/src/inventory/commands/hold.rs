@@ -10,14 +10,14 @@ use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
-use crate::{Cause, HoldId, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
+use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.
-struct LinePart {
+pub(super) struct LinePart {
     /// The line's position in the hold.
     line: usize,
-    row: u32,
-    qty: u64,
+    pub row: u32,
+    pub qty: u64,
 }
 
 impl Inventory {
@@ -40,7 +40,7 @@ impl Inventory {
         let found = self.find_and_expire_hold(step, id);
         let merged = part_lines(lines, has_key)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
-        self.check_no_order(ix)?;
+        self.check_is_cart(ix)?;
         match self.holds.get(ix).ended_by {
             None => self.sell_parts(step, by, ix, merged.as_deref()),
             Some(EndedBy::Expiry) if reacquire => self.reacquire(step, by, ix, merged.as_deref()),
@@ -61,7 +61,7 @@ impl Inventory {
         let found = self.find_and_expire_hold(step, id);
         let merged = part_lines(lines, has_key)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
-        self.check_no_order(ix)?;
+        self.check_is_cart(ix)?;
         match self.holds.get(ix).ended_by {
             None => self.release_parts(step, by, ix, merged.as_deref(), EndedBy::Release),
             Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold: id }),
@@ -81,20 +81,39 @@ impl Inventory {
         let found = self.find_and_expire_hold(step, id);
         self.check_ttl(ttl_ms)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
-        let hold = self.holds.get(ix);
-        match hold.ended_by {
-            Some(EndedBy::Expiry) => return Err(Refusal::HoldExpired { hold: id }),
-            Some(EndedBy::Release | EndedBy::Replacement) => {
-                return Err(Refusal::HoldReleased { hold: id });
-            }
-            Some(EndedBy::Confirm) => return Err(Refusal::HoldConfirmed { hold: id }),
-            None => {}
+        self.check_open(ix)?;
+        self.postpone(step, by, ix, ttl_ms);
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Refuses a hold that has ended.
+    pub(super) fn check_open(&self, ix: u32) -> Result<(), Refusal> {
+        let hold = self.holds.get(ix).id;
+        match self.holds.get(ix).ended_by {
+            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold }),
+            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold }),
+            Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold }),
+            None => Ok(()),
         }
+    }
+
+    /// Moves the deadline of an open hold to `ttl_ms` from now, unless it has a later one or none.
+    pub(super) fn postpone(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, ttl_ms: u64) {
         let deadline = self.clock.now.plus(ttl_ms);
-        if hold.deadline().is_none_or(|old| old >= deadline) {
-            return Ok(Success::applied(OutcomeRef::Hold(ix)));
+        if self.holds.get(ix).deadline().is_some_and(|old| old < deadline) {
+            self.set_deadline(step, by, ix, deadline);
         }
-        let cause = Cause::Hold { hold: id, expires_at: Some(deadline), order: hold.order };
+    }
+
+    pub(super) fn set_deadline(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        deadline: ClusterTime,
+    ) {
+        let hold = self.holds.get(ix);
+        let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
             self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()), |_| {});
@@ -104,7 +123,6 @@ impl Inventory {
             hold.deadline = Some(deadline).into();
             hold.last_seq = last_seq;
         });
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
     /// Finds a hold, and expires it first if it is overdue. A command therefore never sees an overdue hold that is still open.
@@ -114,18 +132,20 @@ impl Inventory {
         Some(ix)
     }
 
-    /// Refuses a hold that belongs to an order. Only the order may confirm or release it, so that the two always agree.
-    fn check_no_order(&self, ix: u32) -> Result<(), Refusal> {
+    /// Refuses a hold that belongs to an order, which only the order may change so that the two always agree. Also refuses a block,
+    /// which a caller with the sell role must not put back on sale.
+    pub(super) fn check_is_cart(&self, ix: u32) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
         match hold.order {
             Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
+            None if hold.kind == HoldKind::Block => Err(Refusal::HoldIsBlock { hold: hold.id }),
             None => Ok(()),
         }
     }
 
     /// Matches the requested `lines` to the lines of hold `ix`, or selects the whole hold if `lines` is `None`. `open` returns how
     /// much of a hold line can be used. The refusal lists every requested line that exceeds that quantity.
-    fn parts(
+    pub(super) fn parts(
         &self,
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
@@ -162,7 +182,7 @@ impl Inventory {
 
     /// Handles a confirm or release of a hold that has already ended. Without `lines`, the command is treated as a retry and
     /// succeeds. With `lines`, it is refused for exceeding what the hold reserves.
-    fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
+    pub(super) fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
         if lines.is_some() {
             self.parts(ix, lines, |line| line.reserved)?;
         }
@@ -179,9 +199,9 @@ impl Inventory {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         self.prefetch_rows(parts.iter().map(|part| part.row));
         self.check_sold_total(&parts)?;
-        let cause = self.cause_of_hold(ix);
+        let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
         for part in &parts {
-            self.sell(step, by, part, cause.clone());
+            self.sell(step, by, part, cause.clone(), kind);
         }
         self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
             line.reserved -= qty;
@@ -200,9 +220,9 @@ impl Inventory {
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         self.prefetch_rows(parts.iter().map(|part| part.row));
-        let cause = self.cause_of_hold(ix);
+        let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
         for part in &parts {
-            self.unreserve(step, by, part.row, part.qty, (MovementKind::Released, cause.clone()));
+            self.unreserve(step, by, part.row, part.qty, (MovementKind::Released, cause.clone(), kind));
         }
         self.settle(ix, &parts, ended_by, |line, qty| {
             line.reserved -= qty;
@@ -219,6 +239,37 @@ impl Inventory {
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
+        let parts = self.reserve_expired(step, by, ix, lines)?;
+        let cause = self.cause_of_hold(ix);
+        for part in &parts {
+            self.sell(step, by, part, cause.clone(), HoldKind::Reservation);
+        }
+        // A line's expired quantity is derived from the others, so increasing `confirmed` reduces it.
+        self.settle(ix, &parts, EndedBy::Expiry, |line, qty| line.confirmed += qty);
+        if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
+            self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
+        }
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Reserves all expired quantities of a hold again, and reopens it. Its deadline has passed, so the caller must remove that.
+    pub(super) fn reopen(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Result<(), Refusal> {
+        let parts = self.reserve_expired(step, by, ix, None)?;
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| parts.iter().for_each(|part| lines[part.line].reserved += part.qty));
+            (hold.ended_by, hold.ended_at) = (None, ClusterTime(0));
+        });
+        Ok(())
+    }
+
+    /// Books the reservation of a hold's expired quantities on their rows. The caller updates the hold.
+    fn reserve_expired(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Result<Vec<LinePart>, Refusal> {
         let parts = self.parts(ix, lines, HoldLine::expired)?;
         self.check_rows_exist(&parts)?;
         self.check_not_retired(&parts)?;
@@ -237,26 +288,32 @@ impl Inventory {
         for part in &parts {
             self.reserve_units(step, by, part.row, part.qty, cause.clone());
         }
-        for part in &parts {
-            self.sell(step, by, part, cause.clone());
-        }
-        // A line's expired quantity is derived from the others, so increasing `confirmed` reduces it.
-        self.settle(ix, &parts, EndedBy::Expiry, |line, qty| line.confirmed += qty);
-        if self.holds.get(ix).lines.iter().all(|line| line.expired() == 0) {
-            self.change_hold(ix, |hold| hold.ended_by = Some(EndedBy::Confirm));
-        }
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        Ok(parts)
     }
 
-    fn sell(&mut self, step: &mut Step, by: Attribution<'_>, part: &LinePart, cause: Cause) {
-        self.book(step, by, part.row, (MovementKind::Confirmed, signed(part.qty), cause), |row| {
-            row.reserved -= part.qty;
-            row.sold += part.qty;
-        });
+    fn sell(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        part: &LinePart,
+        cause: Cause,
+        held_as: HoldKind,
+    ) {
+        self.book_with_extra(
+            step,
+            by,
+            part.row,
+            (MovementKind::Confirmed, signed(part.qty), cause),
+            |row, extra| {
+                extra.unreserve(held_as, part.qty);
+                row.reserved -= part.qty;
+                row.sold += part.qty;
+            },
+        );
     }
 
     /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
-    fn settle(
+    pub(super) fn settle(
         &mut self,
         ix: u32,
         parts: &[LinePart],
@@ -313,14 +370,17 @@ impl Inventory {
         short
     }
 
-    fn cause_of_hold(&self, ix: u32) -> Cause {
+    pub(super) fn cause_of_hold(&self, ix: u32) -> Cause {
         let hold = self.holds.get(ix);
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
     }
 }
 
 /// Merges the lines of a partial confirm or release. It requires an idempotency key, because a retry would otherwise apply twice.
-fn part_lines(lines: Option<&[Line]>, has_key: bool) -> Result<Option<LineVec<MergedLine<'_>>>, Refusal> {
+pub(super) fn part_lines(
+    lines: Option<&[Line]>,
+    has_key: bool,
+) -> Result<Option<LineVec<MergedLine<'_>>>, Refusal> {
     match lines {
         None => Ok(None),
         Some(_) if !has_key => Err(Refusal::KeyRequired),

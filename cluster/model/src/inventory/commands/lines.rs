@@ -14,6 +14,7 @@ const LINEAR_SCAN_LINES: usize = 16;
 pub type LineVec<T> = SmallVec<[T; 1]>;
 
 /// All of a command's lines for one row, merged.
+#[derive(Clone, Copy)]
 pub struct MergedLine<'a> {
     /// The first line for the row.
     pub line: &'a Line,

@@ -5,13 +5,20 @@
 
 mod admin;
 mod api_keys;
+mod block;
+mod cart;
 mod expiry;
 mod facts;
+mod fulfillment;
+mod groups;
 mod hold;
 mod lines;
 mod order;
+mod order_lines;
 mod registry;
 mod reserve;
+mod returns;
+mod sourcing;
 mod step;
 mod stock;
 mod success;
@@ -20,10 +27,11 @@ mod transfer;
 pub use step::Step;
 pub use success::Success;
 
+use self::admin::PolicyChange;
 use self::step::{Attribution, RowName};
 use self::success::{Decision, OutcomeRef};
 use super::state::Inventory;
-use crate::{Command, Request};
+use crate::{Command, Refusal, Request};
 
 impl Inventory {
     /// Routes a request to its command's handler. The caller has already deduplicated it.
@@ -71,9 +79,28 @@ impl Inventory {
             Command::CancelTransfer { transfer, reason } => {
                 self.cancel_transfer(step, Attribution { reason: reason.as_ref(), ..by }, *transfer)
             }
-            Command::Order { order, action } => self.act_on_order(step, by, *order, action),
+            Command::Order { order, action } => self.act_on_order(step, by, *order, action, has_key),
             Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version } => {
-                let policy = (*safety_stock, *backorder_limit);
+                let policy = PolicyChange {
+                    safety_stock: *safety_stock,
+                    backorder_limit: *backorder_limit,
+                    low_stock_at: None,
+                };
+                self.set_policy(step, by, RowName { store, item }, policy, *expected_version)
+            }
+            Command::SetLowStock {
+                store,
+                item,
+                low_stock_at,
+                safety_stock,
+                backorder_limit,
+                expected_version,
+            } => {
+                let policy = PolicyChange {
+                    safety_stock: *safety_stock,
+                    backorder_limit: *backorder_limit,
+                    low_stock_at: Some(*low_stock_at),
+                };
                 self.set_policy(step, by, RowName { store, item }, policy, *expected_version)
             }
             Command::RetireSku { store, item, remove } => {
@@ -86,6 +113,33 @@ impl Inventory {
             Command::TrimLedger { before } => self.trim_ledger(step, *before),
             Command::RaiseModelVersion { to } => self.raise_model_version(*to),
             Command::ApiKey { name, action } => self.act_on_api_key(name, action),
+            Command::ReserveSourced { hold, lines, ttl_ms, allow_partial, owner } => {
+                let (hold, ttl_ms, allow_partial, owner) = (*hold, *ttl_ms, *allow_partial, owner.as_ref());
+                let ask =
+                    reserve::HoldRequest { hold, lines: &[], ttl_ms, allow_partial, owner, order: None };
+                self.reserve_sourced(step, by, &ask, lines)
+            }
+            Command::ReplaceHoldLines { hold, lines } => self.replace_hold_lines(step, by, *hold, lines),
+            Command::Block { hold, lines, reason, reference } => {
+                self.block(step, Attribution { reference: reference.as_ref(), ..by }, *hold, lines, reason)
+            }
+            Command::Unblock { hold, lines, write_off, reason, reference } => {
+                let by = Attribution { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
+                self.unblock(step, by, *hold, lines.as_deref(), *write_off, has_key)
+            }
+            Command::Ship { transfer, item, from, to, qty, expected_at, reason, reference } => {
+                let by = Attribution { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
+                self.ship(
+                    step,
+                    by,
+                    *transfer,
+                    transfer::Shipment { item, from, to, qty: *qty, expected_at: *expected_at },
+                )
+            }
+            Command::SetGroup { group, stores } => self.set_group(group, stores),
+            Command::DeleteGroup { group } => self.delete_group(group),
+            // `apply` handles the marker itself, and never routes it here.
+            Command::Atomic { .. } => Err(Refusal::BatchAborted),
         }
     }
 }

@@ -1,23 +1,23 @@
-//! Order commands: place, replace lines, pay, cancel and refund. Each keeps an order and its hold consistent in one step.
+//! Order commands up to payment: place, extend, pay, cancel and refund. Each keeps an order and its hold consistent in one step.
+//! `order_lines`, `fulfillment` and `returns` have the other commands, and use the helpers here.
 //!
 //! Called by [`Inventory::perform`], and by `expiry` when the hold of an order expires.
 
 use xxhash_rust::xxh3::Xxh3;
 
+use super::fulfillment::Cancellation;
 use super::lines::{MergedLine, merge};
-use super::reserve::{HoldRequest, content_hash};
+use super::reserve::{HoldRequest, content_hash, hash_of};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::undo::Undo;
 use crate::{
-    Amount, HoldId, Line, OrderAction, OrderEvent, OrderEventKind, OrderId, OrderStatus, Payment, PaymentId,
-    PaymentOutcome, PaymentState, Reason, Record, Reference, Refusal, Seq,
+    Amount, Checkout, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail, OrderEventKind,
+    OrderId, OrderStatus, Payment, PaymentId, PaymentOutcome, PaymentState, Record, Reference, Refusal, Seq,
 };
-
-/// The reason on the movements that release an order's replaced lines.
-const LINES_REPLACED: &str = "the order's lines were replaced";
 
 /// The fields of [`OrderAction::Place`].
 struct PlaceOrderArgs<'a> {
@@ -31,6 +31,8 @@ struct PaymentReport<'a> {
     outcome: PaymentOutcome,
     amount: Option<Amount>,
     reacquire: bool,
+    /// The hold that the buyer saw, if the report names one.
+    hold: Option<HoldId>,
 }
 
 impl PaymentReport<'_> {
@@ -46,6 +48,7 @@ impl Inventory {
         by: Attribution<'_>,
         id: OrderId,
         action: &OrderAction,
+        has_key: bool,
     ) -> Decision {
         match action {
             OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
@@ -56,7 +59,39 @@ impl Inventory {
             OrderAction::ReplaceLines { hold, lines } => self.replace_lines(step, by, id, *hold, lines),
             OrderAction::Pay { payment, outcome, amount, reacquire } => {
                 let (outcome, amount, reacquire) = (*outcome, *amount, *reacquire);
-                self.pay_order(step, by, id, &PaymentReport { payment, outcome, amount, reacquire })
+                self.pay_order(
+                    step,
+                    by,
+                    id,
+                    &PaymentReport { payment, outcome, amount, reacquire, hold: None },
+                )
+            }
+            OrderAction::PayForHold { hold, payment, outcome, amount, reacquire } => {
+                let (outcome, amount, reacquire) = (*outcome, *amount, *reacquire);
+                self.pay_order(
+                    step,
+                    by,
+                    id,
+                    &PaymentReport { payment, outcome, amount, reacquire, hold: Some(*hold) },
+                )
+            }
+            OrderAction::Checkout(checkout) => self.check_out(step, by, id, checkout),
+            OrderAction::ReplaceSourced { hold, lines } => self.replace_sourced(step, by, id, *hold, lines),
+            OrderAction::Extend { ttl_ms } => self.extend_order(step, by, id, *ttl_ms),
+            OrderAction::Fulfil { fulfillment, lines } => {
+                self.fulfil(step, by, id, fulfillment, lines.as_deref())
+            }
+            OrderAction::CancelLines { refund: None, lines: Some(_), .. } if !has_key => {
+                Err(Refusal::KeyRequired)
+            }
+            OrderAction::CancelLines { refund, lines, amount, reason } => {
+                let request =
+                    Cancellation { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount };
+                self.cancel_lines(step, Attribution { reason: reason.as_ref(), ..by }, id, request)
+            }
+            OrderAction::RefundLines { refund } => self.refund_lines(step, by, id, refund),
+            OrderAction::Return(request) => {
+                self.take_back(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
             }
             OrderAction::Cancel { reason } => {
                 self.cancel_order(step, Attribution { reason: reason.as_ref(), ..by }, id)
@@ -75,14 +110,8 @@ impl Inventory {
         let PlaceOrderArgs { ask, reference } = placing;
         let merged = merge(ask.lines);
         if let Some(ix) = self.find_and_expire_order(step, id) {
-            let known = self.orders.get(ix);
-            let is_same = merged
-                .is_ok_and(|merged| known.content == order_content(content_hash(ask, &merged), *reference));
-            return if is_same {
-                Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq)))
-            } else {
-                Err(Refusal::OrderExists { order: id, state: known.status })
-            };
+            let content = merged.ok().map(|merged| order_content(content_hash(ask, &merged), *reference));
+            return self.replay_order(ix, content);
         }
         self.check_new_hold(step, ask.hold)?;
         let merged = merged?;
@@ -91,12 +120,117 @@ impl Inventory {
         let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, false)?;
         self.make_hold(step, by, ask, (goods, self.deadline_of(ask.ttl_ms)), &claims);
+        let by = Attribution { reference: *reference, ..by };
+        Ok(self.add_order(step, by, (id, order_content(content, *reference)), ask.hold, None))
+    }
+
+    /// Handles a reused order id: the same content is a retry, and different content is refused.
+    fn replay_order(&self, ix: u32, content: Option<u64>) -> Decision {
+        let known = self.orders.get(ix);
+        if content == Some(known.content) {
+            Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq)))
+        } else {
+            Err(Refusal::OrderExists { order: known.id, state: known.status })
+        }
+    }
+
+    fn check_out(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        checkout: &Checkout,
+    ) -> Decision {
+        let Checkout { goods, fulfillment, ttl_ms, owner, reference } = checkout;
+        // The id of a new hold may be generated, so it differs between retries.
+        let wanted = match goods {
+            Goods::Lines { lines, .. } => Ok(lines),
+            Goods::Cart(cart) => Err(cart),
+        };
+        let content = hash_of(&(wanted, fulfillment, ttl_ms, owner, reference));
+        if let Some(ix) = self.find_and_expire_order(step, id) {
+            return self.replay_order(ix, Some(content));
+        }
+        self.check_hold_limits(0, *ttl_ms)?;
+        let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = *goods;
+        let ask = HoldRequest {
+            hold,
+            lines: &[],
+            ttl_ms: *ttl_ms,
+            allow_partial: false,
+            owner: owner.as_ref(),
+            order: Some(id),
+        };
+        match goods {
+            Goods::Lines { lines, .. } => {
+                self.check_new_hold(step, hold)?;
+                let bound = self.source(lines, None, false)?;
+                let merged = merge(&bound)?;
+                self.check_hold_limits(merged.len(), None)?;
+                let mut claims = self.claims(merged, None)?;
+                self.grant(step, &mut claims, false)?;
+                self.make_hold(step, by, &ask, (hash_of(&(id, lines)), self.deadline_of(*ttl_ms)), &claims);
+            }
+            Goods::Cart(_) => self.adopt_cart(step, by, &ask)?,
+        }
+        let detail = OrderDetail { fulfillment: *fulfillment, ..OrderDetail::default() };
+        Ok(self.add_order(
+            step,
+            Attribution { reference: reference.as_ref(), ..by },
+            (id, content),
+            hold,
+            Some(Box::new(detail)),
+        ))
+    }
+
+    /// Makes an open hold the hold of a new order. Its units stay reserved throughout.
+    fn adopt_cart(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+    ) -> Result<(), Refusal> {
+        let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
+        self.check_is_cart(ix)?;
+        self.check_open(ix)?;
+        // Units that the cart has already sold would count as having left with the order.
+        if self.holds.get(ix).lines.iter().any(|line| line.confirmed > 0) {
+            return Err(Refusal::HoldConfirmed { hold: ask.hold });
+        }
+        self.change_hold(ix, |hold| {
+            hold.order = ask.order;
+            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+        });
+        if let Some(deadline) = self.deadline_of(ask.ttl_ms) {
+            self.set_deadline(step, by, ix, deadline);
+        }
+        Ok(())
+    }
+
+    fn extend_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId, ttl_ms: u64) -> Decision {
+        let ix = self.known_order(step, id)?;
+        self.check_ttl(ttl_ms)?;
+        self.check_placed(ix)?;
+        self.postpone(step, by, self.hold_of(ix), ttl_ms);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Creates an order for `hold`, with the reference of `by`. `content` is the request's hash, by which retries are recognised.
+    fn add_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (id, content): (OrderId, u64),
+        hold: HoldId,
+        detail: Option<Box<OrderDetail>>,
+    ) -> Success {
         let seq = self.clock.last_seq.next();
         let order = Order {
             id,
-            content: order_content(content, *reference),
-            reference: reference.cloned(),
-            hold: ask.hold,
+            content,
+            reference: by.reference.cloned(),
+            hold,
+            detail,
             status: OrderStatus::Placed,
             payments: Vec::new(),
             made_seq: seq.0,
@@ -105,70 +239,17 @@ impl Inventory {
         };
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
-        self.emit_order_event(
-            step,
-            Attribution { reference: *reference, ..by },
-            ix,
-            OrderEventKind::Placed,
-            None,
-        );
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+        self.undo.push(|| Undo::OrderAdded(ix));
+        self.emit_order_event(step, by, ix, OrderEventKind::Placed, None);
+        Success::applied(OutcomeRef::Order(ix))
     }
 
-    /// Refuses a hold id that is already in use. An order must create its own hold and cannot adopt one.
-    fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
+    /// Refuses a hold id that is already in use.
+    pub(super) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
         match self.find_and_expire_hold(step, id) {
             Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
             None => Ok(()),
         }
-    }
-
-    fn replace_lines(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        hold: HoldId,
-        lines: &[Line],
-    ) -> Decision {
-        let found = self.find_and_expire_order(step, id);
-        let merged = merge(lines);
-        let ix = found.ok_or(Refusal::UnknownOrder { order: id })?;
-        let old = self.hold_of(ix);
-        let merged = merged?;
-        let had = self.holds.get(old);
-        let (owner, deadline) = (had.owner.clone(), had.deadline());
-        let ask = HoldRequest {
-            hold,
-            lines,
-            ttl_ms: None,
-            allow_partial: false,
-            owner: owner.as_ref(),
-            order: Some(id),
-        };
-        let content = goods_content(&ask, &merged);
-        // This is a retry if the order has, or once had, these lines under this hold id.
-        if let Some(known) = self.holds.find(hold).map(|known| self.holds.get(known))
-            && known.order == Some(id)
-            && known.content == content
-        {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq).next()));
-        }
-        self.check_placed(ix)?;
-        if had.content == content {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(had.made_seq).next()));
-        }
-        self.check_new_hold(step, hold)?;
-        self.check_hold_limits(merged.len(), None)?;
-        let mut claims = self.claims(merged, Some(old))?;
-        self.grant(step, &mut claims, false)?;
-        let reason = Reason::new(LINES_REPLACED).ok();
-        let giving_back = Attribution { reason: reason.as_ref(), ..by };
-        self.release_parts(step, giving_back, old, None, EndedBy::Replacement)?;
-        self.make_hold(step, by, &ask, (content, deadline), &claims);
-        self.change_order(ix, |order| order.hold = hold);
-        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     fn pay_order(
@@ -198,8 +279,8 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Sells the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has already
-    /// paid.
+    /// Sells or commits the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has
+    /// already paid.
     fn record_successful_payment(
         &mut self,
         step: &mut Step,
@@ -208,16 +289,29 @@ impl Inventory {
         paying: &PaymentReport<'_>,
     ) {
         let hold = self.hold_of(ix);
-        let is_sold = match self.orders.get(ix).status {
+        let order = self.orders.get(ix);
+        let is_deferred = order.is_deferred();
+        #[cfg(feature = "planted-bugs")]
+        let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
+        let is_sold = match order.status {
+            _ if paying.hold.is_some_and(|seen| seen != order.hold) => false,
+            OrderStatus::Placed if is_deferred => true,
+            OrderStatus::Expired if is_deferred && paying.reacquire => self.reopen(step, by, hold).is_ok(),
             OrderStatus::Placed => self.sell_parts(step, by, hold, None).is_ok(),
             OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None).is_ok(),
-            OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled => false,
+            OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => {
+                false
+            }
         };
         if is_sold {
+            if is_deferred {
+                self.commit(step, by, hold);
+            }
             let payment = paying.in_state(PaymentState::Accepted);
             let (now, seq) = (self.clock.now, self.clock.last_seq.next());
             self.change_order(ix, |order| {
                 order.set_status(OrderStatus::Paid, now, seq);
+                order.ended_at.take_if(|_| is_deferred);
                 order.upsert_payment(payment.clone(), seq);
             });
             self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
@@ -243,14 +337,23 @@ impl Inventory {
         Ok(())
     }
 
-    fn cancel_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
+    pub(super) fn cancel_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
         match order.status {
             OrderStatus::Cancelled | OrderStatus::Expired => {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
-            OrderStatus::Paid | OrderStatus::Placed => self.check_placed(ix)?,
+            OrderStatus::Paid if order.is_deferred() => {
+                return self.cancel_committed(step, by, ix, Cancellation::default());
+            }
+            // Cancelling the last open units of a partly fulfilled order made it fulfilled, so this is a retry.
+            OrderStatus::Fulfilled
+                if order.refunds().last().is_some_and(|refund| refund.seq.0 == order.status_seq) =>
+            {
+                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
+            }
+            OrderStatus::Paid | OrderStatus::Placed | OrderStatus::Fulfilled => self.check_placed(ix)?,
         }
         self.release_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
         self.set_status(ix, OrderStatus::Cancelled);
@@ -292,7 +395,7 @@ impl Inventory {
         Some(ix)
     }
 
-    fn known_order(&mut self, step: &mut Step, id: OrderId) -> Result<u32, Refusal> {
+    pub(super) fn known_order(&mut self, step: &mut Step, id: OrderId) -> Result<u32, Refusal> {
         self.find_and_expire_order(step, id).ok_or(Refusal::UnknownOrder { order: id })
     }
 
@@ -304,13 +407,14 @@ impl Inventory {
         self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
     }
 
-    fn check_placed(&self, ix: u32) -> Result<(), Refusal> {
+    pub(super) fn check_placed(&self, ix: u32) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         match order.status {
             OrderStatus::Placed => Ok(()),
-            state @ (OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Expired) => {
-                Err(Refusal::OrderConflict { order: order.id, state })
-            }
+            state @ (OrderStatus::Paid
+            | OrderStatus::Cancelled
+            | OrderStatus::Expired
+            | OrderStatus::Fulfilled) => Err(Refusal::OrderConflict { order: order.id, state }),
         }
     }
 
@@ -335,7 +439,7 @@ impl Inventory {
     }
 
     /// Appends an order event that shows the order's current state.
-    fn emit_order_event(
+    pub(super) fn emit_order_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -359,12 +463,30 @@ impl Inventory {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
+            detail: None,
         }));
+    }
+
+    /// Appends an order event about a fulfillment, refund or return.
+    pub(super) fn emit_part_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        kind: OrderEventKind,
+        detail: OrderEventDetail,
+        refunded: Option<&Payment>,
+    ) {
+        self.emit_order_event(step, by, ix, kind, refunded);
+        if let Some(Record::Order(event)) = step.records.last_mut() {
+            event.detail = Some(Box::new(detail));
+        }
     }
 
     /// Changes an order and updates the digest.
     pub(super) fn change_order(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
         let before = self.orders.get(ix).digest();
+        self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
         self.orders.change(ix, change);
         let after = self.orders.get(ix).digest();
         self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
@@ -373,7 +495,7 @@ impl Inventory {
 
 /// Hashes the goods that an order's hold requests. The hash excludes the owner and the time to live, so that a request to replace
 /// the order's lines can be compared with the current hold.
-fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
+pub(super) fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
     content_hash(&HoldRequest { ttl_ms: None, owner: None, ..*ask }, merged)
 }
 

@@ -7,7 +7,8 @@ use crate::inventory::tables::registry::{
     DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
 };
 use crate::{
-    DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, Seq, SubscriptionAction, SubscriptionId,
+    DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, Seq, Signals, SubscriptionAction,
+    SubscriptionId,
 };
 
 impl Inventory {
@@ -17,15 +18,25 @@ impl Inventory {
         action: &SubscriptionAction,
     ) -> Decision {
         let found = self.subscriptions.find(id.uuid());
-        let SubscriptionAction::Subscribe { store, url, secret, description } = action else {
-            let ix = found.ok_or(Refusal::UnknownSubscription { subscription: id })?;
-            let digest = self.subscriptions.remove(ix).digest();
-            self.sums.registry = self.sums.registry.wrapping_sub(digest);
-            return Ok(Success::applied(Outcome::Unsubscribed(id)));
+        let (store, url, secret, description, signals) = match action {
+            SubscriptionAction::Subscribe { store, url, secret, description } => {
+                (store, url, secret, description, Signals::default())
+            }
+            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals } => {
+                (store, url, secret, description, *signals)
+            }
+            SubscriptionAction::Unsubscribe => {
+                let ix = found.ok_or(Refusal::UnknownSubscription { subscription: id })?;
+                let digest = self.subscriptions.remove(ix).digest();
+                self.sums.registry = self.sums.registry.wrapping_sub(digest);
+                return Ok(Success::applied(Outcome::Unsubscribed(id)));
+            }
         };
         if let Some(ix) = found {
             let known = self.subscriptions.get(ix);
-            if (&known.store, &known.url, &known.description) != (store, url, description) {
+            if (&known.store, &known.url, &known.description, known.signals)
+                != (store, url, description, signals)
+            {
                 return Err(Refusal::SubscriptionExists { subscription: id });
             }
             if known.secrets.contains(secret) {
@@ -47,6 +58,7 @@ impl Inventory {
             url: url.clone(),
             secrets: vec![secret.clone()],
             description: description.clone(),
+            signals,
             number: self.next_number(),
         };
         self.sums.registry = self.sums.registry.wrapping_add(subscription.digest());

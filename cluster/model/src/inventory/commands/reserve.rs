@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::lines::{LineVec, MergedLine, merge};
@@ -13,7 +14,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{
-    Cause, ClusterTime, HoldId, Line, MAX_TOTAL, MovementKind, OrderId, Owner, Refusal, Seq, ShortLine,
+    Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, OrderId, Owner, Refusal, Seq,
+    ShortLine, SourcedLine, codec,
 };
 
 /// The fields of [`crate::Command::Reserve`], and the order that the hold is for, if any.
@@ -38,6 +40,18 @@ pub struct Claim<'a> {
 }
 
 impl Claim<'_> {
+    /// The hold line that reserves the granted quantity.
+    pub fn line(&self) -> HoldLine {
+        HoldLine {
+            row: self.row,
+            requested: self.merged.qty,
+            granted: self.granted,
+            reserved: self.granted,
+            confirmed: 0,
+            released: 0,
+        }
+    }
+
     /// The additional quantity to reserve: the granted quantity minus what the order's old hold, if any, already reserves on the
     /// row.
     fn more(&self) -> u64 {
@@ -59,6 +73,36 @@ impl Inventory {
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let content = content_hash(ask, &merged);
+        self.reserve_merged(step, by, ask, merged, content)
+    }
+
+    /// Like `reserve`, for lines that may name groups. `ask` has no lines of its own.
+    pub(super) fn reserve_sourced(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+        lines: &[SourcedLine],
+    ) -> Decision {
+        let content = hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner));
+        if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
+            return self.replay_hold(ix, self.holds.get(ix).content == content);
+        }
+        let bound = self.source(lines, None, ask.allow_partial)?;
+        let merged = merge(&bound)?;
+        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
+        self.reserve_merged(step, by, ask, merged, content)
+    }
+
+    #[inline]
+    fn reserve_merged(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+        merged: LineVec<MergedLine<'_>>,
+        content: u64,
+    ) -> Decision {
         let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, ask.allow_partial)?;
         #[cfg(feature = "planted-bugs")]
@@ -74,7 +118,7 @@ impl Inventory {
     }
 
     /// Handles a reused hold id: the same content is a retry, and different content is refused.
-    fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
+    pub(super) fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
         let hold = self.holds.get(ix);
         if same_content {
             Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(hold.made_seq)))
@@ -203,14 +247,7 @@ impl Inventory {
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
             self.reserve_units(step, by, claim.row, claim.granted, cause.clone());
         }
-        let line = |claim: &Claim<'_>| HoldLine {
-            row: claim.row,
-            requested: claim.merged.qty,
-            granted: claim.granted,
-            reserved: claim.granted,
-            confirmed: 0,
-            released: 0,
-        };
+
         let seq = self.clock.last_seq.0;
         let hold = Hold {
             id: ask.hold,
@@ -222,11 +259,10 @@ impl Inventory {
             deadline: deadline.into(),
             ended_by: None,
             ended_at: ClusterTime(0),
-            lines: claims.iter().map(line).collect(),
+            lines: claims.iter().map(Claim::line).collect(),
+            kind: HoldKind::Reservation,
         };
-        let ix = self.holds.insert(hold);
-        self.sums.holds = self.sums.holds.wrapping_add(self.hold_digest(self.holds.get(ix)));
-        ix
+        self.add_hold(hold)
     }
 
     /// Moves `qty` of a row from available to reserved.
@@ -243,6 +279,11 @@ impl Inventory {
             row.reserved += qty;
         });
     }
+}
+
+/// The content hash of a request of model version 5 or later, which distinguishes a retry from a reuse of its id.
+pub fn hash_of(request: &impl Serialize) -> u64 {
+    xxh3_64(&codec::encode(request))
 }
 
 /// The content hash of a hold request, which distinguishes a retry from a reuse of the id.

@@ -1,18 +1,79 @@
 //! The context that command handlers receive, and the mutations that they share.
 //!
-//! Each mutation updates the digest together with the record. [`Inventory::book`] also appends the movement to the entry's output.
+//! Each mutation updates the digest and the undo log together with the record.
+//! [`Inventory::book`] also appends the movement to the entry's output.
 
-use crate::inventory::state::Inventory;
+use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
 use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::{Actor, Cause, ItemId, Movement, MovementKind, Reason, Record, Reference, RowKey, Seq, StoreId};
+use crate::inventory::tables::undo::Undo;
+use crate::signal::StockLevel;
+use crate::{
+    Actor, Cause, ItemId, Movement, MovementDetail, MovementKind, Reason, Record, Reference, RowKey, Seq,
+    StoreId,
+};
 
 /// The context of the entry that is being applied, and its output so far.
 #[derive(Default)]
 pub struct Step {
     pub records: Vec<Record>,
     pub trim_before: Option<Seq>,
+    /// The movements of the current command that took their row across a threshold.
+    pub(in crate::inventory) crossings: Vec<Crossing>,
+}
+
+/// A movement that changed its row's stock level.
+pub(in crate::inventory) struct Crossing {
+    row: u32,
+    record: usize,
+    before: StockLevel,
+    after: StockLevel,
+}
+
+impl Step {
+    /// Ends a command by putting its signals on its movements. Only the net change of each row counts, so a command that releases
+    /// units and reserves them again signals nothing.
+    #[inline]
+    pub fn mark_signals(&mut self) {
+        if !self.crossings.is_empty() {
+            self.mark_net_crossings();
+        }
+    }
+
+    fn mark_net_crossings(&mut self) {
+        self.crossings.sort_by_key(|crossing| crossing.row);
+        for of_row in self.crossings.chunk_by(|one, next| one.row == next.row) {
+            let (first, last) = (&of_row[0], &of_row[of_row.len() - 1]);
+            let signals = first.before.signals_to(last.after);
+            if let Record::Movement(movement) = &mut self.records[last.record]
+                && !signals.is_empty()
+            {
+                movement.detail.get_or_insert_default().signals = signals;
+            }
+        }
+        self.crossings.clear();
+    }
+
+    /// Keeps the movement that was just booked from signalling. Removing a row also removes its low-stock level, which is no restock.
+    pub(super) fn ignore_last_crossing(&mut self) {
+        let records = self.records.len();
+        self.crossings.pop_if(|crossing| crossing.record + 1 == records);
+    }
+
+    /// Discards the records after the first `records`, to roll back a transaction.
+    pub fn truncate(&mut self, records: usize) {
+        self.records.truncate(records);
+        self.crossings.clear();
+    }
+
+    /// Changes the detail of the movement that was just booked.
+    pub(super) fn annotate(&mut self, change: impl FnOnce(&mut MovementDetail)) {
+        if let Some(Record::Movement(movement)) = self.records.last_mut() {
+            change(movement.detail.get_or_insert_default());
+        }
+    }
 }
 
 /// The actor, reason and reference that are recorded on a ledger record.
@@ -43,8 +104,20 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        (kind, qty, cause): (MovementKind, i64, Cause),
+        what: (MovementKind, i64, Cause),
         change: impl FnOnce(&mut Row),
+    ) {
+        self.book_with_extra(step, by, ix, what, |row, _| change(row));
+    }
+
+    /// Like `book`, for a change that may affect the row's committed or blocked quantity or its low-stock level.
+    pub(super) fn book_with_extra(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        (kind, qty, cause): (MovementKind, i64, Cause),
+        change: impl FnOnce(&mut Row, &mut RowExtra),
     ) {
         let seq = self.clock.last_seq.next();
         #[cfg(feature = "planted-bugs")]
@@ -55,13 +128,35 @@ impl Inventory {
         self.clock.last_seq = seq;
         let names = self.row_names(ix);
         let row = self.rows.get_mut(ix);
+        self.undo.push(|| Undo::Row(ix, row.clone()));
+        let old_extra = self.extras.get(ix);
+        let (mut extra, level_before) = (old_extra, StockLevel::of(row.offered(), old_extra.low_stock_at));
         let prev_seq = Seq(row.last_seq);
         // A new row is not yet part of the digest.
         let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
-        change(row);
+        change(row, &mut extra);
         row.version += 1;
         row.last_seq = seq.0;
         self.sums.stock = self.sums.stock.wrapping_sub(before).wrapping_add(row.digest(names));
+        if extra != old_extra {
+            self.undo.push(|| Undo::RowExtra(ix, old_extra));
+            self.extras.set(ix, extra);
+            self.sums.stock =
+                self.sums.stock.wrapping_sub(old_extra.digest(names)).wrapping_add(extra.digest(names));
+        }
+        let level = StockLevel::of(row.offered(), extra.low_stock_at);
+        if level != level_before && self.clock.model_version >= FULFILLMENT_VERSION {
+            step.crossings.push(Crossing {
+                row: ix,
+                record: step.records.len(),
+                before: level_before,
+                after: level,
+            });
+        }
+        let RowExtra { committed, blocked, low_stock_at } = extra;
+        let detail = (extra != RowExtra::default()).then(|| {
+            Box::new(MovementDetail { committed, blocked, low_stock_at, ..MovementDetail::default() })
+        });
         let at = self.clock.now;
         step.records.push(Record::Movement(Movement {
             seq,
@@ -79,12 +174,30 @@ impl Inventory {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
+            detail,
         }));
+    }
+
+    /// Adds a hold, updates the digest and returns the hold's slot.
+    pub(super) fn add_hold(&mut self, hold: Hold) -> u32 {
+        let ix = self.holds.insert(hold);
+        self.undo.push(|| Undo::HoldAdded(ix));
+        self.sums.holds = self.sums.holds.wrapping_add(self.hold_digest(self.holds.get(ix)));
+        ix
+    }
+
+    /// Adds a transfer, updates the digest and returns the transfer's slot.
+    pub(super) fn add_transfer(&mut self, transfer: Transfer) -> u32 {
+        self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
+        let ix = self.transfers.insert(transfer);
+        self.undo.push(|| Undo::TransferAdded(ix));
+        ix
     }
 
     /// Changes a hold and updates the digest.
     pub(super) fn change_hold(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
         let before = self.hold_digest(self.holds.get(ix));
+        self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
         self.holds.change(ix, change);
         let after = self.hold_digest(self.holds.get(ix));
         self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);
@@ -93,6 +206,7 @@ impl Inventory {
     /// Changes a transfer and updates the digest.
     pub(super) fn change_transfer(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
         let before = self.transfer_digest(self.transfers.get(ix));
+        self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
         self.transfers.change(ix, change);
         let after = self.transfer_digest(self.transfers.get(ix));
         self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(after);
@@ -102,6 +216,7 @@ impl Inventory {
     pub(super) fn change_sums(&mut self, item: u32, change: impl FnOnce(&mut ItemSums)) {
         let name = self.items.hash(item);
         let mut sums = self.transfers.sums(item);
+        self.undo.push(|| Undo::ItemSums(item, sums));
         let before = sums.digest(name);
         change(&mut sums);
         self.transfers.set_sums(item, sums);

@@ -7,6 +7,7 @@ use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::{Row, signed, spread};
+use crate::inventory::tables::undo::Undo;
 use crate::{Cause, CountBasis, Event, MAX_TOTAL, MovementKind, Quantity, Refusal, RowKey};
 
 impl Inventory {
@@ -26,6 +27,10 @@ impl Inventory {
         }
         let (store, item) = (self.stores.intern(name.store), self.items.intern(name.item));
         let hash = spread(store, self.items.hash(item));
+        self.undo.push(|| match self.rows.find(hash, |old| (old.store, old.item) == (store, item)) {
+            Some(removed) => Undo::Row(removed, self.rows.get(removed).clone()),
+            None => Undo::RowAdded,
+        });
         let ix = self.rows.create(hash, (store, item), opening);
         self.book(step, by, ix, (MovementKind::Created, signed(opening), Cause::Row), |_| {});
         Ok(Success::applied(OutcomeRef::Row(ix)))

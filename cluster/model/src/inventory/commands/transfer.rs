@@ -1,15 +1,17 @@
-//! Commands on transfers between stores: ship, receive, close and cancel. Called by [`Inventory::perform`].
+//! Commands on transfers between stores and on expected deliveries from suppliers: ship, receive, close and cancel. Called by
+//! [`Inventory::perform`].
 
 use xxhash_rust::xxh3::Xxh3;
 
+use super::reserve::hash_of;
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
-use crate::inventory::state::Inventory;
+use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    Cause, ItemId, MAX_TOTAL, MovementKind, Quantity, Refusal, Seq, ShortLine, StoreId, TransferId,
-    TransferStatus,
+    Cause, ItemId, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal, Seq, ShortLine, StoreId,
+    TransferDetail, TransferId, TransferStatus, UtcMillis,
 };
 
 /// The item, source store and destination store of a transfer.
@@ -18,6 +20,16 @@ pub struct Route<'a> {
     pub item: &'a ItemId,
     pub from: &'a StoreId,
     pub to: &'a StoreId,
+}
+
+/// The fields of [`crate::Command::Ship`] that identify the shipment.
+#[derive(Clone, Copy)]
+pub struct Shipment<'a> {
+    pub item: &'a ItemId,
+    pub from: &'a Origin,
+    pub to: &'a StoreId,
+    pub qty: Quantity,
+    pub expected_at: Option<UtcMillis>,
 }
 
 impl Inventory {
@@ -34,8 +46,82 @@ impl Inventory {
         if let Some(ix) = self.transfers.find(id) {
             return self.replay_transfer(ix, content);
         }
+        let ix = self.send(step, by, (id, content), route, qty.get(), at_once)?;
+        if !at_once {
+            self.annotate_incoming(step, ix);
+        }
+        Ok(Success::applied(OutcomeRef::Transfer(ix)))
+    }
+
+    /// Starts a transfer with an expected arrival, or announces a delivery.
+    pub(super) fn ship(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: TransferId,
+        shipment: Shipment<'_>,
+    ) -> Decision {
+        let Shipment { item, from, to, qty, expected_at } = shipment;
+        let content = hash_of(&(item, from, to, qty, expected_at));
+        if let Some(ix) = self.transfers.find(id) {
+            return self.replay_transfer(ix, content);
+        }
+        let (ix, is_delivery, supplier) = match from {
+            Origin::Store(from) => {
+                (self.send(step, by, (id, content), Route { item, from, to }, qty.get(), false)?, false, None)
+            }
+            Origin::Supplier(name) => (
+                self.announce(step, by, (id, content), RowName { store: to, item }, qty.get())?,
+                true,
+                name.clone(),
+            ),
+        };
+        self.change_transfer(ix, |transfer| {
+            transfer.detail = Some(Box::new(TransferDetail { is_delivery, supplier, expected_at }))
+        });
+        self.annotate_incoming(step, ix);
+        Ok(Success::applied(OutcomeRef::Transfer(ix)))
+    }
+
+    /// Creates an expected delivery and returns its slot. No balance changes until the goods are received.
+    fn announce(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (id, content): (TransferId, u64),
+        to: RowName<'_>,
+        qty: u64,
+    ) -> Result<u32, Refusal> {
+        let row = self.known_row(to)?;
+        if self.rows.get(row).retired {
+            return Err(Refusal::ItemRetired { rows: vec![to.key()], omitted: 0 });
+        }
+        self.book(step, by, row, (MovementKind::Expected, signed(qty), cause_of(id)), |_| {});
+        Ok(self.add_transfer(Transfer::shipped((id, content), (row, row), qty, self.clock.last_seq)))
+    }
+
+    /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
+    /// shipping books nothing on the destination row.
+    fn annotate_incoming(&self, step: &mut Step, ix: u32) {
+        if self.clock.model_version >= FULFILLMENT_VERSION {
+            let transfer = self.transfers.get(ix);
+            step.annotate(|detail| {
+                detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store))
+            });
+        }
+    }
+
+    /// Takes the goods from the source row, creates the transfer and returns its slot.
+    fn send(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (id, content): (TransferId, u64),
+        route: Route<'_>,
+        qty: u64,
+        at_once: bool,
+    ) -> Result<u32, Refusal> {
         let (from, to) = self.rows_of_route(route)?;
-        let qty = qty.get();
         self.check_sendable(step, from, qty)?;
         self.check_overflow(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
         if at_once {
@@ -48,24 +134,12 @@ impl Inventory {
         if at_once {
             self.arrive(step, by, to, qty, id);
         }
-        let seq = self.clock.last_seq.0;
-        let transfer = Transfer {
-            id,
-            content,
-            from,
-            to,
-            status: if at_once { TransferStatus::Received } else { TransferStatus::Shipped },
-            qty,
-            received: if at_once { qty } else { 0 },
-            shortfall: 0,
-            returned: 0,
-            made_seq: seq,
-            last_seq: seq,
-            ended_at: at_once.then_some(self.clock.now),
-        };
-        self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
-        let ix = self.transfers.insert(transfer);
-        Ok(Success::applied(OutcomeRef::Transfer(ix)))
+        let mut transfer = Transfer::shipped((id, content), (from, to), qty, self.clock.last_seq);
+        if at_once {
+            (transfer.status, transfer.received, transfer.ended_at) =
+                (TransferStatus::Received, qty, Some(self.clock.now));
+        }
+        Ok(self.add_transfer(transfer))
     }
 
     /// Handles a reused transfer id: the same content is a retry, and different content is refused.
@@ -105,9 +179,17 @@ impl Inventory {
         if qty > remaining {
             return Err(Refusal::OverReceipt { transfer: id, remaining });
         }
-        self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
-        self.arrive(step, by, to, qty, id);
-        Ok(self.advance_transfer(ix, TransferStatus::Received, |transfer| transfer.received += qty))
+        if transfer.is_delivery() {
+            self.check_overflow(to, signed(qty), self.rows.get(to).received.get() + qty)?;
+            self.book(step, by, to, (MovementKind::Received, signed(qty), cause_of(id)), |row| {
+                row.available += signed(qty);
+                row.received += qty;
+            });
+        } else {
+            self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+            self.arrive(step, by, to, qty, id);
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
 
     pub(super) fn close_transfer(
@@ -124,13 +206,19 @@ impl Inventory {
             TransferStatus::Shipped => {}
         }
         let (to, rest) = (transfer.to, transfer.in_transit());
+        if transfer.is_delivery() {
+            // The goods never entered the chain, so none are lost.
+            self.book(step, by, to, (MovementKind::Expected, -signed(rest), cause_of(id)), |_| {});
+            return Ok(self
+                .advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall = rest));
+        }
         let item = self.rows.get(to).item;
         if self.transfers.sums(item).shortfall + rest > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(to)) });
         }
         self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)), |_| {});
         self.change_sums(item, |sums| sums.shortfall += rest);
-        Ok(self.advance_transfer(ix, TransferStatus::Received, |transfer| transfer.shortfall = rest))
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall = rest))
     }
 
     pub(super) fn cancel_transfer(
@@ -148,9 +236,13 @@ impl Inventory {
             TransferStatus::Shipped => {}
         }
         let (from, qty) = (transfer.from, transfer.qty);
-        self.check_overflow(from, signed(qty), self.rows.get(from).transferred_in.get() + qty)?;
-        self.arrive(step, by, from, qty, id);
-        Ok(self.advance_transfer(ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
+        if transfer.is_delivery() {
+            self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
+        } else {
+            self.check_overflow(from, signed(qty), self.rows.get(from).transferred_in.get() + qty)?;
+            self.arrive(step, by, from, qty, id);
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
 
     fn rows_of_route(&self, route: Route<'_>) -> Result<(u32, u32), Refusal> {
@@ -192,6 +284,7 @@ impl Inventory {
     /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
     fn advance_transfer(
         &mut self,
+        step: &mut Step,
         ix: u32,
         end: TransferStatus,
         change: impl FnOnce(&mut Transfer),
@@ -205,6 +298,7 @@ impl Inventory {
                 transfer.ended_at = Some(now);
             }
         });
+        self.annotate_incoming(step, ix);
         Success::applied(OutcomeRef::Transfer(ix))
     }
 

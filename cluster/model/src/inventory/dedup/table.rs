@@ -123,6 +123,16 @@ impl DedupTable {
         self.index.insert(spread(id), low(number));
     }
 
+    /// Removes the newest record, to roll back a transaction.
+    pub fn pop(&mut self) {
+        let Some(record) = self.pages.back_mut().and_then(|page| Arc::make_mut(page).pop()) else { return };
+        self.next -= 1;
+        self.index.remove(spread(record.id), low(self.next));
+        if self.pages.back().is_some_and(|page| page.is_empty()) {
+            self.pages.pop_back();
+        }
+    }
+
     pub fn oldest(&self) -> Option<&DedupRecord> {
         (self.head < self.next).then(|| self.at(self.head))
     }

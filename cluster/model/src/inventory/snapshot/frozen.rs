@@ -3,6 +3,9 @@
 //! Snapshots, audits and long scans read a [`Frozen`], so that they do not block `apply`. [`Chunk`] and everything in it is a
 //! storage format.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
 use serde::{Deserialize, Serialize};
 
 use crate::collections::interner::Interner;
@@ -12,13 +15,18 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
-use crate::inventory::tables::holds::{self, Hold, HoldLine};
+use crate::inventory::tables::groups::{self, Groups};
+use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
+use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::{Config, Digest, HoldId, HoldView, ItemId, RowKey, RowView, Seq, StoreId, UtcMillis, codec};
+use crate::{
+    Config, Digest, GroupView, HoldId, HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason,
+    RowKey, RowView, Seq, Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
+};
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
 const CHUNK_BYTES: usize = 128 << 10;
@@ -42,8 +50,21 @@ pub struct Frozen {
     pub(crate) keys: DedupTable,
     pub(crate) events: DedupTable,
     pub(crate) timeline: Timeline,
+    pub(crate) extras: RowExtras,
+    pub(crate) blocks: Paged<Option<BlockReason>>,
+    pub(crate) groups: Groups,
+    /// Built on first use, because most readers need neither.
+    lookups: Arc<OnceLock<Lookups>>,
     pub(crate) sums: Sums,
     digest: Digest,
+}
+
+/// The indexes that the views of rows and holds need.
+#[derive(Default)]
+struct Lookups {
+    /// The open transfers by the slot of their destination row.
+    incoming: BTreeMap<u32, Vec<Incoming>>,
+    block_reasons: BTreeMap<HoldId, Reason>,
 }
 
 /// One chunk of a snapshot. The header comes first and counts the records that follow, so that a missing chunk is detected.
@@ -67,6 +88,14 @@ pub(super) enum Chunk {
     RowTimes(Vec<(u32, RowTimes)>),
     StatedChanges(Vec<StatedChange>),
     Horizon(Horizon),
+    RowExtras(Vec<(u32, RowExtra)>),
+    /// This and the following variants complete records of earlier chunks, whose encoding predates these fields.
+    CommittedHolds(Vec<HoldId>),
+    Blocks(Vec<BlockReason>),
+    OrderDetails(Vec<(OrderId, OrderDetail)>),
+    TransferDetails(Vec<(TransferId, TransferDetail)>),
+    SubscriptionSignals(Vec<(SubscriptionId, Signals)>),
+    Groups(Vec<GroupView>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -116,6 +145,10 @@ impl Inventory {
             keys: self.keys.frozen(),
             events: self.events.frozen(),
             timeline: self.timeline.frozen(),
+            extras: self.extras.clone(),
+            blocks: self.blocks.slots(),
+            groups: self.groups.clone(),
+            lookups: Arc::default(),
             sums: self.sums,
             digest: self.digest(),
         }
@@ -147,7 +180,57 @@ impl Frozen {
             .chain(batches(self.timeline.rows(), size_of_val, Chunk::RowTimes))
             .chain(batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges))
             .chain(self.timeline.horizon().map(Chunk::Horizon))
+            .chain(self.detail_chunks())
             .map(|chunk| codec::encode(&chunk))
+    }
+
+    /// The chunks of model version 5. A state that uses none of its features has none.
+    fn detail_chunks(&self) -> impl Iterator<Item = Chunk> + Send + '_ {
+        let committed = self.holds().filter(|hold| hold.kind == HoldKind::Committed).map(|hold| hold.id);
+        let orders = self.orders().filter_map(|order| Some((order.id, order.detail.as_deref()?.clone())));
+        let transfers =
+            self.transfers().filter_map(|transfer| Some((transfer.id, transfer.detail.as_deref()?.clone())));
+        let signals = self
+            .subscriptions()
+            .filter(|known| !known.signals.is_empty())
+            .map(|known| (known.id, known.signals));
+        let groups = self
+            .groups
+            .iter()
+            .map(|(group, stores)| GroupView { group: group.clone(), stores: stores.to_vec() });
+        batches(self.extras.iter(), size_of_val, Chunk::RowExtras)
+            .chain(batches(committed, size_of_val, Chunk::CommittedHolds))
+            .chain(batches(self.blocks().cloned(), encoded_bytes, Chunk::Blocks))
+            .chain(batches(orders, encoded_bytes, Chunk::OrderDetails))
+            .chain(batches(transfers, encoded_bytes, Chunk::TransferDetails))
+            .chain(batches(signals, size_of_val, Chunk::SubscriptionSignals))
+            .chain(batches(groups, encoded_bytes, Chunk::Groups))
+    }
+
+    pub(crate) fn blocks(&self) -> impl Iterator<Item = &BlockReason> + Send {
+        self.blocks.iter().flatten()
+    }
+
+    fn lookups(&self) -> &Lookups {
+        self.lookups.get_or_init(|| {
+            let mut lookups = Lookups::default();
+            for transfer in self.transfers().filter(|transfer| transfer.ended_at.is_none()) {
+                let to = self.stores.text(self.rows.get(transfer.to).store).clone();
+                lookups.incoming.entry(transfer.to).or_default().push(transfer.incoming(to));
+            }
+            // Slots differ between members, so sort by something that does not.
+            for transfers in lookups.incoming.values_mut() {
+                transfers.sort_unstable_by_key(|incoming| incoming.transfer);
+            }
+            lookups.block_reasons = self.blocks().map(|block| (block.hold, block.reason.clone())).collect();
+            lookups
+        })
+    }
+
+    /// The model version of the frozen state.
+    #[must_use]
+    pub fn model_version(&self) -> u32 {
+        self.clock.model_version
     }
 
     fn header(&self) -> Header {
@@ -222,12 +305,32 @@ impl Frozen {
     /// continue, or `None` at the end. `places` bounds the work, so fewer rows may be returned.
     #[must_use]
     pub fn rows(&self, store: Option<&StoreId>, from: u32, places: u32) -> (Vec<RowView>, Option<u32>) {
+        let (rows, next) = self.rows_with_incoming(store, from, places);
+        (rows.into_iter().map(|(row, _)| row).collect(), next)
+    }
+
+    /// Like [`Self::rows`], with the open transfers to each row.
+    #[must_use]
+    pub fn rows_with_incoming(
+        &self,
+        store: Option<&StoreId>,
+        from: u32,
+        places: u32,
+    ) -> (Vec<(RowView, &[Incoming])>, Option<u32>) {
         let count = u32::try_from(self.rows.len()).unwrap_or(u32::MAX);
         let end = from.saturating_add(places).min(count);
-        let fits =
-            |row: &&Row| !row.removed && store.is_none_or(|store| self.stores.text(row.store) == store);
-        let found = (from..end).map(|place| self.rows.get(place)).filter(fits);
-        let views = found.map(|row| rows::view(row, rows::key(row, &self.stores, &self.items)));
+        let fits = |(_, row): &(u32, &Row)| {
+            !row.removed && store.is_none_or(|store| self.stores.text(row.store) == store)
+        };
+        let found = (from..end).map(|place| (place, self.rows.get(place))).filter(fits);
+        let views = found.map(|(place, row)| {
+            let transfers = self.lookups().incoming.get(&place).map_or(&[][..], Vec::as_slice);
+            let incoming = transfers.iter().map(|incoming| u128::from(incoming.qty)).sum();
+            (
+                rows::view(row, rows::key(row, &self.stores, &self.items), self.extras.get(place), incoming),
+                transfers,
+            )
+        });
         (views.collect(), (end < count).then_some(end))
     }
 
@@ -246,7 +349,8 @@ impl Frozen {
         let open =
             (from..end).filter_map(|place| self.holds.get(place).as_ref()).filter(|hold| hold.is_open());
         let views = open.filter_map(|hold| {
-            let mut view = holds::view(hold, &self.clock, key);
+            let reason = self.lookups().block_reasons.get(&hold.id).cloned();
+            let mut view = holds::view(hold, reason, &self.clock, key);
             view.lines.retain(|line| line.reserved > 0 && store.is_none_or(|store| line.row.store == *store));
             (!view.lines.is_empty()).then_some(view)
         });
@@ -305,8 +409,21 @@ impl Frozen {
             add(&mut sums.keys, event.digest(DigestKind::Event));
         }
         add(&mut sums.keys, self.timeline.digest(names));
+        for (row, extra) in self.extras.iter() {
+            add(&mut sums.stock, extra.digest(names(row)));
+        }
+        for block in self.blocks() {
+            add(&mut sums.holds, block.digest());
+        }
+        for (group, stores) in self.groups.iter() {
+            add(&mut sums.registry, groups::digest(group, stores));
+        }
         sums
     }
+}
+
+fn encoded_bytes<T: Serialize>(record: &T) -> usize {
+    codec::encode(record).len()
 }
 
 /// Groups records into chunks of bounded size.

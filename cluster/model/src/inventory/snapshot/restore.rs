@@ -2,6 +2,8 @@
 //!
 //! A replica calls it to load a snapshot from disk or from a peer.
 
+use std::sync::Arc;
+
 use super::frozen::{Chunk, Counts, Header};
 use crate::inventory::dedup::{DedupLookup, DedupRecord, DedupTable};
 use crate::inventory::state::{Inventory, MODEL_VERSION};
@@ -9,9 +11,10 @@ use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
+use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{Row, spread};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::{ItemId, Key, StoreId, codec};
+use crate::{GroupView, HoldId, HoldKind, ItemId, Key, StoreId, codec};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -136,7 +139,55 @@ impl Restorer {
             Chunk::Horizon(horizon) => {
                 check(self.inventory.timeline.restore_horizon(horizon), "the timeline horizon")
             }
+            Chunk::RowExtras(rows) => {
+                rows.into_iter().try_for_each(|(row, extra)| self.load_extra(row, extra))
+            }
+            Chunk::CommittedHolds(holds) => {
+                holds.into_iter().try_for_each(|hold| self.load_kind(hold, HoldKind::Committed))
+            }
+            Chunk::Blocks(blocks) => blocks.into_iter().try_for_each(|block| {
+                self.load_kind(block.hold, HoldKind::Block)?;
+                self.inventory.blocks.insert(block);
+                Ok(())
+            }),
+            Chunk::OrderDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
+                let orders = &mut self.inventory.orders;
+                let ix = orders.find(id).ok_or_else(|| invalid("an order's detail"))?;
+                orders.change(ix, |order| order.detail = Some(Box::new(detail)));
+                Ok(())
+            }),
+            Chunk::TransferDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
+                let transfers = &mut self.inventory.transfers;
+                let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's detail"))?;
+                transfers.change(ix, |transfer| transfer.detail = Some(Box::new(detail)));
+                Ok(())
+            }),
+            Chunk::SubscriptionSignals(filters) => filters.into_iter().try_for_each(|(id, signals)| {
+                let subscriptions = &mut self.inventory.subscriptions;
+                let ix = subscriptions.find(id.uuid()).ok_or_else(|| invalid("a subscription's filter"))?;
+                subscriptions.get_mut(ix).signals = signals;
+                Ok(())
+            }),
+            Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
+                check(
+                    Arc::make_mut(&mut self.inventory.groups).insert(group, stores.into()).is_none(),
+                    "a group",
+                )
+            }),
         }
+    }
+
+    fn load_extra(&mut self, row: u32, extra: RowExtra) -> RestoreResult {
+        check(u64::from(row) < self.inventory.rows.slot_count(), "a row's additional fields")?;
+        self.inventory.extras.set(row, extra);
+        Ok(())
+    }
+
+    fn load_kind(&mut self, hold: HoldId, kind: HoldKind) -> RestoreResult {
+        let holds = &mut self.inventory.holds;
+        let ix = holds.find(hold).filter(|&ix| holds.get(ix).kind == HoldKind::Reservation);
+        holds.change(ix.ok_or_else(|| invalid("a hold's kind"))?, |hold| hold.kind = kind);
+        Ok(())
     }
 
     fn load_store(&mut self, store: &StoreId) -> RestoreResult {
@@ -249,7 +300,11 @@ fn load_record(table: &mut DedupTable, record: DedupRecord) -> RestoreResult {
 }
 
 fn check(possible: bool, what: &str) -> RestoreResult {
-    if possible { Ok(()) } else { Err(RestoreError::Broken(format!("{what} is invalid or duplicated"))) }
+    if possible { Ok(()) } else { Err(invalid(what)) }
+}
+
+fn invalid(what: &str) -> RestoreError {
+    RestoreError::Broken(format!("{what} is invalid or duplicated"))
 }
 
 #[cfg(test)]

@@ -190,7 +190,10 @@ impl CountQuery {
 const fn change_of(kind: MovementKind, qty: i64) -> i64 {
     match kind {
         MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => qty,
-        MovementKind::Sold | MovementKind::Confirmed | MovementKind::TransferOut => qty.saturating_neg(),
+        MovementKind::Sold
+        | MovementKind::Confirmed
+        | MovementKind::TransferOut
+        | MovementKind::WrittenOff => qty.saturating_neg(),
         MovementKind::Created
         | MovementKind::Counted
         | MovementKind::Reserved
@@ -200,6 +203,9 @@ const fn change_of(kind: MovementKind, qty: i64) -> i64 {
         | MovementKind::Shortfall
         | MovementKind::Policy
         | MovementKind::Retired
-        | MovementKind::Reactivated => 0,
+        | MovementKind::Reactivated
+        | MovementKind::Committed
+        | MovementKind::Blocked
+        | MovementKind::Expected => 0,
     }
 }

@@ -7,14 +7,20 @@ use uuid::Uuid;
 
 use super::Inventory;
 use crate::entry::LINE_BYTES;
-use crate::{Command, HoldId, OrderAction, Request, Target};
+use crate::{Command, HoldId, MAX_GROUP_STORES, MAX_PAIRS, OrderAction, Request, Source, Target};
+
+/// The memory that sourcing needs for each item and store pair that it considers, in bytes.
+const PAIR_BYTES: usize = 32;
 
 impl Inventory {
     /// Estimates the memory that `requests` need, in bytes, including the lines of the holds and orders that they refer to. A
     /// request of a few bytes can name a hold with a thousand lines, each of which produces a movement and appears in the reply.
     #[must_use]
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
-        let brought: usize = requests.iter().map(Request::memory_bytes).sum();
+        let brought: usize = requests
+            .iter()
+            .map(|request| request.memory_bytes() + self.sourcing_bytes(&request.command))
+            .sum();
         let names_more = |request: &Request| {
             matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
         };
@@ -27,26 +33,48 @@ impl Inventory {
         brought + named * LINE_BYTES
     }
 
+    /// The memory for the rows that a command's group lines are matched against, and for the lines that a split can produce.
+    fn sourcing_bytes(&self, command: &Command) -> usize {
+        let bytes = command.sourced_lines().iter().map(|line| {
+            let Source::Group { group, allow_split } = &line.source else { return 0 };
+            // An earlier command of the batch may create the group.
+            let stores = self.group(group).map_or(MAX_GROUP_STORES, <[_]>::len);
+            let parts =
+                if *allow_split { stores.min(usize::try_from(line.qty.get()).unwrap_or(stores)) } else { 0 };
+            stores * PAIR_BYTES + parts * LINE_BYTES
+        });
+        // A command with more pairs is refused before it allocates.
+        bytes.sum::<usize>().min(MAX_PAIRS as usize * (PAIR_BYTES + LINE_BYTES))
+    }
+
     /// The number of hold lines and payments in the hold or order that a command refers to. `made` counts, by hold or order id,
     /// those that earlier commands of the batch will create.
     fn referenced_lines(&self, command: &Command, made: &mut BTreeMap<Uuid, usize>) -> usize {
         let properties = command.properties();
-        let lines = properties.lines.unwrap_or_default().len();
+        let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
+        let lines = lines
+            + command.cart().map_or(0, |cart| {
+                self.lines_of(cart).max(made.get(&cart.uuid()).copied().unwrap_or_default())
+            });
         match properties.target {
             Target::NewHold(hold) => {
                 made.insert(hold.uuid(), lines);
                 0
             }
             Target::Hold(hold) => {
-                self.lines_of(hold).max(made.get(&hold.uuid()).copied().unwrap_or_default())
+                let made = made.entry(hold.uuid()).or_default();
+                *made = command.sourced_lines().len().max(*made);
+                self.lines_of(hold).max(*made)
             }
             Target::Order(order) => {
                 let known = self.orders.find(order).map_or(0, |ix| {
                     let order = self.orders.get(ix);
-                    order.payments.len() + self.lines_of(order.hold)
+                    order.payments.len() + order.recorded_lines() + self.lines_of(order.hold)
                 });
-                let payments =
-                    usize::from(matches!(command, Command::Order { action: OrderAction::Pay { .. }, .. }));
+                let payments = usize::from(matches!(
+                    command,
+                    Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. }
+                ));
                 let made = made.entry(order.uuid()).or_default();
                 *made += lines + payments;
                 known + *made
@@ -57,7 +85,8 @@ impl Inventory {
             | Target::Store(_)
             | Target::Subscription(_)
             | Target::ApiKey(_)
-            | Target::Cluster => 0,
+            | Target::Cluster
+            | Target::Batch => 0,
         }
     }
 

@@ -2,13 +2,17 @@
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
+mod availability;
 mod count_lookup;
+mod lists;
 mod memory;
 mod prefetch;
 mod read;
 mod usage;
 
+pub use availability::PairAvailability;
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
+pub use lists::{HoldCursor, HoldFilter, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter};
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
 
@@ -16,19 +20,27 @@ use super::dedup::DedupTable;
 use super::tables::api_keys::ApiKeys;
 use super::tables::clock::Clock;
 use super::tables::digest::Sums;
-use super::tables::holds::{Hold, Holds};
+use super::tables::groups::Groups;
+use super::tables::holds::{BlockReason, Hold, Holds};
 use super::tables::orders::Orders;
 use super::tables::registry::{DeadLetter, RegistryTable, Subscription};
+use super::tables::row_extras::RowExtras;
 use super::tables::rows::{self, Row, RowNames, Rows, spread};
 use super::tables::timeline::Timeline;
 use super::tables::transfers::{Transfer, Transfers};
+use super::tables::undo::UndoLog;
 use crate::collections::interner::{Interner, hash_of};
+use crate::collections::slab::Slab;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
 /// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
 /// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
-/// again on a retired row. Version 4 accepts Unicode ids.
-pub const MODEL_VERSION: u32 = 4;
+/// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
+/// expected deliveries, stock signals and atomic batches.
+pub const MODEL_VERSION: u32 = 5;
+
+/// The first model version with deferred fulfillment and the features that came with it. Its ledger records can have a detail.
+pub const FULFILLMENT_VERSION: u32 = 5;
 
 /// The first model version that accepts commands for which [`crate::Command::has_unicode_id`] holds.
 pub const UNICODE_IDS_VERSION: u32 = 4;
@@ -44,7 +56,10 @@ pub struct Inventory {
     pub(super) stores: Interner<StoreId>,
     pub(super) items: Interner<ItemId>,
     pub(super) rows: Rows,
+    pub(super) extras: RowExtras,
     pub(super) holds: Holds,
+    pub(super) blocks: Slab<BlockReason>,
+    pub(super) groups: Groups,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
     pub(super) subscriptions: RegistryTable<Subscription>,
@@ -56,6 +71,7 @@ pub struct Inventory {
     pub(super) events: DedupTable,
     pub(super) timeline: Timeline,
     pub(super) sums: Sums,
+    pub(super) undo: UndoLog,
 }
 
 impl Default for Inventory {
@@ -92,6 +108,10 @@ impl Inventory {
             events: DedupTable::default(),
             timeline: Timeline::default(),
             sums: Sums::default(),
+            extras: RowExtras::default(),
+            blocks: Slab::default(),
+            groups: Groups::default(),
+            undo: UndoLog::default(),
         }
     }
 
@@ -113,6 +133,14 @@ impl Inventory {
 
     pub(super) fn find_row(&self, store: &StoreId, item: &ItemId) -> Option<u32> {
         self.row_slot(store, item).filter(|&ix| !self.rows.get(ix).removed)
+    }
+
+    /// Like `find_row`, by the interned numbers of the store and the item. It is faster where they are reused for many rows.
+    #[inline]
+    pub(super) fn find_interned_row(&self, store: u32, item: u32) -> Option<u32> {
+        self.rows.find(spread(store, self.items.hash(item)), |row| {
+            (row.store, row.item) == (store, item) && !row.removed
+        })
     }
 
     /// The slot of a row, even if the row has been removed.

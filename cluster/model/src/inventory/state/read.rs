@@ -11,12 +11,13 @@ use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
+use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldView, ItemId,
-    LetterStatus, OrderId, OrderStatus, OrderView, RowKey, RowView, SecretHash, Seq, StoreId, SubscriptionId,
-    SubscriptionView, TransferId, TransferView, codec,
+    ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
+    ItemId, LetterStatus, OrderId, OrderStatus, OrderView, Reason, RowKey, RowView, SecretHash, Seq, StoreId,
+    SubscriptionId, SubscriptionView, TransferId, TransferView, codec,
 };
 
 /// One page of a paginated list.
@@ -170,19 +171,23 @@ impl Inventory {
     /// A page of up to `limit` orders, optionally filtered by status. `after` is the previous page's cursor.
     #[must_use]
     pub fn orders(&self, status: Option<OrderStatus>, after: Option<u64>, limit: usize) -> Page<OrderView> {
-        let found = self.orders.page(status, after.unwrap_or(0), limit.saturating_add(1));
-        self.page_of_orders(found, limit)
+        match status {
+            None => self.page_of_orders(self.orders.all_after(after.unwrap_or(0)), limit),
+            Some(status) => {
+                self.page_of_orders(self.orders.with_status_after(status, after.unwrap_or(0)), limit)
+            }
+        }
     }
 
     /// A page of up to `limit` orders with a refund due. `after` is the previous page's cursor.
     #[must_use]
     pub fn orders_with_refund_due(&self, after: Option<u64>, limit: usize) -> Page<OrderView> {
-        let found = self.orders.page_of_refunds(after.unwrap_or(0), limit.saturating_add(1));
-        self.page_of_orders(found, limit)
+        self.page_of_orders(self.orders.refund_due_after(after.unwrap_or(0)), limit)
     }
 
-    /// Builds a page from up to `limit + 1` orders. The extra one shows that another page follows.
-    fn page_of_orders(&self, mut found: Vec<u32>, limit: usize) -> Page<OrderView> {
+    fn page_of_orders(&self, orders: impl Iterator<Item = (u64, u32)>, limit: usize) -> Page<OrderView> {
+        // An extra order shows that another page follows.
+        let mut found: Vec<u32> = orders.map(|(_, ix)| ix).take(limit.saturating_add(1)).collect();
         let is_last = found.len() <= limit;
         found.truncate(limit);
         let orders = || found.iter().map(|&ix| self.orders.get(ix));
@@ -270,6 +275,12 @@ impl Inventory {
         }
     }
 
+    /// The number of paid orders that have committed units.
+    #[must_use]
+    pub fn orders_awaiting_fulfillment(&self) -> u64 {
+        self.orders.open_count() - self.orders.count(OrderStatus::Placed)
+    }
+
     /// The earliest deadline of any open hold.
     #[must_use]
     pub fn next_deadline(&self) -> Option<ClusterTime> {
@@ -297,7 +308,7 @@ impl Inventory {
             holds_due: self.holds.due_count(),
             transfers_open: self.transfers.open_count(),
             orders_placed: self.orders.count(OrderStatus::Placed),
-            orders_ended: self.orders.len() - self.orders.count(OrderStatus::Placed),
+            orders_ended: self.orders.len() - self.orders.open_count(),
             refunds_due: self.orders.refund_due_count(),
             subscriptions: self.subscriptions.len(),
             dead_letters: self.letters.len(),
@@ -307,7 +318,7 @@ impl Inventory {
     }
 
     pub(crate) fn row_view(&self, ix: u32) -> RowView {
-        rows::view(self.rows.get(ix), self.row_key(ix))
+        rows::view(self.rows.get(ix), self.row_key(ix), self.extras.get(ix), self.transfers.incoming(ix))
     }
 
     pub(crate) fn row_key(&self, ix: u32) -> RowKey {
@@ -315,7 +326,14 @@ impl Inventory {
     }
 
     pub(crate) fn hold_view(&self, hold: &Hold) -> HoldView {
-        holds::view(hold, &self.clock, |row| self.row_key(row))
+        holds::view(hold, self.block_reason(hold).cloned(), &self.clock, |row| self.row_key(row))
+    }
+
+    pub(crate) fn block_reason(&self, hold: &Hold) -> Option<&Reason> {
+        if hold.kind != HoldKind::Block {
+            return None;
+        }
+        self.blocks.find(hold.id.uuid()).map(|ix| &self.blocks.get(ix).reason)
     }
 
     pub(crate) fn order_view(&self, order: &Order) -> OrderView {
@@ -326,6 +344,7 @@ impl Inventory {
             reference: order.reference.clone(),
             hold: self.hold_view(self.holds.get(hold)),
             payments: order.payments.iter().map(|known| known.payment.clone()).collect(),
+            detail: order.detail.clone(),
         }
     }
 
@@ -341,6 +360,7 @@ impl Inventory {
             received: transfer.received,
             shortfall: transfer.shortfall,
             returned: transfer.returned,
+            detail: transfer.detail.as_deref().cloned().unwrap_or_default(),
         }
     }
 }
@@ -364,8 +384,8 @@ impl StateReader for Inventory {
 
     fn row_or_blank(&self, key: RowKey) -> RowView {
         match self.find_row(&key.store, &key.item) {
-            Some(ix) => rows::view(self.rows.get(ix), key),
-            None => rows::view(&Row::new((0, 0), Number::default(), 0), key),
+            Some(ix) => self.row_view(ix),
+            None => rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0),
         }
     }
 
@@ -387,6 +407,7 @@ fn subscription_view(subscription: &Subscription) -> SubscriptionView {
         url: subscription.url.clone(),
         secrets: subscription.secrets.clone(),
         description: subscription.description.clone(),
+        signals: subscription.signals,
     }
 }
 

@@ -33,6 +33,12 @@ pub enum DigestKind {
     RowTimes,
     StatedChange,
     Horizon,
+    RowExtra,
+    HoldDetail,
+    OrderDetail,
+    TransferDetail,
+    SubscriptionSignals,
+    Group,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

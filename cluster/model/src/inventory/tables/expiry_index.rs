@@ -24,9 +24,9 @@ const INSERT_BATCH_LINES: usize = 64;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(Rust, packed(4))]
 pub struct HoldSortKey {
-    pub(super) at: ClusterTime,
-    pub(super) made_seq: u64,
-    pub(super) ix: u32,
+    pub at: ClusterTime,
+    pub made_seq: u64,
+    pub ix: u32,
 }
 
 impl HoldSortKey {

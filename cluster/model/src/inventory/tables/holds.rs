@@ -7,14 +7,18 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::clock::Clock;
-use super::digest::{DigestInput, DigestKind};
-use super::expiry_index::{ExpiryIndex, HoldSortKey};
+use super::digest::{self, DigestInput, DigestKind};
+use super::expiry_index::ExpiryIndex;
+pub use super::expiry_index::HoldSortKey;
 pub use super::hold_lines::{HoldLine, HoldLines};
 use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
-use crate::{ClusterTime, HoldId, HoldLineView, HoldStatus, HoldView, OrderId, Owner, RowKey};
+use crate::{
+    ClusterTime, HoldDetail, HoldId, HoldKind, HoldLineView, HoldStatus, HoldView, OrderId, Owner, Reason,
+    RowKey, codec,
+};
 
 /// The action that ended a hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,7 +52,7 @@ impl From<Deadline> for Option<ClusterTime> {
 }
 
 /// Builds the public view of a hold.
-pub fn view(hold: &Hold, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> HoldView {
+pub fn view(hold: &Hold, reason: Option<Reason>, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> HoldView {
     let lines = hold.lines.iter().map(|line| HoldLineView {
         row: row_key(line.row),
         requested: line.requested,
@@ -69,6 +73,7 @@ pub fn view(hold: &Hold, clock: &Clock, row_key: impl Fn(u32) -> RowKey) -> Hold
         owner: hold.owner.clone(),
         order: hold.order,
         lines: lines.collect(),
+        detail: HoldDetail { kind: hold.kind, reason },
     }
 }
 
@@ -92,6 +97,9 @@ pub struct Hold {
     /// The start of the hold's retention window, or 0 while it is open.
     pub ended_at: ClusterTime,
     pub lines: HoldLines,
+    /// A snapshot stores this apart from the hold, whose encoding predates it.
+    #[serde(skip)]
+    pub kind: HoldKind,
 }
 
 impl Identified for Hold {
@@ -146,6 +154,12 @@ impl Hold {
             .optional(self.deadline().map(|deadline| deadline.0))
             .numbers(&[self.content, self.made_seq, self.last_seq, ended_by, self.ended_at.0])
             .hash(DigestKind::Hold);
+        let head = match self.kind {
+            HoldKind::Reservation => head,
+            kind @ (HoldKind::Committed | HoldKind::Block) => head.wrapping_add(
+                DigestInput::new().wide(id).numbers(&[kind as u64]).hash(DigestKind::HoldDetail),
+            ),
+        };
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
             let row = names(line.row);
             let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];
@@ -153,6 +167,25 @@ impl Hold {
             line.wide(id).wide(row.store).wide(row.item).numbers(&numbers);
             sum.wrapping_add(line.hash(DigestKind::HoldLine))
         })
+    }
+}
+
+/// The reason of a block. It is stored apart from the hold, so that other holds do not pay for the field.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BlockReason {
+    pub hold: HoldId,
+    pub reason: Reason,
+}
+
+impl Identified for BlockReason {
+    fn uuid(&self) -> Uuid {
+        self.hold.uuid()
+    }
+}
+
+impl BlockReason {
+    pub fn digest(&self) -> u128 {
+        digest::hash(DigestKind::HoldDetail, &codec::encode(self))
     }
 }
 
@@ -179,12 +212,17 @@ const INDEXING_TICK_MS: u64 = 10;
 /// The most elapsed time, in milliseconds, that counts towards one log entry's budget for adding holds to the expiry index.
 const MAX_STEP_MS: u64 = 50;
 
+/// The time under which open holds without a deadline are sorted.
+const NEVER: ClusterTime = ClusterTime(u64::MAX);
+
 /// The table of holds and its indexes.
 #[derive(Default)]
 pub struct Holds {
     holds: Slab<Hold>,
     /// Open holds that have a deadline.
     deadlines: SortedSet<HoldSortKey>,
+    /// Open holds without a deadline.
+    undated: SortedSet<HoldSortKey>,
     /// The total number of lines of the holds in `deadlines`. `lines_before` is its value when the clock last advanced.
     lines: usize,
     lines_before: usize,
@@ -199,8 +237,8 @@ pub struct Holds {
     expiry_index: ExpiryIndex,
     listed: HoldSortKey,
     ended: SortedSet<HoldSortKey>,
-    /// The number of ended holds that are retained by their orders.
-    kept: u64,
+    /// Ended holds that are retained by their orders.
+    kept: SortedSet<HoldSortKey>,
     /// The number of ended holds by status: confirmed, released, expired.
     ended_as: [u64; 3],
 }
@@ -243,7 +281,7 @@ impl Holds {
             self.ended_as[place] += 1;
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
-            self.kept += 1;
+            self.kept.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if hold.ended_by.is_some() {
             self.ended.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
@@ -256,6 +294,8 @@ impl Holds {
                     self.expiry_index.insert(row, turn, qty);
                 }
             }
+        } else {
+            self.undated.insert(HoldSortKey { at: NEVER, made_seq: hold.made_seq, ix });
         }
     }
 
@@ -265,7 +305,7 @@ impl Holds {
             self.ended_as[place] -= 1;
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
-            self.kept -= 1;
+            self.kept.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if hold.ended_by.is_some() {
             self.ended.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
         } else if let Some(deadline) = hold.deadline() {
@@ -278,6 +318,8 @@ impl Holds {
                     self.expiry_index.remove(row, turn, qty);
                 }
             }
+        } else {
+            self.undated.remove(&HoldSortKey { at: NEVER, made_seq: hold.made_seq, ix });
         }
     }
 
@@ -370,12 +412,31 @@ impl Holds {
     }
 
     pub fn ended_count(&self) -> u64 {
-        self.ended.len() as u64 + self.kept
+        (self.ended.len() + self.kept.len()) as u64
     }
 
     /// The number of ended holds by status: confirmed, released, expired.
     pub fn ended_as(&self) -> [u64; 3] {
         self.ended_as
+    }
+
+    /// The open holds after `key`, by deadline and then in creation order. Those without a deadline come last.
+    pub fn open_after(&self, key: HoldSortKey) -> impl Iterator<Item = HoldSortKey> {
+        self.deadlines.after(key).chain(self.undated.after(key)).copied()
+    }
+
+    /// The ended holds after `key`, by the start of their retention window and then in creation order.
+    pub fn ended_after(&self, key: HoldSortKey) -> impl Iterator<Item = HoldSortKey> {
+        let (mut ended, mut kept) = (self.ended.after(key).peekable(), self.kept.after(key).peekable());
+        std::iter::from_fn(move || {
+            let first_kept = kept.peek().copied();
+            ended.next_if(|key| first_kept.is_none_or(|kept| *key < kept)).or_else(|| kept.next()).copied()
+        })
+    }
+
+    /// Whether any open hold is past its deadline.
+    pub fn has_overdue(&self) -> bool {
+        self.next_due().is_some_and(|(deadline, _)| deadline <= self.now)
     }
 
     /// Open holds that have a deadline, the earliest first.

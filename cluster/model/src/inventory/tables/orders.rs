@@ -1,4 +1,4 @@
-//! The table of orders: those that await payment, and ended ones until their retention window is over.
+//! The table of orders: those that await payment or fulfillment, and ended ones until their retention window is over.
 //!
 //! The order and expiry commands change it. Its indexes serve the paginated order lists.
 
@@ -7,12 +7,16 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use xxhash_rust::xxh3::xxh3_128;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
-use super::digest::{DigestInput, DigestKind};
+use super::digest::{self, DigestInput, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
-use crate::{ClusterTime, HoldId, OrderId, OrderStatus, Payment, PaymentId, PaymentState, Reference, Seq};
+use crate::collections::sorted::SortedSet;
+use crate::{
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderStatus, Payment, PaymentId,
+    PaymentState, Reference, Refund, Return, Seq, codec,
+};
 
 /// A payment and the sequence number of its most recent event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,8 +41,11 @@ pub struct Order {
     pub made_seq: u64,
     /// The sequence number of the event that set the current status.
     pub status_seq: u64,
-    /// The start of the order's retention window, or `None` while it awaits payment.
+    /// The start of the order's retention window, or `None` while it awaits payment or fulfillment.
     pub ended_at: Option<ClusterTime>,
+    /// `None` for an immediate order without returns. A snapshot stores this apart from the order, whose encoding predates it.
+    #[serde(skip)]
+    pub detail: Option<Box<OrderDetail>>,
 }
 
 impl Identified for Order {
@@ -74,10 +81,38 @@ impl Order {
     }
 
     pub fn is_refund_due(&self) -> bool {
-        self.count(PaymentState::RefundDue) > 0
+        self.count(PaymentState::RefundDue) > 0 || self.refunds().iter().any(Refund::is_due)
     }
 
-    /// The start of the retention window, or `None` while the order awaits payment or has a refund due.
+    pub fn is_deferred(&self) -> bool {
+        self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
+    }
+
+    /// Whether the order is paid and has committed units.
+    pub fn awaits_fulfillment(&self) -> bool {
+        self.status == OrderStatus::Paid && self.is_deferred()
+    }
+
+    pub fn fulfillments(&self) -> &[Fulfillment] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.fulfillments)
+    }
+
+    pub fn refunds(&self) -> &[Refund] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.refunds)
+    }
+
+    pub fn returns(&self) -> &[Return] {
+        self.detail.as_ref().map_or(&[], |detail| &detail.returns)
+    }
+
+    /// The number of lines in the order's fulfillments, refunds and returns.
+    pub fn recorded_lines(&self) -> usize {
+        let fulfilled = self.fulfillments().iter().map(|part| part.lines.len());
+        let refunded = self.refunds().iter().map(|part| part.lines.len());
+        fulfilled.chain(refunded).chain(self.returns().iter().map(|part| part.lines.len())).sum()
+    }
+
+    /// The start of the retention window, or `None` while the order is open or has a refund due.
     fn retention_start(&self) -> Option<ClusterTime> {
         self.ended_at.filter(|_| !self.is_refund_due())
     }
@@ -93,6 +128,8 @@ impl Order {
             .optional(self.ended_at.map(|at| at.0))
             .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
             .hash(DigestKind::Order);
+        let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
+        let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
         (0_u64..).zip(&self.payments).fold(head, |sum, (place, OrderPayment { payment, seq })| {
             let (amount, currency) = payment
                 .amount
@@ -109,7 +146,13 @@ impl Order {
 pub struct Orders {
     orders: Slab<Order>,
     /// The orders of each status, in creation order.
-    by_status: [BTreeSet<(u64, u32)>; OrderStatus::ALL.len()],
+    by_status: [BTreeSet<(u64, u32)>; OrderStatus::Fulfilled as usize + 1],
+    /// All orders, in creation order.
+    all: SortedSet<(u64, u32)>,
+    /// The orders that await payment or fulfillment, in creation order.
+    open: BTreeSet<(u64, u32)>,
+    /// The orders that have a reference, by its hash and then in creation order.
+    by_reference: BTreeSet<(u64, u64, u32)>,
     /// The orders with a refund due, in creation order.
     refund_due: BTreeSet<(u64, u32)>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
@@ -126,7 +169,10 @@ impl Orders {
 
     /// Adds an order with a new id and returns its slot.
     pub fn insert(&mut self, order: Order) -> u32 {
+        let (made_seq, reference) = (order.made_seq, order.reference.as_ref().map(hash_of));
         let ix = self.orders.insert(order);
+        self.all.insert((made_seq, ix));
+        self.by_reference.extend(reference.map(|hash| (hash, made_seq, ix)));
         self.add_to_indexes(ix);
         ix
     }
@@ -140,13 +186,20 @@ impl Orders {
 
     pub fn evict(&mut self, ix: u32) {
         self.remove_from_indexes(ix);
-        self.orders.remove(ix);
+        let order = self.orders.remove(ix);
+        self.all.remove(&(order.made_seq, ix));
+        if let Some(reference) = &order.reference {
+            self.by_reference.remove(&(hash_of(reference), order.made_seq, ix));
+        }
     }
 
     fn add_to_indexes(&mut self, ix: u32) {
         let order = self.orders.get(ix);
         let turn = (order.made_seq, ix);
         self.by_status[order.status as usize].insert(turn);
+        if order.ended_at.is_none() {
+            self.open.insert(turn);
+        }
         if order.is_refund_due() {
             self.refund_due.insert(turn);
         }
@@ -160,6 +213,7 @@ impl Orders {
         let turn = (order.made_seq, ix);
         self.by_status[order.status as usize].remove(&turn);
         self.refund_due.remove(&turn);
+        self.open.remove(&turn);
         if let Some(at) = order.retention_start() {
             self.ended.remove(&(at, order.made_seq, ix));
         }
@@ -170,19 +224,39 @@ impl Orders {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
     }
 
-    /// Up to `limit` orders created after sequence number `after`, in creation order.
-    pub fn page(&self, status: Option<OrderStatus>, after: u64, limit: usize) -> Vec<u32> {
-        let wanted = OrderStatus::ALL.into_iter().filter(|&one| status.is_none_or(|status| status == one));
-        let mut found: Vec<(u64, u32)> =
-            wanted.flat_map(|one| after_in(&self.by_status[one as usize], after).take(limit)).collect();
-        found.sort_unstable();
-        found.truncate(limit);
-        found.into_iter().map(|(_, ix)| ix).collect()
+    /// The creation number and slot of each order created after sequence number `after`, in creation order.
+    pub fn all_after(&self, after: u64) -> impl Iterator<Item = (u64, u32)> {
+        self.all.after((after, u32::MAX)).copied()
     }
 
-    /// Like `page`, for the orders with a refund due.
-    pub fn page_of_refunds(&self, after: u64, limit: usize) -> Vec<u32> {
-        after_in(&self.refund_due, after).take(limit).map(|(_, ix)| ix).collect()
+    /// Like `all_after`, for the orders with `status`.
+    pub fn with_status_after(&self, status: OrderStatus, after: u64) -> impl Iterator<Item = (u64, u32)> {
+        after_in(&self.by_status[status as usize], after)
+    }
+
+    /// Like `all_after`, for the orders that await payment or fulfillment.
+    pub fn open_after(&self, after: u64) -> impl Iterator<Item = (u64, u32)> {
+        after_in(&self.open, after)
+    }
+
+    /// Like `all_after`, for the orders with a refund due.
+    pub fn refund_due_after(&self, after: u64) -> impl Iterator<Item = (u64, u32)> {
+        after_in(&self.refund_due, after)
+    }
+
+    /// Like `all_after`, for the orders whose reference has the same hash as `reference`.
+    pub fn with_reference_after(
+        &self,
+        reference: &Reference,
+        after: u64,
+    ) -> impl Iterator<Item = (u64, u32)> + use<'_> {
+        let hash = hash_of(reference);
+        let later = self.by_reference.range((Bound::Excluded((hash, after, u32::MAX)), Bound::Unbounded));
+        later.take_while(move |entry| entry.0 == hash).map(|&(_, made_seq, ix)| (made_seq, ix))
+    }
+
+    pub fn open_count(&self) -> u64 {
+        self.open.len() as u64
     }
 
     pub fn count(&self, status: OrderStatus) -> u64 {
@@ -203,7 +277,11 @@ impl Orders {
     }
 }
 
-fn after_in(index: &BTreeSet<(u64, u32)>, after: u64) -> impl Iterator<Item = (u64, u32)> {
+fn hash_of(reference: &Reference) -> u64 {
+    xxh3_64(reference.as_str().as_bytes())
+}
+
+pub(super) fn after_in(index: &BTreeSet<(u64, u32)>, after: u64) -> impl Iterator<Item = (u64, u32)> {
     index.range((Bound::Excluded((after, u32::MAX)), Bound::Unbounded)).copied()
 }
 

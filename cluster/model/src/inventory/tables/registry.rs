@@ -12,8 +12,8 @@ use super::digest::{self, DigestKind};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
-    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, Reason, Secret, StoreId,
-    SubscriptionId, WebhookUrl, codec,
+    ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, Reason, Secret, Signals,
+    StoreId, SubscriptionId, WebhookUrl, codec,
 };
 
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
@@ -33,6 +33,9 @@ pub struct Subscription {
     pub secrets: Vec<Secret>,
     pub description: Option<Description>,
     pub number: u64,
+    /// A snapshot stores this apart from the subscription, whose encoding predates it.
+    #[serde(skip)]
+    pub signals: Signals,
 }
 
 /// A message that could not be delivered or processed.
@@ -85,6 +88,17 @@ impl Identified for Subscription {
 
 impl RegistryRecord for Subscription {
     const KIND: DigestKind = DigestKind::Subscription;
+
+    fn digest(&self) -> u128 {
+        let head = digest::hash(Self::KIND, &codec::encode(self));
+        if self.signals.is_empty() {
+            return head;
+        }
+        head.wrapping_add(digest::hash(
+            DigestKind::SubscriptionSignals,
+            &codec::encode(&(self.id, self.signals)),
+        ))
+    }
 
     fn store(&self) -> &StoreId {
         &self.store

@@ -6,11 +6,12 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::digest::{DigestInput, DigestKind};
+use super::row_extras::RowExtra;
 use crate::collections::index::Index;
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::collections::u56::U56;
-use crate::{ItemId, MAX_TOTAL, Policy, RowKey, RowView, Seq, StoreId};
+use crate::{ItemId, MAX_TOTAL, Policy, RowDetail, RowKey, RowView, Seq, StoreId};
 
 /// A stored stock row. Every field can be rebuilt from the ledger.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,6 +85,17 @@ impl Row {
     /// The quantity that a new hold could reserve.
     pub fn sellable(&self) -> i64 {
         self.sendable().saturating_add_unsigned(self.backorder_limit.get())
+    }
+
+    /// The sellable quantity that readers see, which is 0 for a retired row.
+    #[inline]
+    pub fn offered(&self) -> i64 {
+        if self.retired { 0 } else { self.sellable() }
+    }
+
+    /// Whether more is reserved or sold than the stock and the backorder limit cover.
+    pub fn is_oversold(&self) -> bool {
+        self.available.saturating_add_unsigned(self.backorder_limit.get()) < 0
     }
 
     /// Whether a hold can reserve `qty` units: they are sellable, and the reserved total stays within `MAX_TOTAL`.
@@ -245,6 +257,35 @@ impl Rows {
         ix
     }
 
+    /// Restores the previous value of a row, to roll back a transaction.
+    pub fn put_back(&mut self, ix: u32, old: Row) {
+        let (is_removed, was_removed) = (self.rows.get(ix).removed, old.removed);
+        if was_removed && !is_removed {
+            self.remove(ix);
+        }
+        *self.rows.get_mut(ix) = old;
+        if is_removed && !was_removed {
+            self.add_to_indexes(ix);
+        }
+    }
+
+    /// Removes the last slot, to roll back the creation of its row.
+    pub fn pop(&mut self, items: &Interner<ItemId>) {
+        let ix = u32::try_from(self.rows.len() - 1).expect("fewer than 2^32 rows");
+        self.remove(ix);
+        let row = self.rows.pop().expect("the row was added");
+        self.index.remove(spread(row.store, items.hash(row.item)), ix);
+    }
+
+    pub fn next_number(&self) -> Number {
+        self.next_number
+    }
+
+    /// Gives the creation numbers of a rolled-back transaction out again, because the ledger replay expects them to be dense.
+    pub fn reset_next_number(&mut self, number: Number) {
+        self.next_number = number;
+    }
+
     /// Marks a row as removed. It keeps its slot.
     pub fn remove(&mut self, ix: u32) {
         let row = self.rows.get_mut(ix);
@@ -307,7 +348,9 @@ fn list_of(lists: &mut Vec<Vec<u32>>, number: u32) -> &mut Vec<u32> {
 }
 
 /// Builds the public view of a row.
-pub fn view(row: &Row, key: RowKey) -> RowView {
+pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView {
+    let RowExtra { committed, blocked, low_stock_at } = extra;
+    let incoming = u64::try_from(incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL);
     RowView {
         row: key,
         available: row.available,
@@ -323,6 +366,7 @@ pub fn view(row: &Row, key: RowKey) -> RowView {
         transferred_in: row.transferred_in.get(),
         transferred_out: row.transferred_out.get(),
         sold: row.sold.get(),
+        detail: RowDetail { committed, blocked, incoming, low_stock_at },
     }
 }
 

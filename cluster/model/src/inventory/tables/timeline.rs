@@ -200,6 +200,39 @@ impl Timeline {
     }
 }
 
+/// The parts of the timeline that one command on one row can change.
+pub struct TimelineMark {
+    row: u32,
+    times: RowTimes,
+    horizon: Horizon,
+    window_len: usize,
+    oldest: Option<StatedChange>,
+}
+
+/// Rolling back a transaction. The caller restores the digest.
+impl Timeline {
+    /// Captures the timeline before a command on `row`.
+    pub fn mark(&self, row: u32) -> TimelineMark {
+        let (window_len, oldest) = (self.window.len(), self.window.front().copied());
+        TimelineMark { row, times: self.of_row(row), horizon: self.horizon, window_len, oldest }
+    }
+
+    /// Undoes the one command that ran after `mark` was taken.
+    pub fn roll_back(&mut self, mark: &TimelineMark) {
+        if self.horizon.evicted_changes > mark.horizon.evicted_changes
+            && let Some(oldest) = mark.oldest
+        {
+            self.window.pop_back();
+            self.window.push_front(oldest);
+        }
+        self.window.truncate(mark.window_len);
+        self.horizon = mark.horizon;
+        if let Some(slot) = self.slot(mark.row) {
+            self.rows.get_mut(slot).1 = mark.times;
+        }
+    }
+}
+
 /// Freezing, digesting and restoring the timeline for snapshots.
 impl Timeline {
     /// A copy of the timeline without its row index, for a snapshot of the state.

@@ -7,11 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::digest::{DigestInput, DigestKind};
+use super::digest::{self, DigestInput, DigestKind};
+use super::orders::after_in;
 use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
-use crate::{ClusterTime, TransferId, TransferStatus};
+use crate::{
+    ClusterTime, Incoming, Seq, StoreId, TransferDetail, TransferId, TransferStatus, UtcMillis, codec,
+};
 
 /// A stored transfer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +36,9 @@ pub struct Transfer {
     pub last_seq: u64,
     /// The start of the transfer's retention window, or `None` while goods are in transit.
     pub ended_at: Option<ClusterTime>,
+    /// A snapshot stores this apart from the transfer, whose encoding predates it.
+    #[serde(skip)]
+    pub detail: Option<Box<TransferDetail>>,
 }
 
 impl Identified for Transfer {
@@ -42,8 +48,46 @@ impl Identified for Transfer {
 }
 
 impl Transfer {
+    /// A transfer whose units are all in transit. `seq` is the movement that created it.
+    pub fn shipped((id, content): (TransferId, u64), (from, to): (u32, u32), qty: u64, seq: Seq) -> Self {
+        Self {
+            id,
+            content,
+            from,
+            to,
+            status: TransferStatus::Shipped,
+            qty,
+            received: 0,
+            shortfall: 0,
+            returned: 0,
+            made_seq: seq.0,
+            last_seq: seq.0,
+            ended_at: None,
+            detail: None,
+        }
+    }
+
     pub fn in_transit(&self) -> u64 {
         self.qty - self.received - self.shortfall - self.returned
+    }
+
+    /// Whether the goods come from a supplier. `from` then equals `to`.
+    pub fn is_delivery(&self) -> bool {
+        self.detail.as_ref().is_some_and(|detail| detail.is_delivery)
+    }
+
+    pub fn expected_at(&self) -> Option<UtcMillis> {
+        self.detail.as_ref()?.expected_at
+    }
+
+    /// The rows that the goods leave and arrive at. A delivery has only one.
+    fn rows(&self) -> impl Iterator<Item = u32> + use<> {
+        (self.from != self.to).then_some(self.from).into_iter().chain([self.to])
+    }
+
+    /// The units that are still in transit. `to` is the id of the destination store.
+    pub fn incoming(&self, to: StoreId) -> Incoming {
+        Incoming { transfer: self.id, to, qty: self.in_transit(), expected_at: self.expected_at() }
     }
 
     /// Whether the received, shortfall and returned quantities fit within the quantity sent.
@@ -55,6 +99,7 @@ impl Transfer {
     /// The transfer's contribution to the digest.
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
+        let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
         let numbers = [
             self.content,
             self.status as u64,
@@ -73,6 +118,7 @@ impl Transfer {
             .numbers(&numbers)
             .optional(self.ended_at.map(|at| at.0))
             .hash(DigestKind::Transfer)
+            .wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::TransferDetail, &bytes)))
     }
 }
 
@@ -97,11 +143,23 @@ impl ItemSums {
     }
 }
 
+/// The open transfers to one row.
+#[derive(Default)]
+struct Arrivals {
+    qty: u128,
+    slots: BTreeSet<u32>,
+}
+
 /// The table of transfers, its indexes and the per-item totals.
 #[derive(Default)]
 pub struct Transfers {
     transfers: Slab<Transfer>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
+    /// All transfers, and those with goods in transit, in creation order.
+    all: BTreeSet<(u64, u32)>,
+    open: BTreeSet<(u64, u32)>,
+    /// The transfers with goods in transit, by the slot of their destination row.
+    arriving: BTreeMap<u32, Arrivals>,
     /// The quantity in transit to or from each row, by row slot. It is a `u128` because many stores can send to one row, so the sum
     /// can exceed `MAX_TOTAL`.
     under_way: BTreeMap<u32, u128>,
@@ -119,7 +177,9 @@ impl Transfers {
 
     /// Adds a transfer with a new id and returns its slot.
     pub fn insert(&mut self, transfer: Transfer) -> u32 {
+        let made_seq = transfer.made_seq;
         let ix = self.transfers.insert(transfer);
+        self.all.insert((made_seq, ix));
         self.add_to_indexes(ix);
         ix
     }
@@ -133,7 +193,8 @@ impl Transfers {
 
     pub fn evict(&mut self, ix: u32) {
         self.remove_from_indexes(ix);
-        self.transfers.remove(ix);
+        let transfer = self.transfers.remove(ix);
+        self.all.remove(&(transfer.made_seq, ix));
     }
 
     fn add_to_indexes(&mut self, ix: u32) {
@@ -143,7 +204,11 @@ impl Transfers {
             return;
         }
         let qty = u128::from(transfer.in_transit());
-        for row in [transfer.from, transfer.to] {
+        self.open.insert((transfer.made_seq, ix));
+        let arrivals = self.arriving.entry(transfer.to).or_default();
+        arrivals.qty += qty;
+        arrivals.slots.insert(ix);
+        for row in transfer.rows() {
             *self.under_way.entry(row).or_default() += qty;
         }
     }
@@ -155,7 +220,15 @@ impl Transfers {
             return;
         }
         let qty = u128::from(transfer.in_transit());
-        for row in [transfer.from, transfer.to] {
+        self.open.remove(&(transfer.made_seq, ix));
+        if let Some(arrivals) = self.arriving.get_mut(&transfer.to) {
+            arrivals.qty -= qty;
+            arrivals.slots.remove(&ix);
+            if arrivals.slots.is_empty() {
+                self.arriving.remove(&transfer.to);
+            }
+        }
+        for row in transfer.rows() {
             let rest = self.under_way.get(&row).map_or(0, |sum| sum - qty);
             if rest == 0 {
                 self.under_way.remove(&row);
@@ -163,6 +236,21 @@ impl Transfers {
                 self.under_way.insert(row, rest);
             }
         }
+    }
+
+    /// The quantity in transit to a row.
+    pub fn incoming(&self, row: u32) -> u128 {
+        self.arriving.get(&row).map_or(0, |arrivals| arrivals.qty)
+    }
+
+    /// The transfers with goods in transit to a row, in an order that can differ between members.
+    pub fn arriving_at(&self, row: u32) -> impl Iterator<Item = &Transfer> {
+        self.arriving.get(&row).into_iter().flat_map(|arrivals| &arrivals.slots).map(|&ix| self.get(ix))
+    }
+
+    /// The creation number and slot of each transfer created after sequence number `after`, in creation order.
+    pub fn after(&self, only_open: bool, after: u64) -> impl Iterator<Item = (u64, u32)> {
+        after_in(if only_open { &self.open } else { &self.all }, after)
     }
 
     /// The quantity in transit to or from a row.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::named_rows::rows_named;
 use super::parts::{Id, Int};
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Command, Outcome, RowView, Seq};
+use crate::{Command, GroupView, Outcome, RowView, Seq};
 
 /// The compact form in which the dedup table stores a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,6 +25,8 @@ pub enum Done {
     ModelVersion { version: Int },
     ApiKeyCreated,
     ApiKeyRevoked,
+    Group,
+    GroupDeleted,
 }
 
 /// A row's balances immediately after the command.
@@ -59,6 +61,8 @@ impl Done {
             }
             Outcome::ApiKeyCreated(_) => Self::ApiKeyCreated,
             Outcome::ApiKeyRevoked(_) => Self::ApiKeyRevoked,
+            Outcome::Group(_) => Self::Group,
+            Outcome::GroupDeleted(_) => Self::GroupDeleted,
         }
     }
 
@@ -78,6 +82,14 @@ impl Done {
             }
             Self::DeadLetter { letter } => (Outcome::DeadLetter(letter.letter()), Seq(0)),
             Self::DeadLetterRemoved { letter } => (Outcome::DeadLetterRemoved(letter.letter()), Seq(0)),
+            Self::Group => {
+                let Command::SetGroup { group, stores } = command else { return None };
+                (Outcome::Group(GroupView::new(group, stores)), Seq(0))
+            }
+            Self::GroupDeleted => {
+                let Command::DeleteGroup { group } = command else { return None };
+                (Outcome::GroupDeleted(group.clone()), Seq(0))
+            }
             Self::Configured => (Outcome::Configured(state.config().clone()), Seq(0)),
             Self::Trimmed { start } => (Outcome::Trimmed(start.seq()), Seq(0)),
             Self::ModelVersion { version } => (Outcome::ModelVersion(version.version()), Seq(0)),

@@ -5,13 +5,16 @@
 use std::collections::BTreeSet;
 
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Command, Line, RowKey, Target};
+use crate::{Command, Line, RowKey, SourcedLine, Target};
 
 /// The rows that a command refers to, directly or through its hold or transfer. A retry gets them in the same order.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
     let properties = command.properties();
     if let Some(lines) = properties.lines {
         return distinct(lines);
+    }
+    if !command.sourced_lines().is_empty() {
+        return distinct(&fixed_lines(command));
     }
     match properties.target {
         Target::Row(store, item) => vec![RowKey { store: store.clone(), item: item.clone() }],
@@ -25,8 +28,14 @@ pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
         | Target::Store(_)
         | Target::Subscription(_)
         | Target::ApiKey(_)
-        | Target::Cluster => Vec::new(),
+        | Target::Cluster
+        | Target::Batch => Vec::new(),
     }
+}
+
+/// Of the lines that may name a group, those that name a store.
+fn fixed_lines(command: &Command) -> Vec<Line> {
+    command.sourced_lines().iter().filter_map(SourcedLine::fixed).collect()
 }
 
 /// The distinct rows of `lines`, in order of first appearance. Unlike merging, it cannot fail on a sum that is too large.
@@ -38,10 +47,11 @@ fn distinct(lines: &[Line]) -> Vec<RowKey> {
 
 /// The quantity that the command requests of `row`, or 0 if it states none.
 pub fn requested(command: &Command, row: &RowKey) -> u64 {
-    if let Command::Transfer { qty, .. } = command {
+    if let Command::Transfer { qty, .. } | Command::Ship { qty, .. } = command {
         return qty.get();
     }
-    let lines = command.properties().lines.unwrap_or_default().iter();
+    let fixed = fixed_lines(command);
+    let lines = command.properties().lines.unwrap_or(&fixed).iter();
     lines
         .filter(|line| line.store == row.store && line.item == row.item)
         .fold(0, |sum, line| sum.saturating_add(line.qty.get()))

@@ -5,7 +5,10 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::named_rows::requested;
-use crate::{Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SubscriptionId, TransferId};
+use crate::{
+    Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SourcedLine, SubscriptionId, TransferId,
+    UnsourcedLine,
+};
 
 /// The maximum number of rows that a refusal in the dedup table lists. Further rows are only counted.
 const KEPT_ROWS: usize = 13;
@@ -150,12 +153,16 @@ impl Lines {
         let places = lines
             .iter()
             .map_while(|line| Some((RowPosition::of(&line.row, named)?, Int::signed(line.available))));
+        Self::first_of(places, lines.len())
+    }
+
+    fn first_of(places: impl Iterator<Item = (RowPosition, Int)>, all: usize) -> Self {
         let (mut first, mut kept) = ([(RowPosition::default(), Int::signed(0)); KEPT_LINES], 0);
         for (slot, line) in first.iter_mut().zip(places) {
             *slot = line;
             kept += 1;
         }
-        Self { first, rest: Rest::of(lines.len(), kept) }
+        Self { first, rest: Rest::of(all, kept) }
     }
 
     pub fn find(&self, named: &[RowKey], command: &Command) -> Option<Vec<ShortLine>> {
@@ -163,6 +170,29 @@ impl Lines {
             let row = place.find(named)?;
             let requested = requested(command, &row);
             Some(ShortLine { row, requested, available: available.get() })
+        };
+        self.first.iter().take(self.rest.kept()).map(line).collect()
+    }
+    /// Like `of`, for a command whose lines may name groups. A position is then one in [`Command::sourced_lines`].
+    pub fn of_unsourced(lines: &[UnsourcedLine], command: &Command) -> Self {
+        let positions = lines.iter().map_while(|short| {
+            let position = command
+                .sourced_lines()
+                .iter()
+                .position(|line| line.source == short.source && line.item == short.item)?;
+            Some((RowPosition(u16::try_from(position).ok()?.to_le_bytes()), Int::signed(short.available)))
+        });
+        Self::first_of(positions, lines.len())
+    }
+
+    pub fn find_unsourced(&self, command: &Command) -> Option<Vec<UnsourcedLine>> {
+        let all = command.sourced_lines();
+        let line = |(position, available): &(RowPosition, Int)| {
+            let SourcedLine { source, item, .. } =
+                all.get(usize::from(u16::from_le_bytes(position.0)))?.clone();
+            let same = all.iter().filter(|line| line.source == source && line.item == item);
+            let requested = same.fold(0, |sum: u64, line| sum.saturating_add(line.qty.get()));
+            Some(UnsourcedLine { source, item, requested, available: available.get() })
         };
         self.first.iter().take(self.rest.kept()).map(line).collect()
     }

@@ -6,8 +6,8 @@ use super::named_rows::rows_named;
 use super::parts::{Id, Int, Lines, Rest, RowPosition, Rows};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
-    Command, HoldStatus, OrderAction, OrderStatus, PaymentId, PaymentState, Refusal, RowKey, Setting,
-    ShortLine, TransferStatus,
+    Amount, Command, Currency, GroupId, HoldStatus, OrderAction, OrderPart, OrderStatus, PaymentId,
+    PaymentState, Refusal, RowKey, Setting, ShortLine, Source, TransferStatus,
 };
 
 /// The compact form in which the dedup table stores a refusal.
@@ -145,6 +145,36 @@ pub enum Refused {
     TooManyStores {
         limit: Int,
     },
+    /// The position of the first line that names the group. A command that deletes a group has no lines.
+    UnknownGroup {
+        line: Int,
+    },
+    GroupSize {
+        got: Int,
+    },
+    TooManyPairs {
+        got: Int,
+    },
+    Unsourced(Lines),
+    HoldIsBlock {
+        hold: Id,
+    },
+    NotABlock {
+        hold: Id,
+    },
+    ExceedsOrder(Lines),
+    OverReturn(Lines),
+    /// The items are not stored, because the command need not name them.
+    TotalsChanged {
+        items: Int,
+    },
+    PartExists,
+    UnknownRefund,
+    RefundExceedsPayment {
+        remaining: Int,
+        currency: Currency,
+    },
+    OrderHistoryFull,
 }
 
 impl Refused {
@@ -245,7 +275,32 @@ impl Refused {
             Refusal::UnknownApiKey { .. } => Self::UnknownApiKey,
             Refusal::ApiKeyExists { .. } => Self::ApiKeyExists,
             Refusal::TooManyStores { limit } => Self::TooManyStores { limit: Int::unsigned(*limit) },
-            Refusal::KeyRequired
+            Refusal::UnknownGroup { group } => {
+                let line = command.sourced_lines().iter().position(
+                    |line| matches!(&line.source, Source::Group { group: named, .. } if named == group),
+                );
+                Self::UnknownGroup { line: Int::unsigned(line.unwrap_or_default() as u64) }
+            }
+            Refusal::GroupSize { got } => Self::GroupSize { got: Int::unsigned(*got) },
+            Refusal::TooManyPairs { got } => Self::TooManyPairs { got: Int::unsigned(*got) },
+            Refusal::Unsourced { lines, .. } => Self::Unsourced(Lines::of_unsourced(lines, command)),
+            Refusal::HoldIsBlock { hold } => Self::HoldIsBlock { hold: Id::of(hold.uuid()) },
+            Refusal::NotABlock { hold } => Self::NotABlock { hold: Id::of(hold.uuid()) },
+            Refusal::ExceedsOrder { lines, .. } => Self::ExceedsOrder(Lines::of(lines, named)),
+            Refusal::OverReturn { lines, .. } => Self::OverReturn(Lines::of(lines, named)),
+            Refusal::TotalsChanged { items, .. } => {
+                Self::TotalsChanged { items: Int::unsigned(items.len() as u64) }
+            }
+            Refusal::PartExists { .. } => Self::PartExists,
+            Refusal::UnknownRefund { .. } => Self::UnknownRefund,
+            Refusal::RefundExceedsPayment { remaining } => Self::RefundExceedsPayment {
+                remaining: Int::unsigned(remaining.minor_units()),
+                currency: remaining.currency(),
+            },
+            Refusal::OrderHistoryFull => Self::OrderHistoryFull,
+            Refusal::GroupsFull
+            | Refusal::BatchAborted
+            | Refusal::KeyRequired
             | Refusal::KeyReused
             | Refusal::KeyTableFull { .. }
             | Refusal::EventTableFull { .. }
@@ -309,6 +364,34 @@ impl Refused {
             }
             Self::TooManyPayments { limit } => Refusal::TooManyPayments { limit: limit.count() },
             Self::NoLines => Refusal::NoLines,
+            Self::UnknownGroup { line } => Refusal::UnknownGroup { group: group_of(command, line.count())? },
+            Self::GroupSize { got } => Refusal::GroupSize { got: got.count() },
+            Self::TooManyPairs { got } => Refusal::TooManyPairs { got: got.count() },
+            Self::Unsourced(lines) => {
+                Refusal::Unsourced { lines: lines.find_unsourced(command)?, omitted: lines.rest.omitted() }
+            }
+            Self::HoldIsBlock { hold } => Refusal::HoldIsBlock { hold: hold.hold() },
+            Self::NotABlock { hold } => Refusal::NotABlock { hold: hold.hold() },
+            Self::ExceedsOrder(lines) => {
+                Refusal::ExceedsOrder { lines: lines.find(&named, command)?, omitted: lines.rest.omitted() }
+            }
+            Self::OverReturn(lines) => {
+                Refusal::OverReturn { lines: lines.find(&named, command)?, omitted: lines.rest.omitted() }
+            }
+            Self::TotalsChanged { items } => Refusal::TotalsChanged {
+                order: command.order()?,
+                items: Vec::new(),
+                omitted: u32::try_from(items.count()).unwrap_or(u32::MAX),
+            },
+            Self::PartExists => Refusal::PartExists { part: part_of(command)? },
+            Self::UnknownRefund => {
+                let OrderPart::Refund(refund) = part_of(command)? else { return None };
+                Refusal::UnknownRefund { refund }
+            }
+            Self::RefundExceedsPayment { remaining, currency } => {
+                Refusal::RefundExceedsPayment { remaining: Amount::new(remaining.count(), *currency).ok()? }
+            }
+            Self::OrderHistoryFull => Refusal::OrderHistoryFull,
             Self::TooManyLines { got, limit } => {
                 Refusal::TooManyLines { got: got.count(), limit: limit.count() }
             }
@@ -373,8 +456,34 @@ impl Refused {
 fn payment_of(command: &Command) -> Option<PaymentId> {
     match command {
         Command::Order {
-            action: OrderAction::Pay { payment, .. } | OrderAction::Refund { payment }, ..
+            action:
+                OrderAction::Pay { payment, .. }
+                | OrderAction::PayForHold { payment, .. }
+                | OrderAction::Refund { payment },
+            ..
         } => Some(payment.clone()),
         _ => None,
+    }
+}
+
+fn part_of(command: &Command) -> Option<OrderPart> {
+    let Command::Order { action, .. } = command else { return None };
+    match action {
+        OrderAction::Fulfil { fulfillment, .. } => Some(OrderPart::Fulfillment(fulfillment.clone())),
+        OrderAction::CancelLines { refund: Some(refund), .. } | OrderAction::RefundLines { refund } => {
+            Some(OrderPart::Refund(refund.clone()))
+        }
+        OrderAction::Return(request) => Some(OrderPart::Return(request.id.clone())),
+        _ => None,
+    }
+}
+
+fn group_of(command: &Command, line: u64) -> Option<GroupId> {
+    if let Command::DeleteGroup { group } = command {
+        return Some(group.clone());
+    }
+    match &command.sourced_lines().get(usize::try_from(line).ok()?)?.source {
+        Source::Group { group, .. } => Some(group.clone()),
+        Source::Store(_) => None,
     }
 }

@@ -1,0 +1,454 @@
+//! Request and response bodies that take an order from checkout to fulfillment, cancellation and return.
+//!
+//! As in `cart`, a body that extends a released one converts to the released command whenever it uses nothing new.
+
+use holdfast_model::{
+    self as model, Amount, Checkout, Command, Currency, FulfillmentId, FulfillmentMode, Goods, HoldId, Line,
+    OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId, Reason, Reference, RefundId,
+    ReturnId, ReturnRequest, StoreId,
+};
+use uuid::Uuid;
+
+use crate::cart::{Lines, or_generated};
+use crate::macros::{open_requests, open_responses};
+use crate::{Extend, LineBody, Order, PayOrder, SourcedLineBody, lines_of, order_status_name, ttl_ms};
+
+open_requests! {
+    /// Places an order. It accepts everything that `PlaceOrder` does. Exactly one of `lines` and `fromHoldId` is required.
+    NewOrder {
+        ;
+        /// The ordered lines.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<SourcedLineBody>>,
+        /// An open hold that becomes the order's hold without releasing its stock.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_hold_id: Option<HoldId>,
+        /// `IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["IMMEDIATE", "DEFERRED", null])))]
+        fulfillment: Option<String>,
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+        /// How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: Option<u64>,
+        /// The caller's id for the order, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_id: Option<OrderId>,
+        /// The id of the order's new hold. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The caller's label for the order's owner.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<Owner>,
+        /// An external reference by which the order can be found, such as the shop's order number.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+    }
+
+    /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals.
+    NewOrderLines {
+        /// The lines that the order reserves afterwards.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<SourcedLineBody>,
+        ;
+        /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+    }
+
+    /// Reports the result of a payment attempt. It accepts everything that `PayOrder` does.
+    ReportPayment {
+        /// The payment provider's id for the payment.
+        payment_id: PaymentId,
+        /// `SUCCEEDED` or `FAILED`.
+        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["SUCCEEDED", "FAILED"])))]
+        outcome: String,
+        ;
+        /// The amount in the currency's minor units. It requires `currency`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// Whether an expired order should reserve its stock again, if the stock is still there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reacquire: Option<bool>,
+        /// The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+    }
+
+    /// Cancels an unpaid order, or open units of a paid order with deferred fulfillment.
+    CancelOrder {
+        ;
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+        /// The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+    }
+
+    /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
+    ReportRefund {
+        ;
+        /// A payment that is `REFUND_DUE` as a whole.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        payment_id: Option<PaymentId>,
+        /// A refund for cancelled units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+    }
+
+    /// Records that units of a paid order have left their stores.
+    NewFulfillment {
+        /// The caller's id for the shipment or pick-up, which makes retries idempotent.
+        fulfillment_id: FulfillmentId,
+        ;
+        /// The units that left. Without it, all open units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+    }
+
+    /// Takes back units that have left with an order.
+    NewReturn {
+        /// The caller's id for the return, which makes retries idempotent.
+        return_id: ReturnId,
+        /// The returned units, each under the store that it left from.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<LineBody>,
+        ;
+        /// The store that receives the units. Without it, each goes back to the store that it left from.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to_store_id: Option<StoreId>,
+        /// Whether the units are not sellable. They then arrive in a new block.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        blocked: bool,
+        /// A free-text reason, which is also the reason of the block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+    }
+}
+
+open_responses! {
+    /// A quantity of an item in a store, in a fulfillment, refund or return.
+    OrderUnits {
+        /// The store that had the units.
+        store_id: String,
+        /// The item.
+        item_id: String,
+        /// The number of units.
+        qty: u64,
+    }
+
+    /// Units of an order that left their stores together.
+    Fulfillment {
+        /// The caller's id for the fulfillment.
+        fulfillment_id: String,
+        /// The units that left.
+        lines: Vec<OrderUnits>,
+        /// The sequence number of the order event that recorded it.
+        seq: u64,
+    }
+
+    /// The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`.
+    Refund {
+        /// The refund's id, which is its idempotency key at the payment provider.
+        refund_id: String,
+        /// The payment from which the money is refunded.
+        payment_id: String,
+        /// `REFUND_DUE` or `REFUNDED`.
+        status: String,
+        /// The cancelled units.
+        lines: Vec<OrderUnits>,
+        /// The amount in minor units. Without it, the recipient of the refund prices the lines.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<String>,
+        /// The sequence number of the order event that recorded the cancellation.
+        seq: u64,
+    }
+
+    /// Units of an order that came back together.
+    Return {
+        /// The caller's id for the return.
+        return_id: String,
+        /// The returned units, each under the store that it left from.
+        lines: Vec<OrderUnits>,
+        /// The store that received the units, if the request named one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to_store_id: Option<String>,
+        /// The `holdId` of the block that has the units, if they came back blocked.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        block_id: Option<String>,
+        /// The sequence number of the order event that recorded it.
+        seq: u64,
+    }
+
+    /// The open orders that compete for the stock of an oversold row.
+    OrdersAtRisk {
+        /// By how many units the row is oversold. If it is 0, no order is at risk.
+        short_by: u64,
+        /// The orders that reserve units on the row, oldest first.
+        orders: Vec<Order>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl OrdersAtRisk {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(short_by: u64, orders: Vec<Order>, next: Option<u64>) -> Self {
+        Self { short_by, orders, next }
+    }
+}
+
+pub(crate) fn amount_of(
+    minor_units: Option<u64>,
+    currency: Option<Currency>,
+) -> Result<Option<Amount>, String> {
+    match (minor_units, currency) {
+        (None, None) => Ok(None),
+        (Some(units), Some(currency)) => {
+            Amount::new(units, currency).map(Some).map_err(|error| error.to_string())
+        }
+        _ => Err("amountMinor and currency must be given together".to_owned()),
+    }
+}
+
+impl NewOrder {
+    /// An order of `lines`.
+    #[must_use]
+    pub fn of_lines(lines: Vec<SourcedLineBody>) -> Self {
+        Self { lines: Some(lines), ..Self::new() }
+    }
+
+    /// An order of everything that `cart` reserves.
+    #[must_use]
+    pub fn of_cart(cart: HoldId) -> Self {
+        Self { from_hold_id: Some(cart), ..Self::new() }
+    }
+
+    /// The same order with deferred fulfillment.
+    #[must_use]
+    pub fn deferred(self) -> Self {
+        Self { fulfillment: Some(fulfillment_name(FulfillmentMode::Deferred).to_owned()), ..self }
+    }
+
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the fields contradict each other, or `fulfillment` is unknown.
+    pub fn into_command(self) -> Result<Command, String> {
+        let fulfillment = match self.fulfillment.as_deref() {
+            None | Some("IMMEDIATE") => FulfillmentMode::Immediate,
+            Some("DEFERRED") => FulfillmentMode::Deferred,
+            Some(other) => return Err(format!("fulfillment must be IMMEDIATE or DEFERRED, got {other:?}")),
+        };
+        let order = self.order_id.unwrap_or(OrderId::from_uuid(Uuid::nil()));
+        let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let Self { owner, reference, .. } = self;
+        let goods = match (self.lines, self.from_hold_id) {
+            (Some(lines), None) => match Lines::of(lines, self.allow_split)? {
+                Lines::Fixed(lines) if fulfillment == FulfillmentMode::Immediate => {
+                    return Ok(Command::Order {
+                        order,
+                        action: OrderAction::Place { hold, lines, ttl_ms, owner, reference },
+                    });
+                }
+                lines => Goods::Lines { hold, lines: lines.into_sourced() },
+            },
+            (None, Some(cart)) if self.hold_id.is_none_or(|hold| hold == cart) => Goods::Cart(cart),
+            (None, Some(_)) => {
+                return Err("an order from a hold keeps that hold's id; omit holdId".to_owned());
+            }
+            (Some(_), Some(_)) | (None, None) => {
+                return Err("an order must have either lines or a fromHoldId".to_owned());
+            }
+        };
+        let mut checkout = Checkout::new(goods, fulfillment);
+        (checkout.ttl_ms, checkout.owner, checkout.reference) = (ttl_ms, owner, reference);
+        Ok(Command::Order { order, action: OrderAction::Checkout(Box::new(checkout)) })
+    }
+}
+
+impl NewOrderLines {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If a line names both or neither of a store and a group.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let hold = or_generated(self.hold_id);
+        let action = match Lines::of(self.lines, self.allow_split)? {
+            Lines::Fixed(lines) => OrderAction::ReplaceLines { hold, lines },
+            Lines::Sourced(lines) => OrderAction::ReplaceSourced { hold, lines },
+        };
+        Ok(Command::Order { order, action })
+    }
+}
+
+impl ReportPayment {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// As [`PayOrder::into_command`].
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let Self { payment_id, outcome, amount_minor, currency, reacquire, hold_id } = self;
+        let released =
+            PayOrder { payment_id, outcome, amount_minor, currency, reacquire: reacquire.unwrap_or(false) };
+        Ok(match (released.into_command(order)?, hold_id) {
+            (
+                Command::Order { action: OrderAction::Pay { payment, outcome, amount, reacquire }, .. },
+                Some(hold),
+            ) => Command::Order {
+                order,
+                action: OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },
+            },
+            (command, _) => command,
+        })
+    }
+}
+
+impl CancelOrder {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the amount is incomplete or too large.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let action =
+            match (self.refund_id, self.lines.map(lines_of), amount_of(self.amount_minor, self.currency)?) {
+                (None, None, None) => OrderAction::Cancel { reason: self.reason },
+                (refund, lines, amount) => {
+                    OrderAction::CancelLines { refund, lines, amount, reason: self.reason }
+                }
+            };
+        Ok(Command::Order { order, action })
+    }
+}
+
+impl ReportRefund {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If it has both ids or neither.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let action = match (self.payment_id, self.refund_id) {
+            (Some(payment), None) => OrderAction::Refund { payment },
+            (None, Some(refund)) => OrderAction::RefundLines { refund },
+            _ => return Err("a refund must have either a paymentId or a refundId".to_owned()),
+        };
+        Ok(Command::Order { order, action })
+    }
+}
+
+impl NewFulfillment {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        Command::Order {
+            order,
+            action: OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) },
+        }
+    }
+}
+
+impl NewReturn {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        let mut request = ReturnRequest::new(self.return_id, lines_of(self.lines));
+        (request.to, request.block, request.reason) =
+            (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
+        Command::Order { order, action: OrderAction::Return(Box::new(request)) }
+    }
+}
+
+impl Extend {
+    /// Converts the body into the command that extends an order.
+    #[must_use]
+    pub fn into_order_command(self, order: OrderId) -> Command {
+        Command::Order {
+            order,
+            action: OrderAction::Extend { ttl_ms: self.ttl_seconds.saturating_mul(1000) },
+        }
+    }
+}
+
+pub(crate) fn units_of(lines: &[Line]) -> Vec<OrderUnits> {
+    let units = |line: &Line| OrderUnits {
+        store_id: line.store.to_string(),
+        item_id: line.item.to_string(),
+        qty: line.qty.get(),
+    };
+    lines.iter().map(units).collect()
+}
+
+impl From<&model::Fulfillment> for Fulfillment {
+    fn from(part: &model::Fulfillment) -> Self {
+        Self { fulfillment_id: part.id.to_string(), lines: units_of(&part.lines), seq: part.seq.0 }
+    }
+}
+
+impl From<&model::Refund> for Refund {
+    fn from(part: &model::Refund) -> Self {
+        Self {
+            refund_id: part.id.to_string(),
+            payment_id: part.payment.to_string(),
+            status: if part.is_due() { "REFUND_DUE" } else { "REFUNDED" }.to_owned(),
+            lines: units_of(&part.lines),
+            amount_minor: part.amount.map(Amount::minor_units),
+            currency: part.amount.map(|amount| amount.currency().to_string()),
+            seq: part.seq.0,
+        }
+    }
+}
+
+impl From<&model::Return> for Return {
+    fn from(part: &model::Return) -> Self {
+        Self {
+            return_id: part.id.to_string(),
+            lines: units_of(&part.lines),
+            to_store_id: part.to.as_ref().map(ToString::to_string),
+            block_id: part.block.as_ref().map(ToString::to_string),
+            seq: part.seq.0,
+        }
+    }
+}
+
+/// The name of a fulfillment mode in JSON.
+#[must_use]
+pub const fn fulfillment_name(mode: FulfillmentMode) -> &'static str {
+    if matches!(mode, FulfillmentMode::Deferred) { "DEFERRED" } else { "IMMEDIATE" }
+}
+
+/// The values of `status` in `GET /orders`, each with the orders that it selects.
+pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)> {
+    OrderStatus::all().map(|status| (order_status_name(status), OrderSelection::Status(status))).chain([
+        ("REFUND_DUE", OrderSelection::RefundDue),
+        ("AWAITING_FULFILLMENT", OrderSelection::AwaitingFulfillment),
+        ("OPEN", OrderSelection::Open),
+    ])
+}

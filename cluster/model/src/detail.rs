@@ -1,0 +1,98 @@
+//! The parts of rows, holds, transfers and movements that model version 5 adds.
+//!
+//! Earlier releases fixed the binary encoding of those types, so each keeps its additions in a `detail` field that its own
+//! encoding omits. A ledger [`crate::Record`] and [`crate::encode_replies`] write a detail separately, and only if it is not empty.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{OrderId, Reason, Reference, Signals, StoreId, TransferId, UtcMillis};
+
+/// The parts of a row's reserved quantity, its incoming stock and its low-stock level.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RowDetail {
+    /// The part of the reserved quantity that paid orders have yet to fulfil.
+    pub committed: u64,
+    /// The part of the reserved quantity that is blocked.
+    pub blocked: u64,
+    /// The quantity in transit to the row, from other stores and from suppliers, capped at [`crate::MAX_TOTAL`].
+    pub incoming: u64,
+    /// The sellable quantity at or below which the row is low on stock.
+    pub low_stock_at: Option<u64>,
+}
+
+/// Why a hold reserves its units.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum HoldKind {
+    /// For a buyer who has not paid yet.
+    #[default]
+    Reservation,
+    /// For a paid order with deferred fulfillment. The hold has no deadline.
+    Committed,
+    /// Because the units must not be sold. The hold has no deadline, and its `confirmed` units were written off.
+    Block,
+}
+
+/// A hold's kind, and the reason of a block.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HoldDetail {
+    /// Why the hold reserves its units.
+    pub kind: HoldKind,
+    /// Why the units are blocked, such as "damaged". Only a block has a reason.
+    pub reason: Option<Reason>,
+}
+
+/// Where a shipment comes from.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    /// Another store, whose stock the shipment takes.
+    Store(StoreId),
+    /// A supplier, with an optional name. The shipment is an *expected delivery*.
+    Supplier(Option<Reference>),
+}
+
+/// A transfer's expected arrival, and its supplier if it is an expected delivery.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TransferDetail {
+    /// Whether the goods come from a supplier. The transfer's source store is then meaningless, and equals its destination.
+    pub is_delivery: bool,
+    /// The supplier's name, if the caller gave one.
+    pub supplier: Option<Reference>,
+    /// When the goods are expected. Passing this time changes nothing.
+    pub expected_at: Option<UtcMillis>,
+}
+
+/// The units of one transfer that are in transit to a row.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Incoming {
+    /// The transfer or expected delivery.
+    pub transfer: TransferId,
+    /// The destination store.
+    pub to: StoreId,
+    /// The quantity that is still in transit.
+    pub qty: u64,
+    /// When the goods are expected, if the sender stated it.
+    pub expected_at: Option<UtcMillis>,
+}
+
+/// The additional facts that a movement records from model version 5 on.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct MovementDetail {
+    /// The row's committed quantity after the movement.
+    pub committed: u64,
+    /// The row's blocked quantity after the movement.
+    pub blocked: u64,
+    /// The row's low-stock level after the movement.
+    pub low_stock_at: Option<u64>,
+    /// The thresholds that the movement's command took the row across. A command that crosses one and returns has no signal.
+    pub signals: Signals,
+    /// For a movement of a transfer, what is in transit after it. The destination may be another row of the same item.
+    pub incoming: Option<Incoming>,
+    /// For the receipt of returned units, the order that they left with.
+    pub returned_from: Option<OrderId>,
+}

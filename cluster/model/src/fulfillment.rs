@@ -1,0 +1,195 @@
+//! The types that take an order from checkout to the doorstep and back: fulfillments, cancellations after payment, and returns.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Amount, FulfillmentId, HoldId, ItemId, Line, Owner, PaymentId, Reason, Reference, RefundId, ReturnId,
+    Seq, SourcedLine, StoreId,
+};
+
+/// The maximum number of lines that an order records in its fulfillments. Its refunds and its returns each have the same limit.
+/// Every change rehashes these records, and every response repeats them. Fulfilling or cancelling all open units is accepted
+/// beyond the limit, so that an order can always be completed.
+pub const MAX_RECORDED_LINES: u64 = 10_000;
+
+/// When an order's goods leave the store's on-hand quantity.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum FulfillmentMode {
+    /// At payment, as at a till.
+    #[default]
+    Immediate,
+    /// At fulfillment. Payment commits the units, which stay on hand and reserved until then.
+    Deferred,
+}
+
+/// Places an order in any of the ways that [`crate::OrderAction::Place`] cannot express.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Checkout {
+    /// The order's goods.
+    pub goods: Goods,
+    /// When the goods leave the store's on-hand quantity.
+    pub fulfillment: FulfillmentMode,
+    /// How long the buyer has to pay, in milliseconds of cluster time. With `None`, a new hold never expires and a cart keeps its
+    /// deadline.
+    pub ttl_ms: Option<u64>,
+    /// The caller's label for the order's owner. With `None`, a cart keeps its owner.
+    pub owner: Option<Owner>,
+    /// An external reference, such as a customer number.
+    pub reference: Option<Reference>,
+}
+
+impl Checkout {
+    /// A checkout without a time to live, an owner or a reference.
+    #[must_use]
+    pub const fn new(goods: Goods, fulfillment: FulfillmentMode) -> Self {
+        Self { goods, fulfillment, ttl_ms: None, owner: None, reference: None }
+    }
+}
+
+/// The goods of a new order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Goods {
+    /// Lines to reserve in a new hold.
+    Lines {
+        /// The id of the new hold.
+        hold: HoldId,
+        /// The ordered lines.
+        lines: Vec<SourcedLine>,
+    },
+    /// An open hold, which becomes the order's hold without releasing its stock.
+    Cart(HoldId),
+}
+
+/// Takes back units that have left with an order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReturnRequest {
+    /// The caller's id for the return, which makes retries idempotent.
+    pub id: ReturnId,
+    /// The returned units, each under the store that it left from.
+    pub lines: Vec<Line>,
+    /// The store that receives the units. With `None`, each goes back to the store that it left from.
+    pub to: Option<StoreId>,
+    /// If set, the units are not sellable, and a new block with this id holds them. A nil id is replaced by a generated one.
+    pub block: Option<HoldId>,
+    /// A free-text reason for the return, which is also the reason of the block.
+    pub reason: Option<Reason>,
+}
+
+impl ReturnRequest {
+    /// A return of sellable units to the stores that they left from.
+    #[must_use]
+    pub const fn new(id: ReturnId, lines: Vec<Line>) -> Self {
+        Self { id, lines, to: None, block: None, reason: None }
+    }
+}
+
+/// An order's fulfillment mode, and its history after payment.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct OrderDetail {
+    /// When the goods leave the store's on-hand quantity.
+    pub fulfillment: FulfillmentMode,
+    /// The shipments and pick-ups, oldest first.
+    pub fulfillments: Vec<Fulfillment>,
+    /// The refunds for units that were cancelled after payment, oldest first.
+    pub refunds: Vec<Refund>,
+    /// The returns, oldest first.
+    pub returns: Vec<Return>,
+}
+
+/// Units of a paid order that left their stores together.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Fulfillment {
+    /// The caller's id for the fulfillment.
+    pub id: FulfillmentId,
+    /// The units that left.
+    pub lines: Vec<Line>,
+    /// The sequence number of the order event that recorded it.
+    pub seq: Seq,
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
+    pub(crate) content: u64,
+}
+
+/// The money that is owed for units that were cancelled after payment. The payment itself stays accepted.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Refund {
+    /// The refund's id, which is its idempotency key at the payment provider.
+    pub id: RefundId,
+    /// The payment from which the money is refunded.
+    pub payment: PaymentId,
+    /// The cancelled units.
+    pub lines: Vec<Line>,
+    /// The amount to refund. With `None`, the recipient of the refund prices the lines.
+    pub amount: Option<Amount>,
+    /// The sequence number of the order event that recorded the cancellation.
+    pub seq: Seq,
+    /// The sequence number of the order event that recorded the refund as paid, or `None` while it is due.
+    pub refunded_seq: Option<Seq>,
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
+    pub(crate) content: u64,
+}
+
+impl Refund {
+    /// Whether the buyer has yet to be refunded.
+    #[must_use]
+    pub const fn is_due(&self) -> bool {
+        self.refunded_seq.is_none()
+    }
+}
+
+/// Units of an order that came back together.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Return {
+    /// The caller's id for the return.
+    pub id: ReturnId,
+    /// The returned units, each under the store that it left from.
+    pub lines: Vec<Line>,
+    /// The store that received the units, if the request named one.
+    pub to: Option<StoreId>,
+    /// The block that was created for the units, if they were not sellable.
+    pub block: Option<HoldId>,
+    /// The sequence number of the order event that recorded it.
+    pub seq: Seq,
+    /// The hash of the request, which distinguishes a retry from a reuse of the id.
+    pub(crate) content: u64,
+}
+
+/// The fulfillment, refund or return that an order event concerns.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct OrderEventDetail {
+    /// The id of the fulfillment, refund or return.
+    pub part: OrderPart,
+    /// Its units.
+    pub lines: Vec<Line>,
+}
+
+/// The id of a fulfillment, refund or return within an order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OrderPart {
+    /// A shipment or a pick-up.
+    Fulfillment(FulfillmentId),
+    /// The refund for cancelled units.
+    Refund(RefundId),
+    /// A return.
+    Return(ReturnId),
+}
+
+/// An item whose total would change if a paid order's open units were moved as requested.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ChangedTotal {
+    /// The item whose total differs.
+    pub item: ItemId,
+    /// The item's total in the request.
+    pub requested: u64,
+    /// The item's open units in the order.
+    pub open: u64,
+}

@@ -1,0 +1,170 @@
+//! Blocked stock: holds that keep damaged, quarantined or recalled units off sale until they are released or written off.
+//!
+//! Called by [`Inventory::perform`], and by `returns` for units that come back unsellable.
+
+use super::hold::part_lines;
+use super::lines::{MergedLine, merge};
+use super::reserve::hash_of;
+use super::step::{Attribution, Step};
+use super::stock::out_of_range;
+use super::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::{BlockReason, EndedBy, Hold, HoldLine};
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::undo::Undo;
+use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Reason, Refusal};
+
+impl Inventory {
+    pub(super) fn block(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: HoldId,
+        lines: &[Line],
+        reason: &Reason,
+    ) -> Decision {
+        let content = hash_of(&(lines, reason, by.reference));
+        if let Some(ix) = self.find_and_expire_hold(step, id) {
+            return self.replay_hold(ix, self.holds.get(ix).content == content);
+        }
+        let merged = merge(lines)?;
+        self.check_hold_limits(merged.len(), None)?;
+        let units = self.units_on_rows(&merged)?;
+        for &(row, qty) in &units {
+            self.check_blockable(row, qty)?;
+        }
+        Ok(Success::applied(OutcomeRef::Hold(self.make_block(step, by, (id, content), &units, reason))))
+    }
+
+    /// The row slot and quantity of each line. The refusal lists every missing row.
+    pub(super) fn units_on_rows(&self, lines: &[MergedLine<'_>]) -> Result<Vec<(u32, u64)>, Refusal> {
+        let (mut units, mut missing) = (Vec::with_capacity(lines.len()), Vec::new());
+        for merged in lines {
+            match self.find_row(&merged.line.store, &merged.line.item) {
+                Some(row) => units.push((row, merged.qty)),
+                None => missing.push(merged.key()),
+            }
+        }
+        if missing.is_empty() { Ok(units) } else { Err(Refusal::UnknownItem { rows: missing, omitted: 0 }) }
+    }
+
+    /// Refuses to take a row's balances beyond [`MAX_TOTAL`]. A lack of stock is no reason to refuse: the units are unsellable anyway.
+    pub(super) fn check_blockable(&self, ix: u32, qty: u64) -> Result<(), Refusal> {
+        let row = self.rows.get(ix);
+        let fits =
+            row.reserved + qty <= MAX_TOTAL && (row.available - signed(qty)).unsigned_abs() <= MAX_TOTAL;
+        if fits { Ok(()) } else { Err(out_of_range(self.row_key(ix))) }
+    }
+
+    /// Creates a block and returns its slot. `content` is the request's hash, by which retries are recognised.
+    pub(super) fn make_block(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (id, content): (HoldId, u64),
+        units: &[(u32, u64)],
+        reason: &Reason,
+    ) -> u32 {
+        let by = Attribution { reason: Some(reason), ..by };
+        for &(row, qty) in units {
+            let cause = Cause::Hold { hold: id, expires_at: None, order: None };
+            self.book_with_extra(step, by, row, (MovementKind::Blocked, signed(qty), cause), |row, extra| {
+                row.available -= signed(qty);
+                row.reserved += qty;
+                extra.blocked += qty;
+            });
+        }
+        let block = BlockReason { hold: id, reason: reason.clone() };
+        self.sums.holds = self.sums.holds.wrapping_add(block.digest());
+        self.blocks.insert(block);
+        self.undo.push(|| Undo::BlockAdded(id));
+        let line = |&(row, qty): &(u32, u64)| HoldLine {
+            row,
+            requested: qty,
+            granted: qty,
+            reserved: qty,
+            confirmed: 0,
+            released: 0,
+        };
+        let seq = self.clock.last_seq.0;
+        self.add_hold(Hold {
+            id,
+            content,
+            owner: None,
+            order: None,
+            made_seq: seq,
+            last_seq: seq,
+            deadline: None.into(),
+            ended_by: None,
+            ended_at: ClusterTime(0),
+            lines: units.iter().map(line).collect(),
+            kind: HoldKind::Block,
+        })
+    }
+
+    /// Releases or writes off blocked units.
+    pub(super) fn unblock(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: HoldId,
+        lines: Option<&[Line]>,
+        write_off: bool,
+        has_key: bool,
+    ) -> Decision {
+        let found = self.find_and_expire_hold(step, id);
+        let merged = part_lines(lines, has_key)?;
+        let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
+        if self.holds.get(ix).kind != HoldKind::Block {
+            return Err(Refusal::NotABlock { hold: id });
+        }
+        let end = if write_off { EndedBy::Confirm } else { EndedBy::Release };
+        if self.holds.get(ix).ended_by == Some(end) {
+            return self.replay_or_exceed(ix, merged.as_deref());
+        }
+        self.check_open(ix)?;
+        if write_off {
+            self.write_off(step, by, ix, merged.as_deref())
+        } else {
+            self.release_parts(step, by, ix, merged.as_deref(), end)
+        }
+    }
+
+    /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
+    fn write_off(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        lines: Option<&[MergedLine<'_>]>,
+    ) -> Decision {
+        let parts = self.parts(ix, lines, |line| line.reserved)?;
+        for part in &parts {
+            self.check_overflow(
+                part.row,
+                0,
+                (self.rows.get(part.row).adjusted - signed(part.qty)).unsigned_abs(),
+            )?;
+        }
+        let (cause, block_reason) = (self.cause_of_hold(ix), self.block_reason(self.holds.get(ix)).cloned());
+        let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
+        for part in &parts {
+            self.book_with_extra(
+                step,
+                by,
+                part.row,
+                (MovementKind::WrittenOff, signed(part.qty), cause.clone()),
+                |row, extra| {
+                    row.reserved -= part.qty;
+                    row.adjusted -= signed(part.qty);
+                    extra.blocked -= part.qty;
+                },
+            );
+        }
+        self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
+            line.reserved -= qty;
+            line.confirmed += qty;
+        });
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+}

@@ -1,0 +1,35 @@
+//! Creates, replaces and deletes store groups. These commands move no stock, so they write nothing to the ledger. Called by
+//! [`Inventory::perform`].
+
+use std::sync::Arc;
+
+use super::success::{Decision, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::groups;
+use crate::{GroupId, GroupView, MAX_GROUP_STORES, MAX_GROUPS, Outcome, Refusal, Seq, StoreId};
+
+impl Inventory {
+    pub(super) fn set_group(&mut self, id: &GroupId, stores: &[StoreId]) -> Decision {
+        if stores.is_empty() || stores.len() > MAX_GROUP_STORES {
+            return Err(Refusal::GroupSize { got: stores.len() as u64 });
+        }
+        let view = GroupView::new(id, stores);
+        let before = match self.group(id) {
+            Some(old) if old == view.stores => return Ok(Success::replayed(Outcome::Group(view), Seq(0))),
+            Some(old) => groups::digest(id, old),
+            None if self.groups.len() as u64 >= MAX_GROUPS => return Err(Refusal::GroupsFull),
+            None => 0,
+        };
+        self.sums.registry =
+            self.sums.registry.wrapping_sub(before).wrapping_add(groups::digest(id, &view.stores));
+        Arc::make_mut(&mut self.groups).insert(id.clone(), view.stores.as_slice().into());
+        Ok(Success::applied(Outcome::Group(view)))
+    }
+
+    pub(super) fn delete_group(&mut self, id: &GroupId) -> Decision {
+        let stores = self.group(id).ok_or_else(|| Refusal::UnknownGroup { group: id.clone() })?;
+        self.sums.registry = self.sums.registry.wrapping_sub(groups::digest(id, stores));
+        Arc::make_mut(&mut self.groups).remove(id);
+        Ok(Success::applied(Outcome::GroupDeleted(id.clone())))
+    }
+}

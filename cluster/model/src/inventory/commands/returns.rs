@@ -1,0 +1,108 @@
+//! Takes back units that have left with an order, whether at payment or in a fulfillment. Called by `order`.
+
+use std::collections::BTreeMap;
+
+use super::fulfillment::replay_part;
+use super::lines::{MergedLine, merge};
+use super::reserve::hash_of;
+use super::step::{Attribution, Step};
+use super::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::signed;
+use crate::{
+    Cause, FactCause, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind, OrderId,
+    OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
+};
+
+/// The reason of the block for a return that states none.
+const RETURNED_UNSELLABLE: &str = "returned unsellable";
+
+impl Inventory {
+    pub(super) fn take_back(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        order: OrderId,
+        request: &ReturnRequest,
+    ) -> Decision {
+        let ReturnRequest { id, lines, to, block, .. } = request;
+        let ix = self.known_order(step, order)?;
+        // The id of the block may be generated, so it differs between retries.
+        let (content, part) = (hash_of(&(lines, to, block.is_some())), OrderPart::Return(id.clone()));
+        if let Some(known) = self.orders.get(ix).returns().iter().find(|known| known.id == *id) {
+            return replay_part(ix, part, (known.content == content).then_some(known.seq));
+        }
+        let merged = merge(lines)?;
+        self.check_returnable(ix, &merged)?;
+        let arriving: Vec<Line> = lines
+            .iter()
+            .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
+            .collect();
+        let units = self.units_on_rows(&merge(&arriving)?)?;
+        for &(row, qty) in &units {
+            self.check_overflow(row, signed(qty), self.rows.get(row).received.get() + qty)?;
+            if block.is_some() {
+                self.check_blockable(row, qty)?;
+            }
+        }
+        if let Some(block) = *block {
+            self.check_new_hold(step, block)?;
+        }
+
+        self.book_return(step, by, order, &units);
+        if let Some(block) = *block {
+            let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
+            self.make_block(step, by, (block, content), &units, by.reason.unwrap_or(&default));
+        }
+        let as_line = |merged: &MergedLine<'_>| Line {
+            qty: Quantity::new(merged.qty).expect("merging checks the sum"),
+            ..merged.line.clone()
+        };
+        let lines: Vec<Line> = merged.iter().map(as_line).collect();
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        let record =
+            Return { id: id.clone(), lines: lines.clone(), to: to.clone(), block: *block, seq, content };
+        self.change_order(ix, |order| {
+            order.detail.get_or_insert_default().returns.push(record);
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
+    fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let earlier = || self.orders.get(ix).returns().iter().flat_map(|known| &known.lines);
+        let mut returned: BTreeMap<Option<u32>, u64> = BTreeMap::new();
+        for line in earlier() {
+            *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
+            returned.clear();
+        }
+        let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| {
+            line.confirmed - returned.get(&Some(line.row)).unwrap_or(&0)
+        });
+        outstanding.map_err(|refusal| match refusal {
+            Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },
+            other => other,
+        })?;
+        if (earlier().count() + lines.len()) as u64 > MAX_RECORDED_LINES {
+            Err(Refusal::OrderHistoryFull)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn book_return(&mut self, step: &mut Step, by: Attribution<'_>, order: OrderId, units: &[(u32, u64)]) {
+        for &(row, qty) in units {
+            let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
+            self.book(step, by, row, (MovementKind::Received, signed(qty), cause), |row| {
+                row.available += signed(qty);
+                row.received += qty;
+            });
+            step.annotate(|detail| detail.returned_from = Some(order));
+        }
+    }
+}

@@ -1,0 +1,359 @@
+//! Binds lines that name a group to the rows of its stores. The caller reserves the result in the same step, so overlapping groups
+//! cannot oversell.
+//!
+//! The choice is a greedy set cover, which aims at few shipments:
+//!
+//! 1. Stores that the command's fixed lines use anyway take every line that they can supply in full.
+//! 2. The store that can supply the most remaining lines in full takes them, with ties going to the earlier store of the group.
+//!    This repeats until no store can supply a remaining line.
+//! 3. A remaining line that allows a split takes what the stores in use have, and then the largest contributions.
+//!
+//! With several groups in one command, stores are ranked by their first appearance.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::lines::{MergedLine, merge};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::signed;
+use crate::{
+    ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine,
+};
+
+/// All of a command's lines for one item from one group, merged.
+struct Demand<'a> {
+    source: &'a Source,
+    item: &'a ItemId,
+    /// The item's interned number, or `None` if no store has ever had it.
+    item_number: Option<u32>,
+    /// The position of the demand's group in [`Plan::groups`].
+    group: usize,
+    qty: u64,
+    /// The chosen stores, as positions in [`Plan::candidates`], with their quantities.
+    bound: Vec<(usize, u64)>,
+}
+
+/// A store that belongs to at least one of the command's groups.
+struct Candidate<'a> {
+    store: &'a StoreId,
+    is_used: bool,
+    /// Computed on first use, because the first store of a group can often supply everything.
+    offers: Option<Vec<Offer>>,
+}
+
+/// The units that a store has left for one demand.
+struct Offer {
+    demand: usize,
+    row: u32,
+    free: u64,
+}
+
+struct Plan<'a> {
+    demands: Vec<Demand<'a>>,
+    /// The positions in `demands`, with the smallest groups first: their lines have the fewest alternatives.
+    priority: Vec<usize>,
+    candidates: Vec<Candidate<'a>>,
+    /// Each group's stores, as sorted positions in `candidates`.
+    groups: Vec<Vec<usize>>,
+    /// By row, the units of the hold that is being replaced, and the units that fixed lines take.
+    own: BTreeMap<u32, u64>,
+    taken: BTreeMap<u32, u64>,
+}
+
+impl Inventory {
+    /// Returns lines that all name a store. It changes nothing. When a hold's lines are replaced, `old` is its slot.
+    ///
+    /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
+    pub(super) fn source(
+        &mut self,
+        lines: &[SourcedLine],
+        old: Option<u32>,
+        allow_partial: bool,
+    ) -> Result<Vec<Line>, Refusal> {
+        let fixed: Vec<Line> = lines.iter().filter_map(SourcedLine::fixed).collect();
+        if fixed.len() == lines.len() {
+            return Ok(fixed);
+        }
+        let groups = Arc::clone(&self.groups);
+        let mut plan = Plan::new(self, lines, |source| match source {
+            Source::Group { group, .. } => groups
+                .get(group)
+                .map(|stores| Some(&**stores))
+                .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
+            Source::Store(_) => Ok(None),
+        })?;
+        plan.own = old.map(|old| self.holds.get(old).reserved_lines().collect()).unwrap_or_default();
+        let mut short =
+            if fixed.is_empty() { Vec::new() } else { self.take_fixed(&mut plan, &merge(&fixed)?, old)? };
+        if allow_partial {
+            short.clear();
+        }
+        plan.cover(self);
+        for demand in plan.priority.clone() {
+            if plan.demands[demand].bound.is_empty() {
+                short.extend(plan.bind_rest(demand, allow_partial));
+            }
+        }
+        if short.is_empty() {
+            Ok(plan.into_lines(lines))
+        } else {
+            Err(Refusal::Unsourced { lines: short, omitted: 0 })
+        }
+    }
+
+    /// Sets aside the units of the lines that name a store, and returns those that are short.
+    fn take_fixed(
+        &mut self,
+        plan: &mut Plan<'_>,
+        fixed: &[MergedLine<'_>],
+        old: Option<u32>,
+    ) -> Result<Vec<UnsourcedLine>, Refusal> {
+        let claims = self.claims(fixed.into(), old)?;
+        let mut short = Vec::new();
+        for (merged, row) in fixed.iter().zip(claims.iter().map(|claim| claim.line().row)) {
+            let own = plan.own.get(&row).copied().unwrap_or_default();
+            let available =
+                self.sellable_for(row, merged.qty.saturating_sub(own)).max(0).saturating_add_unsigned(own);
+            if available < signed(merged.qty) {
+                let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
+                short.push(UnsourcedLine { source, item, requested: merged.qty, available });
+            }
+            plan.taken.insert(row, merged.qty);
+        }
+        let used: BTreeSet<&StoreId> = fixed.iter().map(|merged| &merged.line.store).collect();
+        for candidate in &mut plan.candidates {
+            candidate.is_used = used.contains(candidate.store);
+        }
+        Ok(short)
+    }
+
+    /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
+    /// that sourcing again after a short pick leaves the store.
+    fn free_for_sourcing(&mut self, ix: u32, own: u64) -> u64 {
+        let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
+        let row = self.rows.get(ix);
+        let free = row
+            .sellable()
+            .saturating_add_unsigned(overdue)
+            .saturating_add_unsigned(own)
+            .max(0)
+            .unsigned_abs();
+        free.min(if row.retired { own } else { MAX_TOTAL })
+    }
+}
+
+impl<'a> Plan<'a> {
+    /// Collects the demands and their candidate stores. `stores_of` returns `None` for a source that is not a group.
+    fn new(
+        inventory: &Inventory,
+        lines: &'a [SourcedLine],
+        stores_of: impl Fn(&Source) -> Result<Option<&'a [StoreId]>, Refusal>,
+    ) -> Result<Self, Refusal> {
+        let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
+            (Vec::with_capacity(lines.len()), Vec::new());
+        let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
+        for SourcedLine { source, item, qty } in lines {
+            let Some(stores) = stores_of(source)? else { continue };
+            let position = *demand_positions.entry((item, source)).or_insert(demands.len());
+            if position == demands.len() {
+                let group = *group_positions.entry(source).or_insert(members.len());
+                if group == members.len() {
+                    members.push(stores);
+                }
+                pairs += stores.len() as u64;
+                demands.push(Demand {
+                    source,
+                    item,
+                    item_number: inventory.items.find(item.as_str()),
+                    group,
+                    qty: 0,
+                    bound: Vec::new(),
+                });
+            }
+            demands[position].qty += qty.get();
+            if demands[position].qty > MAX_TOTAL {
+                return Err(Refusal::QuantityOutOfRange { row: None });
+            }
+        }
+        if pairs > MAX_PAIRS {
+            return Err(Refusal::TooManyPairs { got: pairs });
+        }
+        let mut priority: Vec<usize> = (0..demands.len()).collect();
+        priority.sort_by_key(|&demand| members[demands[demand].group].len());
+        let (stores, groups) = rank_stores(&members);
+        let candidates =
+            stores.into_iter().map(|store| Candidate { store, is_used: false, offers: None }).collect();
+        Ok(Self { demands, priority, candidates, groups, own: BTreeMap::new(), taken: BTreeMap::new() })
+    }
+
+    /// Steps 1 and 2: binds every demand that a single store can supply.
+    fn cover(&mut self, inventory: &mut Inventory) {
+        let mut unbound = self.demands.len();
+        for candidate in 0..self.candidates.len() {
+            if self.candidates[candidate].is_used {
+                self.load_offers(inventory, candidate);
+                unbound -= self.bind_whole(candidate);
+            }
+        }
+        while unbound > 0 {
+            let (mut best, mut most) = (0, 0);
+            for candidate in 0..self.candidates.len() {
+                self.load_offers(inventory, candidate);
+                let covered = self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer)).count();
+                if covered > most {
+                    (best, most) = (candidate, covered);
+                }
+                if most == unbound {
+                    break;
+                }
+            }
+            if most == 0 {
+                return;
+            }
+            unbound -= self.bind_whole(best);
+        }
+    }
+
+    fn load_offers(&mut self, inventory: &mut Inventory, candidate: usize) {
+        if self.candidates[candidate].offers.is_some() {
+            return;
+        }
+        let store = inventory.stores.find(self.candidates[candidate].store.as_str());
+        let is_member: Vec<bool> =
+            self.groups.iter().map(|members| members.binary_search(&candidate).is_ok()).collect();
+        let mut offers = Vec::with_capacity(self.priority.len());
+        for &demand in &self.priority {
+            let Demand { item_number, group, bound, .. } = &self.demands[demand];
+            if is_member[*group]
+                && bound.is_empty()
+                && let Some(row) =
+                    store.zip(*item_number).and_then(|(store, item)| inventory.find_interned_row(store, item))
+            {
+                let [own, taken] =
+                    [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
+                if own > 0 || !inventory.rows.get(row).retired {
+                    offers.push(Offer {
+                        demand,
+                        row,
+                        free: inventory.free_for_sourcing(row, own).saturating_sub(taken),
+                    });
+                }
+            }
+        }
+        self.candidates[candidate].offers = Some(offers);
+    }
+
+    fn offers(&self, candidate: usize) -> &[Offer] {
+        self.candidates[candidate].offers.as_deref().unwrap_or_default()
+    }
+
+    fn is_covered_by(&self, offer: &Offer) -> bool {
+        let demand = &self.demands[offer.demand];
+        offer.free >= demand.qty && demand.bound.is_empty()
+    }
+
+    /// Binds the demands that a store can supply in full, and returns their number.
+    fn bind_whole(&mut self, candidate: usize) -> usize {
+        let mut bound = 0;
+        for position in 0..self.offers(candidate).len() {
+            let offer = &self.offers(candidate)[position];
+            if self.is_covered_by(offer) {
+                self.bind(offer.demand, (candidate, offer.row), self.demands[offer.demand].qty);
+                bound += 1;
+            }
+        }
+        bound
+    }
+
+    fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
+        self.demands[demand].bound.push((candidate, qty));
+        let candidate = &mut self.candidates[candidate];
+        candidate.is_used = true;
+        // Demands from different sources can be for the same item, and then compete for the row.
+        if self.groups.len() > 1 {
+            for offer in candidate.offers.iter_mut().flatten().filter(|offer| offer.row == row) {
+                offer.free = offer.free.saturating_sub(qty);
+            }
+        }
+    }
+
+    /// Step 3: binds a demand that no single store can supply, or returns it as short. `cover` has loaded every offer by then.
+    fn bind_rest(&mut self, demand: usize, allow_partial: bool) -> Option<UnsourcedLine> {
+        let Demand { source, item, qty: requested, group, .. } = self.demands[demand];
+        let offer_of = |&candidate: &usize| {
+            let offer = self.offers(candidate).iter().find(|offer| offer.demand == demand)?;
+            Some(((candidate, offer.row), offer.free))
+        };
+        let mut offers: Vec<((usize, u32), u64)> = self.groups[group].iter().filter_map(offer_of).collect();
+        let may_split = matches!(source, Source::Group { allow_split: true, .. });
+        let free = offers.iter().map(|&(_, free)| free);
+        let available =
+            if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
+        if available < requested && (!allow_partial || offers.is_empty()) {
+            return Some(UnsourcedLine {
+                source: source.clone(),
+                item: item.clone(),
+                requested,
+                available: signed(available),
+            });
+        }
+        let (mut missing, mut unmet) = (requested, requested.saturating_sub(available));
+        while missing > 0 {
+            let rank = |&(_, &((candidate, _), free)): &(usize, &((usize, u32), u64))| {
+                (
+                    Reverse(may_split && free > 0 && self.candidates[candidate].is_used),
+                    Reverse(free.min(missing)),
+                )
+            };
+            let (best, _) = offers
+                .iter()
+                .enumerate()
+                .min_by_key(rank)
+                .expect("the offers and the unmet rest cover the demand");
+            let (target, free) = offers.remove(best);
+            // The first store is also asked for what nobody has, so that the hold shows the full request.
+            let qty = (free + std::mem::take(&mut unmet)).min(missing);
+            self.bind(demand, target, qty);
+            missing -= qty;
+        }
+        None
+    }
+
+    /// The fixed and the bound lines, in request order.
+    fn into_lines(self, lines: &[SourcedLine]) -> Vec<Line> {
+        let mut demands = self.demands.iter().peekable();
+        let mut result = Vec::with_capacity(lines.len());
+        for line in lines {
+            result.extend(line.fixed());
+            if let Some(demand) =
+                demands.next_if(|demand| *demand.item == line.item && *demand.source == line.source)
+            {
+                result.extend(demand.bound.iter().map(|&(candidate, qty)| Line {
+                    store: self.candidates[candidate].store.clone(),
+                    item: line.item.clone(),
+                    qty: Quantity::new(qty).expect("a bound part is a positive part of a quantity"),
+                }));
+            }
+        }
+        result
+    }
+}
+
+/// The distinct stores of `groups` in order of first appearance, and each group's stores as sorted positions in that list.
+fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize>>) {
+    if let [stores] = groups {
+        return (stores.iter().collect(), vec![(0..stores.len()).collect()]);
+    }
+    let (mut ranked, mut positions) = (Vec::new(), BTreeMap::new());
+    let mut position_of = |store: &'a StoreId| {
+        *positions.entry(store).or_insert_with(|| {
+            ranked.push(store);
+            ranked.len() - 1
+        })
+    };
+    let mut members: Vec<Vec<usize>> =
+        groups.iter().map(|stores| stores.iter().map(&mut position_of).collect()).collect();
+    members.iter_mut().for_each(|positions| positions.sort_unstable());
+    (ranked, members)
+}

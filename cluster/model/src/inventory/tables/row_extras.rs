@@ -1,0 +1,76 @@
+//! The fields that only some stock rows have: committed and blocked quantities, and a low-stock level.
+//!
+//! They are kept apart from the rows, so that a row that has none takes at most four more bytes and keeps its digest.
+
+use serde::{Deserialize, Serialize};
+
+use super::digest::{DigestInput, DigestKind};
+use super::rows::RowNames;
+use crate::HoldKind;
+use crate::collections::paged::Paged;
+
+/// The additional fields of one row.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowExtra {
+    pub committed: u64,
+    pub blocked: u64,
+    pub low_stock_at: Option<u64>,
+}
+
+impl RowExtra {
+    /// Accounts for `qty` units that a hold of `kind` no longer reserves.
+    pub fn unreserve(&mut self, kind: HoldKind, qty: u64) {
+        match kind {
+            HoldKind::Reservation => {}
+            HoldKind::Committed => self.committed -= qty,
+            HoldKind::Block => self.blocked -= qty,
+        }
+    }
+
+    /// The contribution to the digest, which is 0 if every field has its default.
+    pub fn digest(&self, names: RowNames) -> u128 {
+        if *self == Self::default() {
+            return 0;
+        }
+        let mut input = DigestInput::new();
+        input.wide(names.store).wide(names.item).numbers(&[self.committed, self.blocked]);
+        input.optional(self.low_stock_at).hash(DigestKind::RowExtra)
+    }
+}
+
+/// The additional fields of all rows. A clone shares its pages.
+#[derive(Clone, Default)]
+pub struct RowExtras {
+    /// For each row slot, its position in `extras` plus one, or 0. It ends with the last row that has ever had a position.
+    positions: Paged<u32, 508>,
+    extras: Paged<RowExtra>,
+}
+
+impl RowExtras {
+    #[inline]
+    fn position(&self, row: u32) -> Option<u32> {
+        if (row as usize) < self.positions.len() { self.positions.get(row).checked_sub(1) } else { None }
+    }
+
+    #[inline]
+    pub fn get(&self, row: u32) -> RowExtra {
+        self.position(row).map(|position| *self.extras.get(position)).unwrap_or_default()
+    }
+
+    pub fn set(&mut self, row: u32, extra: RowExtra) {
+        if let Some(position) = self.position(row) {
+            *self.extras.get_mut(position) = extra;
+        } else if extra != RowExtra::default() {
+            while self.positions.len() <= row as usize {
+                self.positions.push(0);
+            }
+            *self.positions.get_mut(row) = self.extras.push(extra) + 1;
+        }
+    }
+
+    /// The slot and the fields of each row that has any.
+    pub fn iter(&self) -> impl Iterator<Item = (u32, RowExtra)> + Send {
+        let rows = (0_u32..).take(self.positions.len());
+        rows.map(|row| (row, self.get(row))).filter(|(_, extra)| *extra != RowExtra::default())
+    }
+}

@@ -1,0 +1,52 @@
+//! The undo log of an atomic batch. Every mutation that such a batch can make appends the previous value of its record, and
+//! `transaction` restores them in reverse order if a command is refused.
+
+use super::holds::Hold;
+use super::orders::Order;
+use super::row_extras::RowExtra;
+use super::rows::Row;
+use super::timeline::TimelineMark;
+use super::transfers::{ItemSums, Transfer};
+use crate::HoldId;
+
+/// One mutation, with the slot and the previous value of the record that it changed.
+pub enum Undo {
+    Row(u32, Row),
+    /// A row was added in the last slot.
+    RowAdded,
+    RowExtra(u32, RowExtra),
+    Hold(u32, Hold),
+    HoldAdded(u32),
+    BlockAdded(HoldId),
+    Order(u32, Order),
+    OrderAdded(u32),
+    Transfer(u32, Transfer),
+    TransferAdded(u32),
+    ItemSums(u32, ItemSums),
+    Timeline(TimelineMark),
+    KeyAdded,
+    EventAdded,
+}
+
+/// The mutations of the open transaction, if there is one.
+#[derive(Default)]
+pub struct UndoLog(Option<Vec<Undo>>);
+
+impl UndoLog {
+    pub fn begin(&mut self) {
+        self.0 = Some(Vec::new());
+    }
+
+    /// Appends a mutation. Outside a transaction it does not call `undo`.
+    #[inline]
+    pub fn push(&mut self, undo: impl FnOnce() -> Undo) {
+        if let Some(log) = &mut self.0 {
+            log.push(undo());
+        }
+    }
+
+    /// Ends the transaction and returns its mutations, oldest first.
+    pub fn end(&mut self) -> Vec<Undo> {
+        self.0.take().unwrap_or_default()
+    }
+}

@@ -1,0 +1,136 @@
+//! Atomic batches. The commands run as usual while the undo log records their mutations, which are reverted if one is refused.
+
+use super::commands::Step;
+use super::dedup::DedupLookup;
+use super::refused;
+use super::state::Inventory;
+use super::tables::clock::Clock;
+use super::tables::digest::Sums;
+use super::tables::rows::Number;
+use super::tables::undo::Undo;
+use crate::{Command, Outcome, Refusal, Reply, Request, Seq, Target};
+
+/// The counters at the start of a transaction.
+struct Checkpoint {
+    clock: Clock,
+    sums: Sums,
+    next_row_number: Number,
+    stores: usize,
+    items: usize,
+    records: usize,
+}
+
+impl Command {
+    /// Whether the command may be part of an atomic batch. Commands on rows, holds, orders and transfers may. The others have no
+    /// undo records.
+    #[must_use]
+    pub const fn can_be_atomic(&self) -> bool {
+        match self.properties().target {
+            Target::Row(..)
+            | Target::NewHold(_)
+            | Target::Hold(_)
+            | Target::NewTransfer { .. }
+            | Target::Transfer(_)
+            | Target::Order(_) => true,
+            Target::Store(_)
+            | Target::Subscription(_)
+            | Target::ApiKey(_)
+            | Target::Cluster
+            | Target::Batch => false,
+        }
+    }
+}
+
+impl Inventory {
+    /// Applies all of `batch` or none of it. Returns the reply to `marker`, then one for each request.
+    pub(super) fn apply_atomically(
+        &mut self,
+        step: &mut Step,
+        marker: &Request,
+        batch: &[Request],
+    ) -> Vec<Reply> {
+        let aborted = || refused(Refusal::BatchAborted);
+        let is_valid = matches!(marker.command, Command::Atomic { commands } if commands as usize == batch.len())
+            && batch.iter().all(|request| request.command.can_be_atomic());
+        let invalid = self.version_refusal(&marker.command).or((!is_valid).then_some(Refusal::BatchAborted));
+        if let Some(refusal) = invalid {
+            return vec![refused(refusal); batch.len() + 1];
+        }
+
+        let checkpoint = self.begin(step);
+        // The commands after a refused one still run, so that the response names every offending command.
+        let mut replies = vec![aborted()];
+        replies.extend(batch.iter().map(|request| self.decide(step, request)));
+        let mutations = self.undo.end();
+        if replies[1..].iter().all(|reply| reply.result.is_ok()) {
+            step.mark_signals();
+            replies[0] = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
+            return replies;
+        }
+
+        self.roll_back(step, checkpoint, mutations);
+        for (request, reply) in batch.iter().zip(&mut replies[1..]) {
+            if reply.result.is_ok() {
+                *reply = aborted();
+            } else if !reply.replayed {
+                self.remember_refusal(request, reply);
+            }
+        }
+        replies
+    }
+
+    /// Stores a refusal that the rollback removed from the key table. A delayed copy of the batch then fails as this one did.
+    fn remember_refusal(&mut self, request: &Request, reply: &Reply) {
+        if let Some(key) = request.key
+            && matches!(self.keys.look_up(key), DedupLookup::New)
+            && !self.keys.is_full(self.config.key_table_cap_bytes)
+        {
+            self.store_under_key(key, reply, &request.command);
+        }
+    }
+
+    fn begin(&mut self, step: &Step) -> Checkpoint {
+        self.undo.begin();
+        Checkpoint {
+            clock: self.clock.clone(),
+            sums: self.sums,
+            next_row_number: self.rows.next_number(),
+            stores: self.stores.len(),
+            items: self.items.len(),
+            records: step.records.len(),
+        }
+    }
+
+    fn roll_back(&mut self, step: &mut Step, checkpoint: Checkpoint, mutations: Vec<Undo>) {
+        for mutation in mutations.into_iter().rev() {
+            self.revert(mutation);
+        }
+        (self.clock, self.sums) = (checkpoint.clock, checkpoint.sums);
+        self.rows.reset_next_number(checkpoint.next_row_number);
+        self.stores.truncate(checkpoint.stores);
+        self.items.truncate(checkpoint.items);
+        step.truncate(checkpoint.records);
+    }
+
+    fn revert(&mut self, mutation: Undo) {
+        match mutation {
+            Undo::Row(ix, old) => self.rows.put_back(ix, old),
+            Undo::RowAdded => self.rows.pop(&self.items),
+            Undo::RowExtra(ix, old) => self.extras.set(ix, old),
+            Undo::Hold(ix, old) => self.holds.change(ix, |hold| *hold = old),
+            Undo::HoldAdded(ix) => self.holds.evict(ix),
+            Undo::BlockAdded(hold) => {
+                let ix = self.blocks.find(hold.uuid()).expect("the transaction added the block");
+                self.blocks.remove(ix);
+            }
+            Undo::Order(ix, old) => self.orders.change(ix, |order| *order = old),
+            Undo::OrderAdded(ix) => self.orders.evict(ix),
+            Undo::Transfer(ix, old) => self.transfers.change(ix, |transfer| *transfer = old),
+            Undo::TransferAdded(ix) => self.transfers.evict(ix),
+            Undo::ItemSums(item, old) => self.transfers.set_sums(item, old),
+            Undo::Timeline(mark) => self.timeline.roll_back(&mark),
+            Undo::KeyAdded => self.keys.pop(),
+            Undo::EventAdded => self.events.pop(),
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! The binary encoding of ledger records. It is a storage format.
+//!
+//! A record without a detail has the encoding that earlier releases wrote. A record with one has a variant of its own.
+
+use bincode::de::BorrowDecoder;
+use bincode::enc::Encoder;
+use bincode::error::{DecodeError, EncodeError};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::codec::{BorrowDecode, Encode};
+use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record};
+
+/// A record as it is written. [`Stored`] must have the same variants in the same order.
+#[derive(Encode, Serialize)]
+enum Borrowed<'a> {
+    Movement(&'a Movement),
+    Order(&'a OrderEvent),
+    DetailedMovement(&'a Movement, &'a MovementDetail),
+    DetailedOrder(&'a OrderEvent, &'a OrderEventDetail),
+}
+
+#[derive(BorrowDecode, Deserialize)]
+enum Stored {
+    Movement(Movement),
+    Order(OrderEvent),
+    DetailedMovement(Movement, Box<MovementDetail>),
+    DetailedOrder(OrderEvent, Box<OrderEventDetail>),
+}
+
+impl<'a> From<&'a Record> for Borrowed<'a> {
+    #[inline]
+    fn from(record: &'a Record) -> Self {
+        match record {
+            Record::Movement(movement) => match &movement.detail {
+                None => Self::Movement(movement),
+                Some(detail) => Self::DetailedMovement(movement, detail),
+            },
+            Record::Order(event) => match &event.detail {
+                None => Self::Order(event),
+                Some(detail) => Self::DetailedOrder(event, detail),
+            },
+        }
+    }
+}
+
+impl From<Stored> for Record {
+    #[inline]
+    fn from(stored: Stored) -> Self {
+        match stored {
+            Stored::Movement(movement) => Self::Movement(movement),
+            Stored::Order(event) => Self::Order(event),
+            Stored::DetailedMovement(movement, detail) => {
+                Self::Movement(Movement { detail: Some(detail), ..movement })
+            }
+            Stored::DetailedOrder(event, detail) => Self::Order(OrderEvent { detail: Some(detail), ..event }),
+        }
+    }
+}
+
+impl Encode for Record {
+    #[inline]
+    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
+        Borrowed::from(self).encode(encoder)
+    }
+}
+
+impl<'de, C> BorrowDecode<'de, C> for Record {
+    fn borrow_decode<D: BorrowDecoder<'de, Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
+        Stored::borrow_decode(decoder).map(Self::from)
+    }
+}
+
+impl Serialize for Record {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Borrowed::from(self).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Record {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Stored::deserialize(deserializer).map(Self::from)
+    }
+}

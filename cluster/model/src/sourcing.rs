@@ -1,0 +1,97 @@
+//! Store groups, and lines that leave the choice of store to the state machine.
+//!
+//! A group has no balance of its own, because overlapping groups would oversell. `apply` binds each line to concrete rows in the
+//! same step that reserves them.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use crate::{GroupId, ItemId, Line, Quantity, StoreId};
+
+/// The maximum number of groups. It allows a group of nearby stores for every store of a large chain.
+pub const MAX_GROUPS: u64 = 10_000;
+/// The maximum number of stores in a group.
+pub const MAX_GROUP_STORES: usize = 1000;
+/// The maximum number of item and store pairs that one availability read covers, or that one command considers for its group
+/// lines. Both block other requests while they run, for about a millisecond at this size.
+pub const MAX_PAIRS: u64 = 10_000;
+
+/// Where a line's units come from.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Source {
+    /// The units come from this store.
+    Store(StoreId),
+    /// The units come from stores of a group.
+    Group {
+        /// The group whose stores are considered.
+        group: GroupId,
+        /// Whether several stores may share the line if no single store has enough.
+        allow_split: bool,
+    },
+}
+
+/// A quantity of an item, from a store or from a group of stores.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SourcedLine {
+    /// Where the units come from.
+    pub source: Source,
+    /// The item to reserve.
+    pub item: ItemId,
+    /// The number of units to reserve.
+    pub qty: Quantity,
+}
+
+impl SourcedLine {
+    /// The line as a [`Line`], or `None` if it names a group.
+    #[must_use]
+    pub fn fixed(&self) -> Option<Line> {
+        match &self.source {
+            Source::Store(store) => {
+                Some(Line { store: store.clone(), item: self.item.clone(), qty: self.qty })
+            }
+            Source::Group { .. } => None,
+        }
+    }
+}
+
+impl From<Line> for SourcedLine {
+    fn from(Line { store, item, qty }: Line) -> Self {
+        Self { source: Source::Store(store), item, qty }
+    }
+}
+
+/// A line that its store or group cannot supply.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct UnsourcedLine {
+    /// The store or group that the line named.
+    pub source: Source,
+    /// The item that is short.
+    pub item: ItemId,
+    /// The requested quantity.
+    pub requested: u64,
+    /// The most that the line could get: from the best single store, or from all stores together if it may be split.
+    pub available: i64,
+}
+
+/// An ordered list of stores.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct GroupView {
+    /// The id by which lines and availability reads name the group.
+    pub group: GroupId,
+    /// The stores in order of preference.
+    pub stores: Vec<StoreId>,
+}
+
+impl GroupView {
+    /// The group that `stores` defines. A repeated store keeps its first position.
+    pub(crate) fn new(group: &GroupId, stores: &[StoreId]) -> Self {
+        let mut seen = BTreeSet::new();
+        Self {
+            group: group.clone(),
+            stores: stores.iter().filter(|store| seen.insert(*store)).cloned().collect(),
+        }
+    }
+}
