@@ -220,3 +220,52 @@ impl GroupPage {
         Self { groups, next }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ids<T: std::str::FromStr<Err: std::fmt::Debug>>(numbers: impl IntoIterator<Item = u64>) -> Vec<T> {
+        numbers.into_iter().map(|number| number.to_string().parse().unwrap()).collect()
+    }
+
+    fn refusal(query: AvailabilityQuery) -> ErrorCode {
+        query.resolve(|_| None).unwrap_err().code
+    }
+
+    #[test]
+    fn a_repeated_id_counts_once_and_keeps_its_first_position() {
+        let query = AvailabilityQuery::in_stores(ids([2, 1, 2]), ids([9, 9, 3]));
+        assert_eq!(query.resolve(|_| None).unwrap(), (ids([2, 1]), ids([9, 3])));
+        let repeated = AvailabilityQuery::in_stores(ids([1; 200]), ids([1; 200]));
+        assert_eq!(repeated.resolve(|_| None).unwrap(), (ids([1]), ids([1])));
+    }
+
+    #[test]
+    fn the_pair_limit_is_exact_and_covers_groups() {
+        let stores = || ids(0..100);
+        let most = MAX_PAIRS / 100;
+        assert!(AvailabilityQuery::in_stores(ids(0..most), stores()).resolve(|_| None).is_ok());
+        assert_eq!(refusal(AvailabilityQuery::in_stores(ids(0..=most), stores())), ErrorCode::TooManyPairs);
+        let by_group = |items| AvailabilityQuery::in_group(items, "north".parse().unwrap());
+        assert_eq!(by_group(ids(0..most)).resolve(|_| Some(stores())).unwrap().1, stores());
+        let problem = by_group(ids(0..=most)).resolve(|_| Some(stores())).unwrap_err();
+        assert_eq!(problem.code, ErrorCode::TooManyPairs);
+        let one_long_list = AvailabilityQuery::in_stores(ids((0..=MAX_PAIRS).map(|_| 1)), ids([1]));
+        assert_eq!(refusal(one_long_list), ErrorCode::TooManyPairs);
+    }
+
+    #[test]
+    fn a_query_needs_items_and_exactly_one_source_of_stores() {
+        let by_group = AvailabilityQuery::in_group(ids([1]), "north".parse().unwrap());
+        assert_eq!(refusal(by_group.clone()), ErrorCode::UnknownGroup);
+        for query in [
+            AvailabilityQuery::new(ids([1])),
+            AvailabilityQuery { store_ids: Some(ids([1])), ..by_group },
+            AvailabilityQuery::in_stores(Vec::new(), ids([1])),
+            AvailabilityQuery::in_stores(ids([1]), Vec::new()),
+        ] {
+            assert_eq!(refusal(query.clone()), ErrorCode::Malformed, "{query:?}");
+        }
+    }
+}

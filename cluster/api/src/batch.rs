@@ -271,17 +271,24 @@ operations! {
         | Command::Configure { .. }
         | Command::TrimLedger { .. }
         | Command::RaiseModelVersion { .. }
-        | Command::ApiKey { .. } | Command::Atomic { .. },
+        | Command::ApiKey { .. }
+        | Command::Atomic { .. },
 
     Command::CreateSku { .. } =>
         "createSku" [] (body: NewSku) => body.into_command();
-    Command::Reserve { .. } | Command::ReserveSourced { .. } => "reserve" [] (body: NewSourcedHold) => body.into_command()?;
-    Command::ReplaceHoldLines { .. } => "replaceHoldLines" ["holdId" hold: HoldId] (body: NewHoldLines) => body.into_command(hold)?;
+    Command::Reserve { .. } | Command::ReserveSourced { .. } =>
+        "reserve" [] (body: NewSourcedHold) => body.into_command()?;
+    Command::ReplaceHoldLines { .. } =>
+        "replaceHoldLines" ["holdId" hold: HoldId] (body: NewHoldLines) => body.into_command(hold)?;
     Command::Block { .. } => "block" [] (body: NewBlock) => body.into_command();
-    Command::Unblock { write_off: false, .. } => "releaseBlock" ["holdId" hold: HoldId] (body: EndBlock) => body.into_release(hold);
-    Command::Unblock { write_off: true, .. } => "writeOff" ["holdId" hold: HoldId] (body: EndBlock) => body.into_write_off(hold);
-    Command::SetGroup { .. } => "setGroup" ["groupId" group: GroupId] (body: GroupStores) => body.into_command(group);
-    Command::DeleteGroup { .. } => "deleteGroup" ["groupId" group: GroupId] (_: Retire) => Command::DeleteGroup { group };
+    Command::Unblock { write_off: false, .. } =>
+        "releaseBlock" ["holdId" hold: HoldId] (body: EndBlock) => body.into_release(hold);
+    Command::Unblock { write_off: true, .. } =>
+        "writeOff" ["holdId" hold: HoldId] (body: EndBlock) => body.into_write_off(hold);
+    Command::SetGroup { .. } =>
+        "setGroup" ["groupId" group: GroupId] (body: GroupStores) => body.into_command(group);
+    Command::DeleteGroup { .. } =>
+        "deleteGroup" ["groupId" group: GroupId] (_: Retire) => Command::DeleteGroup { group };
     Command::Confirm { .. } =>
         "confirm" ["holdId" hold: HoldId] (body: ConfirmHold) => body.into_command(hold);
     Command::Release { .. } =>
@@ -312,7 +319,8 @@ operations! {
     Command::RetireSku { remove: true, .. } =>
         "remove" ["storeId" store: StoreId, "itemId" item: ItemId] (_: Retire) =>
         Command::RetireSku { store, item, remove: true };
-    Command::Transfer { .. } | Command::Ship { .. } => "transfer" [] (body: NewShipment) => body.into_command()?;
+    Command::Transfer { .. } | Command::Ship { .. } =>
+        "transfer" [] (body: NewShipment) => body.into_command()?;
     Command::ReceiveTransfer { .. } =>
         "receiveTransfer" ["transferId" transfer: TransferId] (body: ReceiveTransfer) =>
         Command::ReceiveTransfer { transfer, qty: body.qty };
@@ -338,7 +346,9 @@ operations! {
         "fulfilOrder" ["orderId" order: OrderId] (body: NewFulfillment) => body.into_command(order);
     Command::Order { action: OrderAction::Return(_), .. } =>
         "returnOrder" ["orderId" order: OrderId] (body: NewReturn) => body.into_command(order);
-    Command::Subscription { action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. }, .. } =>
+    Command::Subscription {
+        action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. }, ..
+    } =>
         "subscribe" [] (body: NewFilteredSubscription) => body.into_command()?;
     Command::Subscription { action: SubscriptionAction::Unsubscribe, .. } =>
         "unsubscribe" ["subscriptionId" subscription: SubscriptionId] (_: Retire) =>
@@ -501,6 +511,30 @@ mod tests {
         ] {
             assert_eq!(status(&batch(&[VALID, command, "{}"])), 422, "{command}");
         }
+    }
+
+    #[test]
+    fn the_position_of_atomic_does_not_change_the_error_code() {
+        let command = r#"{"op":"sale","storeId":"S1","itemId":"A","qty":0}"#;
+        for (template, status) in [
+            (r#"{"atomic":true,"commands":[COMMAND]}"#, 422),
+            (r#"{"commands":[COMMAND],"atomic":true}"#, 422),
+            (r#"{"atomic":1,"commands":[COMMAND]}"#, 400),
+        ] {
+            let json = template.replace("COMMAND", command);
+            assert!(serde_json::from_str::<BatchRequest>(&json).is_err(), "{json}");
+            assert_eq!(BatchBody::error_code(json.as_bytes()).status(), status, "{json}");
+        }
+    }
+
+    #[test]
+    fn an_aborted_batch_lists_each_failure_and_is_retryable_only_if_all_are() {
+        let (full, short) = (ErrorCode::KeyTableFull, ErrorCode::InsufficientStock);
+        let problem = aborted_batch([(1, Problem::new(full, "full")), (4, Problem::new(short, "short"))]);
+        assert_eq!((problem.status, problem.code, problem.retryable), (409, ErrorCode::BatchAborted, false));
+        let last = &problem.more["failures"][1];
+        assert_eq!((&last["index"], &last["code"]), (&json!(4), &json!("insufficient_stock")));
+        assert!(aborted_batch([(0, Problem::new(full, "full"))]).retryable);
     }
 
     #[test]

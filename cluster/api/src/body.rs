@@ -119,7 +119,7 @@ bodies! {
     Hold {
         /// The id that identifies this hold when it is confirmed, released or extended.
         hold_id: String,
-        /// `HELD`, `CONFIRMED`, `RELEASED` or `EXPIRED`.
+        /// `HELD`, `CONFIRMED`, `RELEASED`, `EXPIRED` or, for a block, `WRITTEN_OFF`.
         status: String,
         /// The deadline in RFC 3339, or null if the hold never expires.
         expires_at: Option<String>,
@@ -139,7 +139,7 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<String>,
     }
-    /// A shipment of one item between two stores. received + shortfall + returned + inTransit = qty.
+    /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty.
     Transfer {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
@@ -147,7 +147,7 @@ bodies! {
         status: String,
         /// The item being transferred.
         item_id: String,
-        /// The source store.
+        /// The source store. It is empty for a supplier's delivery.
         from_store_id: String,
         /// The destination store.
         to_store_id: String,
@@ -178,7 +178,8 @@ bodies! {
         /// When it was committed, in RFC 3339. `seq` gives the order.
         at: String,
         /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
-        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED` or `REACTIVATED`.
+        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+        /// `WRITTEN_OFF` or `EXPECTED`.
         kind: String,
         /// The store of the row that changed.
         store_id: String,
@@ -199,7 +200,7 @@ bodies! {
         /// The hold that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<String>,
-        /// The order that the hold belongs to.
+        /// The order that the hold belongs to, or that the units were returned from.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         order_id: Option<String>,
         /// The transfer that caused the movement.

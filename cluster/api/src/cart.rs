@@ -1,36 +1,43 @@
 //! Request bodies for holds whose lines may name a group, for replacing a cart's lines, and for blocked stock.
 //!
 //! A body that extends a released one converts to the released command whenever it uses nothing new. Fingerprints are hashes of the
-//! command, so a retry is recognised across an upgrade, and such a request does not raise the model version.
+//! command, so a retry is recognised across an upgrade, and such a request does not raise the model version. Such a body
+//! also takes over the released body's schema name, so that generated clients keep their type names.
 
 use holdfast_model::{
     Command, GroupId, HoldId, ItemId, Line, Owner, Quantity, Reason, Reference, Source, SourcedLine, StoreId,
 };
+use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::macros::open_requests;
 use crate::{LineBody, lines_of, ttl_ms};
 
-open_requests! {
-    /// A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required.
-    SourcedLineBody {
-        /// The item to reserve.
-        item_id: ItemId,
-        /// The number of units.
-        qty: Quantity,
-        ;
-        /// The store that supplies the line.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        store_id: Option<StoreId>,
-        /// The group from which the cluster chooses a store.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        group_id: Option<GroupId>,
-        /// Whether several stores of the group may share the line. It overrides the request's `allowSplit`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        allow_split: Option<bool>,
-    }
+/// A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct SourcedLineBody {
+    // The first three fields keep the order of `LineBody`, because serde also accepts a line as an array of its fields.
+    /// The store that supplies the line.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub store_id: Option<StoreId>,
+    /// The item to reserve.
+    pub item_id: ItemId,
+    /// The number of units.
+    pub qty: Quantity,
+    /// The group from which the cluster chooses a store.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group_id: Option<GroupId>,
+    /// Whether several stores of the group may share the line. It overrides the request's `allowSplit`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_split: Option<bool>,
+}
 
-    /// Reserves stock in a new hold. It accepts everything that `NewHold` does, and lines that name a group.
+open_requests! {
+    /// Reserves stock in a new hold. Each line names a store or a group of stores.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewHold"))]
     NewSourcedHold {
         /// The lines to reserve.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
@@ -98,6 +105,12 @@ open_requests! {
 }
 
 impl SourcedLineBody {
+    /// Creates a line that has no source yet.
+    #[must_use]
+    pub const fn new(item_id: ItemId, qty: Quantity) -> Self {
+        Self { store_id: None, item_id, qty, group_id: None, allow_split: None }
+    }
+
     /// A line from one store.
     #[must_use]
     pub fn of_store(store: StoreId, item: ItemId, qty: Quantity) -> Self {

@@ -14,7 +14,8 @@ use crate::macros::{open_requests, open_responses};
 use crate::{Extend, LineBody, Order, PayOrder, SourcedLineBody, lines_of, order_status_name, ttl_ms};
 
 open_requests! {
-    /// Places an order. It accepts everything that `PlaceOrder` does. Exactly one of `lines` and `fromHoldId` is required.
+    /// Places an order. Exactly one of `lines` and `fromHoldId` is required.
+    #[cfg_attr(feature = "openapi", schemars(rename = "PlaceOrder"))]
     NewOrder {
         ;
         /// The ordered lines.
@@ -50,6 +51,7 @@ open_requests! {
     }
 
     /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ReplaceOrderLines"))]
     NewOrderLines {
         /// The lines that the order reserves afterwards.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
@@ -63,7 +65,8 @@ open_requests! {
         allow_split: bool,
     }
 
-    /// Reports the result of a payment attempt. It accepts everything that `PayOrder` does.
+    /// Reports the result of a payment attempt.
+    #[cfg_attr(feature = "openapi", schemars(rename = "PayOrder"))]
     ReportPayment {
         /// The payment provider's id for the payment.
         payment_id: PaymentId,
@@ -109,6 +112,7 @@ open_requests! {
     }
 
     /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
+    #[cfg_attr(feature = "openapi", schemars(rename = "RefundOrder"))]
     ReportRefund {
         ;
         /// A payment that is `REFUND_DUE` as a whole.

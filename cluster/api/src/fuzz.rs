@@ -8,14 +8,20 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::{
-    AddMember, Adjust, BatchBody, BatchCommand, Count, Cursor, Epoch, FeedLine, MAX_BATCH_COMMANDS,
-    MAX_CALLS, MAX_COMMAND_BYTES, NewDeadLetter, NewHold, NewSku, NewSubscription, NewTransfer, PayOrder,
-    PlaceOrder, Problem, Receive, ReceiveTransfer, ReplaceOrderLines, Reserve, SnapshotLine,
-    TransferLeadership, WireAnswer, WireBatch, WireCall, WireCalls,
+    AddMember, Adjust, AvailabilityQuery, BatchBody, BatchCommand, BatchRequest, CancelOrder, Count, Cursor,
+    EndBlock, Epoch, FeedLine, GroupStores, MAX_BATCH_COMMANDS, MAX_CALLS, MAX_COMMAND_BYTES, NewBlock,
+    NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHold, NewHoldLines, NewOrder, NewOrderLines,
+    NewReturn, NewShipment, NewSku, NewSourcedHold, NewSubscription, NewTransfer, PayOrder, PlaceOrder,
+    Problem, Receive, ReceiveTransfer, ReplaceOrderLines, ReportPayment, ReportRefund, Reserve, RowPolicy,
+    SnapshotLine, TransferLeadership, WireAnswer, WireBatch, WireCall, WireCalls,
 };
 
 /// The memory allowed per input byte for a body with typed fields.
 const TYPED: u64 = 16;
+
+/// The memory allowed per input byte for a body with a list of ids, where three bytes of JSON can become a 24-byte element of a
+/// growing vector.
+const ID_LIST: u64 = 32;
 
 /// The memory allowed per input byte for a body that is parsed into a JSON tree first.
 const TREE: u64 = 128;
@@ -35,6 +41,16 @@ const BODIES: &[&str] = &[
     r#"{"storeId":"S1","direction":"FROM_STORE","reason":"malformed","body":{"a":[1,2.5,null,"x"]}}"#,
     r#"{"id":4,"peer":"127.0.0.1:8087","http":"127.0.0.1:8082","voter":true}"#,
     r#"{"to":2}"#,
+    r#"{"lines":[{"groupId":"north","itemId":"A","qty":2,"allowSplit":true}],"fulfillment":"DEFERRED"}"#,
+    r#"{"fromHoldId":"H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5","ttlSeconds":900,"reference":"web 7"}"#,
+    r#"{"lines":[{"storeId":"S1","itemId":"A","qty":1}],"refundId":"r-1","amountMinor":5,"currency":"EUR"}"#,
+    r#"{"lines":[{"storeId":"S1","itemId":"A","qty":1}],"reason":"damaged","reference":"recall 7"}"#,
+    r#"{"fulfillmentId":"parcel-1","lines":[{"storeId":"S1","itemId":"A","qty":1}]}"#,
+    r#"{"returnId":"rma-1","lines":[{"storeId":"S1","itemId":"A","qty":1}],"toStoreId":"S2","blocked":true}"#,
+    r#"{"itemId":"A","toStoreId":"S2","qty":1,"supplier":"Acme","expectedAt":"2026-11-24T13:05:00Z"}"#,
+    r#"{"safetyStock":1,"lowStockAt":null}"#,
+    r#"{"itemIds":["A","B"],"storeIds":["S1","S2"]}"#,
+    r#"{"atomic":true,"commands":[{"op":"setGroup","groupId":"north","storeIds":["S1"]}]}"#,
     r#"{"commands":[{"op":"adjust","storeId":"S1","itemId":"A","delta":-1,"reason":"broken","idempotencyKey":"k"},
         {"op":"reserve","lines":[{"storeId":"S1","itemId":"A","qty":1}]},{"op":"placeOrder","lines":[]}]}"#,
 ];
@@ -60,6 +76,23 @@ fn read_as_all(bytes: &[u8]) {
     read::<AddMember>(TYPED, bytes);
     read::<TransferLeadership>(TYPED, bytes);
     read::<BatchBody>(TREE, bytes);
+    read::<NewSourcedHold>(TYPED, bytes);
+    read::<NewHoldLines>(TYPED, bytes);
+    read::<NewBlock>(TYPED, bytes);
+    read::<EndBlock>(TYPED, bytes);
+    read::<NewOrder>(TYPED, bytes);
+    read::<NewOrderLines>(TYPED, bytes);
+    read::<ReportPayment>(TYPED, bytes);
+    read::<CancelOrder>(TYPED, bytes);
+    read::<ReportRefund>(TYPED, bytes);
+    read::<NewFulfillment>(TYPED, bytes);
+    read::<NewReturn>(TYPED, bytes);
+    read::<NewShipment>(TYPED, bytes);
+    read::<RowPolicy>(TYPED, bytes);
+    read::<NewFilteredSubscription>(ID_LIST, bytes);
+    read::<AvailabilityQuery>(ID_LIST, bytes);
+    read::<GroupStores>(ID_LIST, bytes);
+    read::<BatchRequest>(TREE, bytes);
     read::<Problem>(TREE, bytes);
     read::<FeedLine>(TREE, bytes);
     read::<SnapshotLine>(TREE, bytes);
@@ -202,4 +235,5 @@ fn the_largest_batches_take_what_is_told_of_them() {
     let line = r#"{"storeId":"a","itemId":"b","qty":1}"#;
     let hold = format!("{{\"lines\":[{}]}}", vec![line; 100_000].join(","));
     within(TYPED, hold.as_bytes(), serde_json::from_slice::<NewHold>).unwrap();
+    within(TYPED, hold.as_bytes(), serde_json::from_slice::<NewSourcedHold>).unwrap();
 }

@@ -28,6 +28,8 @@ mod record;
 mod registry;
 mod request;
 pub mod routes;
+#[cfg(test)]
+mod superset_tests;
 mod supply;
 pub mod ticket;
 pub mod time;

@@ -143,7 +143,7 @@ impl RefundOrder {
 pub struct Order {
     /// The id that identifies this order in request paths.
     pub order_id: String,
-    /// `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
+    /// `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`.
     pub status: String,
     /// The id of the hold that reserves the order's goods.
     pub hold_id: String,
@@ -155,7 +155,7 @@ pub struct Order {
     pub owner: Option<String>,
     /// An external reference, such as a document number.
     pub reference: Option<String>,
-    /// Whether the buyer is owed a refund, that is, whether any payment has the status `REFUND_DUE`.
+    /// Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`.
     pub refund_due: bool,
     /// The ordered items and their quantities, one line per stock row.
     pub lines: Vec<HoldLine>,

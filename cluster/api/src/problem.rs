@@ -329,36 +329,75 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::TooManyStores, format!("an API key can list at most {limit} stores"))
                     .with("limit", *limit)
             }
-            Refusal::UnknownGroup { group } => Self::new(Code::UnknownGroup, format!("there is no group {group}")).with("groupId", group.as_str()),
-Refusal::GroupSize { got } => Self::new(Code::GroupSize, format!("a group must have 1 to {MAX_GROUP_STORES} stores, got {got}")).with("limit", MAX_GROUP_STORES),
-Refusal::GroupsFull => Self::new(Code::GroupsFull, format!("the limit is {MAX_GROUPS} groups; delete one first")).with("limit", MAX_GROUPS),
-Refusal::TooManyPairs { got } => Self::new(Code::TooManyPairs, format!("{got} item and store pairs, at most {MAX_PAIRS} are allowed")).with("limit", MAX_PAIRS),
-Refusal::Unsourced { lines, omitted } => unsourced(lines, *omitted),
-Refusal::HoldIsBlock { hold } => Self::new(Code::HoldIsBlock, format!("{hold} is blocked stock; use /blocks/{hold}/release or /write-off")),
-Refusal::NotABlock { hold } => Self::new(Code::NotABlock, format!("{hold} is a reservation; use /holds/{hold}/confirm or /release")),
-Refusal::ExceedsOrder { lines, omitted } => with_lines(Code::ExceedsOrder, "the order has fewer open units of", lines, *omitted),
-Refusal::OverReturn { lines, omitted } => with_lines(Code::OverReturn, "more would come back than has left of", lines, *omitted),
-Refusal::TotalsChanged { order, items, omitted } => {
-    let listed: Vec<Value> = items.iter().map(|total| json!({"itemId": total.item, "requested": total.requested, "open": total.open})).collect();
-    let detail = format!("{order} is paid, so its lines must add up to its open units of each item");
-    with_omitted(Self::new(Code::TotalsChanged, detail).with("items", listed), *omitted)
-}
-Refusal::PartExists { part } => {
-    let (code, what, id) = match part {
-        OrderPart::Fulfillment(id) => (Code::FulfillmentExists, "fulfillment", id.as_str()),
-        OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
-        OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
-    };
-    Self::new(code, format!("the order already has a {what} {id} with different content"))
-}
-Refusal::UnknownRefund { refund } => Self::new(Code::UnknownRefund, format!("the order has no refund {refund}")),
-Refusal::RefundExceedsPayment { remaining } => {
-    let (units, currency) = (remaining.minor_units(), remaining.currency().to_string());
-    Self::new(Code::RefundExceedsPayment, format!("at most {units} minor units of {currency} can still be refunded")).with("remainingMinor", units).with("currency", currency)
-}
-Refusal::OrderHistoryFull => Self::new(Code::OrderHistoryFull, format!("an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns")).with("limit", MAX_RECORDED_LINES),
-Refusal::BatchAborted => Self::new(Code::BatchAborted, "nothing was applied, because a command of the atomic batch was refused"),
-Refusal::StaleLookup => {
+            Refusal::UnknownGroup { group } => {
+                let detail = format!("there is no group {group}");
+                Self::new(Code::UnknownGroup, detail).with("groupId", group.as_str())
+            }
+            Refusal::GroupSize { got } => {
+                let detail = format!("a group must have 1 to {MAX_GROUP_STORES} stores, got {got}");
+                Self::new(Code::GroupSize, detail).with("limit", MAX_GROUP_STORES)
+            }
+            Refusal::GroupsFull => {
+                let detail = format!("the limit is {MAX_GROUPS} groups; delete one first");
+                Self::new(Code::GroupsFull, detail).with("limit", MAX_GROUPS)
+            }
+            Refusal::TooManyPairs { got } => {
+                let detail = format!("{got} item and store pairs, at most {MAX_PAIRS} are allowed");
+                Self::new(Code::TooManyPairs, detail).with("limit", MAX_PAIRS)
+            }
+            Refusal::Unsourced { lines, omitted } => unsourced(lines, *omitted),
+            Refusal::HoldIsBlock { hold } => {
+                let detail = format!("{hold} is blocked stock; use /blocks/{hold}/release or /write-off");
+                Self::new(Code::HoldIsBlock, detail)
+            }
+            Refusal::NotABlock { hold } => {
+                let detail = format!("{hold} is a reservation; use /holds/{hold}/confirm or /release");
+                Self::new(Code::NotABlock, detail)
+            }
+            Refusal::ExceedsOrder { lines, omitted } => {
+                with_lines(Code::ExceedsOrder, "the order has fewer open units of", lines, *omitted)
+            }
+            Refusal::OverReturn { lines, omitted } => {
+                with_lines(Code::OverReturn, "more would come back than has left of", lines, *omitted)
+            }
+            Refusal::TotalsChanged { order, items, omitted } => {
+                let listed = items.iter().map(
+                    |total| json!({"itemId": total.item, "requested": total.requested, "open": total.open}),
+                );
+                let detail =
+                    format!("{order} is paid, so its lines must add up to its open units of each item");
+                let problem = Self::new(Code::TotalsChanged, detail);
+                with_omitted(problem.with("items", listed.collect::<Vec<_>>()), *omitted)
+            }
+            Refusal::PartExists { part } => {
+                let (code, what, id) = match part {
+                    OrderPart::Fulfillment(id) => (Code::FulfillmentExists, "fulfillment", id.as_str()),
+                    OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
+                    OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
+                };
+                Self::new(code, format!("the order already has a {what} {id} with different content"))
+            }
+            Refusal::UnknownRefund { refund } => {
+                Self::new(Code::UnknownRefund, format!("the order has no refund {refund}"))
+            }
+            Refusal::RefundExceedsPayment { remaining } => {
+                let (units, currency) = (remaining.minor_units(), remaining.currency().to_string());
+                let detail = format!("at most {units} minor units of {currency} can still be refunded");
+                Self::new(Code::RefundExceedsPayment, detail)
+                    .with("remainingMinor", units)
+                    .with("currency", currency)
+            }
+            Refusal::OrderHistoryFull => {
+                let detail = format!(
+                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns"
+                );
+                Self::new(Code::OrderHistoryFull, detail).with("limit", MAX_RECORDED_LINES)
+            }
+            Refusal::BatchAborted => Self::new(
+                Code::BatchAborted,
+                "nothing was applied, because a command of the atomic batch was refused",
+            ),
+            Refusal::StaleLookup => {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
             }
         }

@@ -18,11 +18,12 @@ pub struct OrderEvent {
     /// When it was committed, in RFC 3339. `seq` gives the order.
     pub at: String,
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
-    /// `ORDER_REFUND_DUE` or `ORDER_REFUNDED`.
+    /// `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED` or
+    /// `ORDER_RETURNED`.
     pub kind: String,
     /// The order that changed.
     pub order_id: String,
-    /// The order's status after the event: `PLACED`, `PAID`, `CANCELLED` or `EXPIRED`.
+    /// The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`.
     pub status: String,
     /// The id of the order's hold after the event.
     pub hold_id: String,
@@ -173,6 +174,7 @@ mod tests {
             actor: None,
             reason: None,
             reference: None,
+            detail: None,
         })
     }
 

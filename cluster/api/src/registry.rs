@@ -131,7 +131,8 @@ impl NewSubscription {
 }
 
 open_requests! {
-    /// Creates a webhook subscription or rotates its secret. It accepts everything that `NewSubscription` does.
+    /// Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewSubscription"))]
     NewFilteredSubscription {
         /// The store whose movements are sent.
         store_id: StoreId,
@@ -149,7 +150,7 @@ open_requests! {
         description: Option<Description>,
         /// If not empty, only movements with one of these signals are sent.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        #[cfg_attr(feature = "openapi", schemars(extend("items" = {"enum": ["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]})))]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::signals"))]
         signals: Vec<String>,
     }
 }
@@ -304,6 +305,7 @@ mod tests {
             url: "http://store/hook".parse().unwrap(),
             secrets: vec![secret()],
             description: None,
+            signals: Signals::default(),
         };
         let shown = |with| serde_json::to_string(&Subscription::of(&view, with)).unwrap();
         assert!(!shown(false).contains("secrets") && shown(true).contains(secret().reveal()));

@@ -10,8 +10,9 @@ use crate::macros::{open_requests, open_responses};
 use crate::{Transfer, time};
 
 open_requests! {
-    /// Ships goods between two stores, or announces a supplier's delivery. It accepts everything that `NewTransfer` does. A
-    /// delivery has no `fromStoreId`, and needs an `expectedAt` or a `supplier`.
+    /// Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    /// `expectedAt` or a `supplier`.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewTransfer"))]
     NewShipment {
         /// The item to send.
         item_id: ItemId,
@@ -44,7 +45,8 @@ open_requests! {
         reference: Option<Reference>,
     }
 
-    /// Changes a row's policy. It accepts everything that `Policy` does. An absent member stays unchanged.
+    /// Changes a row's policy. An absent member stays unchanged.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Policy"))]
     RowPolicy {
         ;
         /// The number of units that holds may not reserve.

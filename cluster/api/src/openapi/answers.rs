@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_model::{DeadLetterId, ItemId, StoreId, SubscriptionId};
+use holdfast_model::{DeadLetterId, GroupId, ItemId, StoreId, SubscriptionId};
 use schemars::JsonSchema;
 
 macro_rules! answers {
@@ -28,6 +28,11 @@ answers! {
     DeadLetterRef {
         /// The dead letter's id.
         dead_letter_id: DeadLetterId,
+    }
+    /// The group that was deleted.
+    GroupRef {
+        /// The group's id.
+        group_id: GroupId,
     }
     /// The start of the retained ledger.
     LedgerStart {

@@ -8,7 +8,9 @@ use serde_json::{Value, json};
 use super::Document;
 use crate::batch::{OperationSchema, operation_schemas};
 use crate::routes::{BatchRoute, Route};
-use crate::{BatchBody, BatchCommand, BatchResult, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM};
+use crate::{
+    BatchBody, BatchCommand, BatchRequest, BatchResult, ErrorCode, MAX_BATCH_COMMANDS, OCTET_STREAM,
+};
 
 /// Adds the batch operations.
 pub(super) fn describe_batch(document: &mut Document) {
@@ -17,10 +19,15 @@ pub(super) fn describe_batch(document: &mut Document) {
         match route {
             BatchRoute::Commands => document
                 .operation(route, "batch", "Apply several commands in one log entry")
-                .takes::<BatchBody>()
+                .query::<bool>(
+                    "details",
+                    "In a binary response, include the fields that model version 5 added.",
+                )
+                .takes::<BatchRequest>()
                 .takes_bytes(OCTET_STREAM)
                 .changes()
                 .refuses(&[ErrorCode::ModelVersion, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged])
+                .refuses(&[ErrorCode::BatchAborted])
                 .answers::<BatchResult>(200, "One outcome for each command, in order.")
                 .answers_any(200, "One outcome for each command, in order.", OCTET_STREAM),
             BatchRoute::Calls => document
@@ -49,6 +56,21 @@ impl JsonSchema for BatchBody {
             "type": "object", "additionalProperties": false, "required": ["commands"],
             "properties": {"commands": {"type": "array", "maxItems": MAX_BATCH_COMMANDS, "items": command}},
         })
+    }
+}
+
+impl JsonSchema for BatchRequest {
+    fn schema_name() -> Cow<'static, str> {
+        BatchBody::schema_name()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let mut schema = BatchBody::json_schema(generator);
+        let about = "Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. \
+                     Only commands on rows, holds, orders and transfers may be in an atomic batch.";
+        schema.ensure_object()["properties"]["atomic"] =
+            json!({"type": "boolean", "default": false, "description": about});
+        schema
     }
 }
 

@@ -6,7 +6,9 @@ use schemars::generate::{Contract, SchemaSettings};
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
-use holdfast_model::{Actor, DeadLetterId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId};
+use holdfast_model::{
+    Actor, DeadLetterId, GroupId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId,
+};
 
 use crate::access::{self, Need};
 use crate::routes::Route;
@@ -170,6 +172,7 @@ impl Document {
             "holdId" => read.subschema_for::<HoldId>(),
             "transferId" => read.subschema_for::<TransferId>(),
             "orderId" => read.subschema_for::<OrderId>(),
+            "groupId" => read.subschema_for::<GroupId>(),
             "name" => read.subschema_for::<Actor>(),
             "subscriptionId" => read.subschema_for::<SubscriptionId>(),
             "deadLetterId" | "letterId" => read.subschema_for::<DeadLetterId>(),

@@ -1,12 +1,12 @@
-//! Describes the routes for multi-line holds and transfers.
+//! Describes the routes for multi-line holds, blocks and transfers.
 
 use holdfast_model::{ItemId, StoreId};
 
-use super::{Document, RESERVE};
-use crate::routes::{HoldRoute, Route, TransferRoute};
+use super::{Document, RESERVE, SOURCE};
+use crate::routes::{BlockRoute, HoldRoute, Route, TransferRoute};
 use crate::{
-    Cancel, Close, ConfirmHold, ErrorCode as Code, Extend, Hold, HoldList, NewHold, NewTransfer,
-    ReceiveTransfer, ReleaseHold, Transfer,
+    Cancel, Close, ConfirmHold, EndBlock, ErrorCode as Code, Extend, Hold, HoldList, NewBlock, NewHoldLines,
+    NewShipment, NewSourcedHold, ReceiveTransfer, ReleaseHold, Transfer, TransferPage,
 };
 
 /// Error codes of confirming a hold.
@@ -18,6 +18,7 @@ pub(super) const CONFIRM: &[Code] = &[
     Code::HoldReleased,
     Code::HoldConfirmed,
     Code::HoldOfOrder,
+    Code::HoldIsBlock,
     Code::ExceedsHold,
     Code::InsufficientStock,
     Code::IdempotencyKeyRequired,
@@ -33,11 +34,35 @@ pub(super) const RELEASE: &[Code] = &[
     Code::HoldReleased,
     Code::HoldConfirmed,
     Code::HoldOfOrder,
+    Code::HoldIsBlock,
     Code::ExceedsHold,
     Code::IdempotencyKeyRequired,
     Code::NoLines,
     Code::TooManyLines,
     Code::QuantityOutOfRange,
+];
+
+/// Error codes of a request that changes or takes over an open hold.
+pub(super) const CART: &[Code] = &[
+    Code::UnknownHold,
+    Code::HoldExpired,
+    Code::HoldReleased,
+    Code::HoldConfirmed,
+    Code::HoldOfOrder,
+    Code::HoldIsBlock,
+];
+
+/// Error codes of releasing or writing off a block.
+const END_BLOCK: &[Code] = &[
+    Code::UnknownHold,
+    Code::UnknownItem,
+    Code::NotABlock,
+    Code::HoldReleased,
+    Code::HoldConfirmed,
+    Code::ExceedsHold,
+    Code::IdempotencyKeyRequired,
+    Code::NoLines,
+    Code::TooManyLines,
 ];
 
 /// Adds the operations for multi-line holds.
@@ -47,20 +72,25 @@ pub fn describe_holds(document: &mut Document) {
         match route {
             HoldRoute::Create => document
                 .operation(route, "createHold", "Create a multi-line hold atomically")
-                .takes::<NewHold>()
+                .takes::<NewSourcedHold>()
                 .changes()
                 .creates::<Hold>("The hold")
-                .refuses(RESERVE),
+                .refuses(RESERVE)
+                .refuses(SOURCE),
             HoldRoute::List => document
-                .operation(route, "openHolds", "List open holds by earliest expiry, or those of one row")
+                .operation(route, "openHolds", "List holds, by default the open ones by earliest expiry")
                 .looks()
-                .query::<StoreId>(
-                    "storeId",
-                    "With `itemId`, lists all open holds on that row. Holds without an expiry come last.",
+                .query::<StoreId>("storeId", "Only holds with a line in this store.")
+                .query::<ItemId>("itemId", "Only holds with a line of this item.")
+                .query_of(
+                    "status",
+                    &["HELD", "CONFIRMED", "RELEASED", "EXPIRED", "WRITTEN_OFF"],
+                    "Filter by status. Defaults to `HELD`.",
                 )
-                .query::<ItemId>("itemId", "The row's item. Requires `storeId`.")
+                .query_of("kind", &["RESERVATION", "COMMITTED", "BLOCK"], "Filter by kind.")
+                .query::<String>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers::<HoldList>(200, "Open holds.")
+                .answers::<HoldList>(200, "A page of holds.")
                 .refuses(&[Code::Overloaded]),
             HoldRoute::Get => document
                 .operation(route, "hold", "Get a hold")
@@ -91,6 +121,41 @@ pub fn describe_holds(document: &mut Document) {
                     Code::HoldConfirmed,
                     Code::TtlOutOfRange,
                 ]),
+            HoldRoute::ReplaceLines => document
+                .operation(route, "replaceHoldLines", "Replace an open hold's lines atomically")
+                .takes::<NewHoldLines>()
+                .changes()
+                .answers::<Hold>(200, "The hold, which keeps its id.")
+                .refuses(RESERVE)
+                .refuses(SOURCE)
+                .refuses(CART),
+        };
+    }
+}
+
+/// Adds the operations for blocked stock.
+pub(super) fn describe_blocks(document: &mut Document) {
+    document.tag("Blocks");
+    for &route in BlockRoute::ALL {
+        match route {
+            BlockRoute::Create => document
+                .operation(route, "createBlock", "Take units off sale")
+                .takes::<NewBlock>()
+                .changes()
+                .creates::<Hold>("The block")
+                .refuses(&[Code::UnknownItem, Code::HoldExists, Code::NoLines, Code::TooManyLines]),
+            BlockRoute::Release => document
+                .operation(route, "releaseBlock", "Make blocked units sellable again")
+                .may_take::<EndBlock>()
+                .changes()
+                .answers::<Hold>(200, "The block.")
+                .refuses(END_BLOCK),
+            BlockRoute::WriteOff => document
+                .operation(route, "writeOff", "Remove blocked units from the stock on hand")
+                .may_take::<EndBlock>()
+                .changes()
+                .answers::<Hold>(200, "The block.")
+                .refuses(END_BLOCK),
         };
     }
 }
@@ -101,8 +166,8 @@ pub(super) fn describe_transfers(document: &mut Document) {
     for &route in TransferRoute::ALL {
         match route {
             TransferRoute::Create => document
-                .operation(route, "createTransfer", "Transfer stock between two stores")
-                .takes::<NewTransfer>()
+                .operation(route, "createTransfer", "Transfer stock between stores, or announce a delivery")
+                .takes::<NewShipment>()
                 .changes()
                 .creates::<Transfer>("The transfer")
                 .refuses(&[
@@ -113,6 +178,18 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::SameStore,
                     Code::QuantityOutOfRange,
                 ]),
+            TransferRoute::List => document
+                .operation(route, "transfers", "List transfers and expected deliveries")
+                .query::<StoreId>("storeId", "Only transfers from or to this store.")
+                .query::<StoreId>("fromStoreId", "Only transfers from this store.")
+                .query::<StoreId>("toStoreId", "Only transfers to this store.")
+                .query::<ItemId>("itemId", "Filter by item.")
+                .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED"], "Filter by status.")
+                .query::<u64>("after", "The `next` value of the previous page.")
+                .pages()
+                .looks()
+                .answers::<TransferPage>(200, "A page of transfers.")
+                .refuses(&[Code::Overloaded]),
             TransferRoute::Get => document
                 .operation(route, "transfer", "Get a transfer")
                 .looks()

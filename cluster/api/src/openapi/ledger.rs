@@ -62,6 +62,11 @@ pub fn describe_ledger(document: &mut Document) {
                     "Only these kinds; may be separated by commas.",
                     json!({"type": "string"}),
                 ))
+                .parameter(list(
+                    "signal",
+                    "Only movements with one of these signals; may be separated by commas.",
+                    json!({"type": "string"}),
+                ))
                 .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                 .parameter(resumed.clone())
                 .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)

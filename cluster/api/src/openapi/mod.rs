@@ -4,6 +4,7 @@
 //! Each service assembles its document from the route groups that it serves.
 
 mod answers;
+mod availability;
 mod batch;
 mod cluster;
 mod document;
@@ -17,7 +18,8 @@ mod schema;
 mod stock;
 mod tickets;
 
-pub use answers::{DeadLetterRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
+pub use answers::{DeadLetterRef, GroupRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
+pub use availability::describe_availability;
 pub use cluster::{describe_cluster, describe_settings};
 pub use document::{Document, OperationBuilder};
 pub use holds::describe_holds;
@@ -27,7 +29,7 @@ pub use orders::describe_orders;
 pub use registry::describe_registry;
 #[allow(deprecated)]
 pub use routes::routes_in;
-pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, utc};
+pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, signals, utc};
 pub use stock::{describe_holds_of_a_row, describe_stock};
 pub use tickets::describe_tickets;
 
@@ -45,7 +47,10 @@ pub fn node() -> Document {
     describe_stock(&mut document);
     describe_holds_of_a_row(&mut document);
     describe_holds(&mut document);
+    holds::describe_blocks(&mut document);
     holds::describe_transfers(&mut document);
+    describe_availability(&mut document);
+    availability::describe_groups(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);
     batch::describe_batch(&mut document);
@@ -105,6 +110,9 @@ const RESERVE: &[ErrorCode] = &[
     ErrorCode::QuantityOutOfRange,
 ];
 
+/// Error codes of lines that name a group.
+const SOURCE: &[ErrorCode] = &[ErrorCode::UnknownGroup, ErrorCode::TooManyPairs];
+
 /// Error codes of a ledger read.
 const LEDGER: &[ErrorCode] =
     &[ErrorCode::CursorCompacted, ErrorCode::SeqAhead, ErrorCode::LedgerRebuilding, ErrorCode::LedgerDamaged];
@@ -144,6 +152,24 @@ mod tests {
         let ids: std::collections::BTreeSet<&str> =
             operations.map(|operation| operation["operationId"].as_str().unwrap()).collect();
         assert_eq!(ids.len(), routes);
+    }
+
+    #[test]
+    fn extended_bodies_keep_the_released_schema_names() {
+        let document = node().into_json();
+        for (name, added) in [
+            ("BatchBody", "atomic"),
+            ("NewHold", "allowSplit"),
+            ("NewSubscription", "signals"),
+            ("NewTransfer", "expectedAt"),
+            ("PayOrder", "holdId"),
+            ("PlaceOrder", "fromHoldId"),
+            ("Policy", "lowStockAt"),
+            ("RefundOrder", "refundId"),
+            ("ReplaceOrderLines", "allowSplit"),
+        ] {
+            assert!(document["components"]["schemas"][name]["properties"][added].is_object(), "{name}");
+        }
     }
 
     #[test]

@@ -6,8 +6,8 @@ use super::Document;
 use super::answers::{DeadLetterRef, SubscriptionRef};
 use crate::routes::{RegistryRoute, Route};
 use crate::{
-    DeadLetter, DeadLetterPage, ErrorCode as Code, NewDeadLetter, NewSubscription, Retire, Subscription,
-    SubscriptionPage,
+    DeadLetter, DeadLetterPage, ErrorCode as Code, NewDeadLetter, NewFilteredSubscription, Retire,
+    Subscription, SubscriptionPage,
 };
 
 const SECRETS: &str = "`1` includes the secrets.";
@@ -19,7 +19,7 @@ pub fn describe_registry(document: &mut Document) {
         match route {
             RegistryRoute::Subscribe => document
                 .operation(route, "createSubscription", "Create a subscription or rotate its secret")
-                .takes::<NewSubscription>()
+                .takes::<NewFilteredSubscription>()
                 .changes()
                 .creates::<SubscriptionRef>("The subscription")
                 .refuses(&[Code::SubscriptionExists, Code::SubscriptionsFull]),

@@ -1,6 +1,6 @@
 //! Schemas for fields that are more constrained than their Rust type.
 
-use holdfast_model::Setting;
+use holdfast_model::{Setting, Signal};
 use schemars::{Schema, SchemaGenerator, json_schema};
 
 /// The maximum of any quantity or total.
@@ -18,6 +18,12 @@ pub fn utc(_: &mut SchemaGenerator) -> Schema {
 /// The JSON schema of an optional RFC 3339 timestamp.
 pub fn optional_utc(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"type": ["string", "null"], "format": "date-time", "examples": ["2999-01-01T08:00:00Z"]})
+}
+
+/// The JSON schema of a list of signal names.
+pub fn signals(_: &mut SchemaGenerator) -> Schema {
+    let names: Vec<&str> = Signal::ALL.iter().map(|signal| signal.name()).collect();
+    json_schema!({"type": "array", "items": {"type": "string", "enum": names}})
 }
 
 /// The JSON schema of a base64 string that encodes arbitrary bytes.

@@ -4,8 +4,8 @@ use super::answers::RowAt;
 use super::{Document, LEDGER, RESERVE};
 use crate::routes::{Route, RowHoldRoute, StockRoute};
 use crate::{
-    Adjust, Confirm, Count, ErrorCode as Code, Hold, NewSku, Policy, Receive, Release, Reserve, Retire, Row,
-    RowPage, Sale,
+    Adjust, Confirm, Count, ErrorCode as Code, Hold, NewSku, OrdersAtRisk, Receive, Release, Reserve, Retire,
+    Row, RowPage, RowPolicy, Sale,
 };
 
 /// The error codes that a request can return when it reports a sale, receipt or count with an event id.
@@ -26,10 +26,14 @@ pub fn describe_stock(document: &mut Document) {
                 .refuses(LEDGER),
             StockRoute::ListByStore => document
                 .operation(route, "rowsOfStore", "List a store's rows")
+                .query::<String>("prefix", "Only items whose id starts with this text.")
+                .query::<bool>("lowStock", "Only rows at or below their `lowStockAt`.")
+                .query::<bool>("oversold", "Only rows that have promised more than they can supply.")
                 .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<RowPage>(200, "A page of rows."),
+                .answers::<RowPage>(200, "A page of rows.")
+                .refuses(&[Code::Overloaded]),
             StockRoute::ListByItem => document
                 .operation(route, "rowsOfItem", "List an item's rows across stores")
                 .query::<u64>("after", "The `next` value of the previous page.")
@@ -73,8 +77,8 @@ pub fn describe_stock(document: &mut Document) {
                 .answers::<Row>(200, "The row.")
                 .refuses(EVENT),
             StockRoute::SetPolicy => document
-                .operation(route, "setPolicy", "Set a row's selling policy")
-                .may_take::<Policy>()
+                .operation(route, "setPolicy", "Set a row's selling policy and low-stock level")
+                .may_take::<RowPolicy>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem, Code::VersionConflict]),
@@ -90,6 +94,13 @@ pub fn describe_stock(document: &mut Document) {
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem, Code::ModelVersion]),
+            StockRoute::OrdersAtRisk => document
+                .operation(route, "ordersAtRisk", "List the open orders on an oversold row")
+                .query::<u64>("after", "The `next` value of the previous page.")
+                .pages()
+                .looks()
+                .answers::<OrdersAtRisk>(200, "A page of orders, which is empty unless the row is oversold.")
+                .refuses(&[Code::UnknownItem, Code::Overloaded]),
         };
     }
 }
