@@ -6,6 +6,7 @@
 mod app;
 mod config;
 mod metrics;
+mod refund_message;
 mod refunds;
 mod relay;
 mod routes;

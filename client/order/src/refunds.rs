@@ -3,7 +3,7 @@
 //!
 //! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
-//! refund: delivery is at least once, with the payment id, spelled in ASCII, as the idempotency key.
+//! refund: delivery is at least once, with the payment id or refund id, spelled in ASCII, as the idempotency key.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -13,34 +13,32 @@ use std::time::Duration;
 use futures_util::future::Either;
 use futures_util::stream::{self, BoxStream, Stream, StreamExt};
 use futures_util::{FutureExt, future};
-use holdfast_api::{Order, Payment, RefundOrder, header, payment_state_name};
-use holdfast_sdk::model::{OrderId, PaymentId, PaymentState};
-use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
+use holdfast_api::{ErrorCode, header, order_event_name, payment_state_name};
+use holdfast_sdk::model::{OrderEventKind, PaymentState};
+use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use holdfast_service::id_token;
 use holdfast_service::webhook::{WebhookClient, describe_error, retry_after};
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::config::RefundSettings;
 use crate::metrics::Counters;
+use crate::refund_message::{Due, due_refunds};
 
 const MAX_CONCURRENT_REFUNDS: usize = 8;
 
 /// The maximum length of a refund's idempotency key. It is the usual limit of receivers, and the cluster's own.
 const MAX_KEY_BYTES: usize = 255;
 
-/// The kind of feed record that signals a new due refund.
-const REFUND_DUE: &str = "ORDER_REFUND_DUE";
+/// The kinds of order event that make a refund due.
+const REFUND_EVENTS: [OrderEventKind; 2] = [OrderEventKind::RefundDue, OrderEventKind::LinesCancelled];
 
 /// The delay before resubscribing after the feed ends or is rejected.
 const RESUBSCRIBE_DELAY: Duration = Duration::from_secs(1);
 
-/// Identifies a payment that must be refunded.
-#[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct Due {
-    order: OrderId,
-    payment: PaymentId,
-}
+/// The lifetime of a subscription to a node that does not know partial refunds. The cluster may be upgraded in the meantime, so
+/// this also bounds how late the first partial refund is noticed.
+const OLD_NODE_SUBSCRIPTION: Duration = Duration::from_secs(30);
 
 /// The attempt count and next retry time of a refund whose last attempt failed.
 #[derive(Debug)]
@@ -154,8 +152,9 @@ impl Refunds {
                     holdfast_metrics::one(&self.counters.failed_attempts);
                     let attempts = before.map_or(0, |before| before.attempts).saturating_add(1);
                     if attempts == 1 {
-                        let Due { order, payment } = &due;
-                        tracing::warn!(%order, %payment, reason, "a refund failed; retrying");
+                        let Due { order, payment, refund } = &due;
+                        let refund = refund.as_ref().map(tracing::field::display);
+                        tracing::warn!(%order, %payment, refund, reason, "a refund failed; retrying");
                     }
                     failing
                         .insert(due, RetryState { attempts, next: self.next_attempt(attempts, retry_after) });
@@ -183,32 +182,10 @@ fn due(client: &Client) -> impl Stream<Item = Result<(Due, Value), String>> + us
     let orders = client.orders(Some(payment_state_name(PaymentState::RefundDue)));
     orders.flat_map(|order| {
         stream::iter(match order {
-            Ok(order) => order
-                .payments
-                .iter()
-                .filter(|payment| is_due(payment))
-                .map(|p| announcement(&order, p))
-                .collect(),
+            Ok(order) => due_refunds(&order),
             Err(error) => vec![Err(error.to_string())],
         })
     })
-}
-
-fn is_due(payment: &Payment) -> bool {
-    payment.status == payment_state_name(PaymentState::RefundDue)
-}
-
-fn announcement(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
-    let senseless = |error: &dyn std::fmt::Display| format!("the cluster listed an invalid payment: {error}");
-    let due = Due {
-        order: order.order_id.parse().map_err(|error| senseless(&error))?,
-        payment: payment.payment_id.parse().map_err(|error| senseless(&error))?,
-    };
-    let body = json!({
-        "orderId": order.order_id, "paymentId": payment.payment_id, "amountMinor": payment.amount_minor,
-        "currency": payment.currency, "reference": order.reference,
-    });
-    Ok((due, body))
 }
 
 /// Posts a refund to the refund receiver and, once the receiver accepts it, marks it as refunded in the cluster. A crash between
@@ -221,8 +198,7 @@ async fn finish(
     due: &Due,
     told: Value,
 ) -> Result<(), Failure> {
-    let Due { order, payment } = due;
-    let key = id_token(payment.as_str(), MAX_KEY_BYTES);
+    let key = id_token(due.id(), MAX_KEY_BYTES);
     let request = http.post(settings.url.as_str()).await?.header(header::IDEMPOTENCY_KEY, key);
     let answer = request.json(&told).send().await.map_err(|error| describe_error(&error))?;
     let status = answer.status();
@@ -234,28 +210,31 @@ async fn finish(
     // Read the whole body, because a truncated response may have come from a proxy rather than the receiver.
     answer.bytes().await.map_err(|error| describe_error(&error))?;
     holdfast_metrics::one(&counters.announced);
-    let settled = client.refund_order(*order, &RefundOrder { payment_id: payment.clone() }).await;
+    let settled = client.report_refund(due.order, &due.settlement()).await;
     settled.map_err(|error| format!("the receiver accepted the refund, but settling it failed: {error}"))?;
     holdfast_metrics::one(&counters.settled);
     Ok(())
 }
 
+type Feed = BoxStream<'static, Result<FeedEvent, FeedError>>;
+
 /// Watches the feed for newly due refunds.
 struct RefundWatcher {
     client: Client,
-    feed: BoxStream<'static, Result<FeedEvent, FeedError>>,
+    feed: Feed,
     /// Whether the current change feed subscription has reported its starting position.
     has_begun: bool,
 }
 
 impl RefundWatcher {
     fn new(client: Client) -> Self {
-        let feed = Self::from_now(&client);
+        let feed = Self::from_now(&client, &REFUND_EVENTS);
         Self { client, feed, has_begun: false }
     }
 
-    fn from_now(client: &Client) -> BoxStream<'static, Result<FeedEvent, FeedError>> {
-        let filter = FeedFilter { kinds: vec![REFUND_DUE.to_owned()], ..FeedFilter::default() };
+    fn from_now(client: &Client, kinds: &[OrderEventKind]) -> Feed {
+        let kinds = kinds.iter().map(|&kind| order_event_name(kind).to_owned()).collect();
+        let filter = FeedFilter { kinds, ..FeedFilter::default() };
         client.subscribe(None, &filter).boxed()
     }
 
@@ -284,19 +263,32 @@ impl RefundWatcher {
                 tracing::warn!(%error, "the feed is unavailable; reconnecting");
                 false
             }
-            // The feed cannot be resumed. Subscribe again; the scan that follows finds any missed refunds.
+            // An older node rejects an event kind that it does not know.
+            Some(Err(FeedError::Client(Error::Refused(problem)))) if problem.code == ErrorCode::Malformed => {
+                let feed = Self::from_now(&self.client, &[OrderEventKind::RefundDue]);
+                self.resubscribe(feed.take_until(sleep(OLD_NODE_SUBSCRIPTION)).boxed());
+                false
+            }
+            // The feed cannot be resumed.
             Some(Err(_)) | None => {
-                let pause = stream::once(sleep(RESUBSCRIBE_DELAY)).filter_map(|()| future::ready(None));
-                self.feed = pause.chain(Self::from_now(&self.client)).boxed();
-                self.has_begun = false;
+                self.resubscribe(Self::from_now(&self.client, &REFUND_EVENTS));
                 false
             }
         }
+    }
+
+    /// Switches to `feed` after a pause. Its start triggers a scan, which finds any missed refunds.
+    fn resubscribe(&mut self, feed: Feed) {
+        let pause = stream::once(sleep(RESUBSCRIBE_DELAY)).filter_map(|()| future::ready(None));
+        self.feed = pause.chain(feed).boxed();
+        self.has_begun = false;
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use holdfast_sdk::model::OrderId;
+
     use super::*;
 
     fn refunds() -> Refunds {
@@ -313,7 +305,8 @@ mod tests {
     }
 
     fn due(payment: &str) -> Due {
-        Due { order: OrderId::from_uuid(uuid::Uuid::from_u128(7)), payment: payment.parse().unwrap() }
+        let order = OrderId::from_uuid(uuid::Uuid::from_u128(7));
+        Due { order, payment: payment.parse().unwrap(), refund: None }
     }
 
     fn failed() -> Option<Result<(), Failure>> {
@@ -351,20 +344,5 @@ mod tests {
         refunds.note(vec![(due("p1"), None)], true);
         assert_eq!((refunds.failing.len(), refunds.failing_count.load(Ordering::Relaxed)), (1, 1));
         assert!(refunds.note(Vec::new(), true).is_none(), "nothing is left to wait for");
-    }
-
-    #[test]
-    fn only_what_is_owed_is_announced_with_all_that_is_known_of_it() {
-        let order: Order = serde_json::from_value(json!({
-            "orderId": due("p1").order.to_string(), "status": "PAID", "holdId": "H", "expiresAt": null, "expiresInMs": null,
-            "owner": null, "reference": "customer 7", "refundDue": true, "lines": [],
-            "payments": [{"paymentId": "p1", "status": "ACCEPTED"},
-                {"paymentId": "p2", "status": "REFUND_DUE", "amountMinor": 5, "currency": "EUR"}],
-        }))
-        .unwrap();
-        let owed: Vec<_> = order.payments.iter().filter(|payment| is_due(payment)).collect();
-        let (found, body) = announcement(&order, owed[0]).unwrap();
-        assert_eq!((owed.len(), found), (1, due("p2")));
-        assert_eq!((&body["amountMinor"], &body["reference"]), (&json!(5), &json!("customer 7")));
     }
 }

@@ -19,6 +19,7 @@ use holdfast_service::of_cluster;
 use holdfast_trace::{Span, SpanKind};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 use crate::app::App;
 
@@ -61,6 +62,28 @@ impl BufferedRequest {
     /// and count as a different request under the same key.
     pub fn has_key(&self) -> bool {
         self.headers.contains_key(header::IDEMPOTENCY_KEY)
+    }
+
+    /// Generates an idempotency key if the caller sent none, so that all attempts towards the cluster take effect once.
+    pub fn ensure_key(&mut self) {
+        self.headers.entry(header::IDEMPOTENCY_KEY).or_insert_with(|| {
+            HeaderValue::try_from(Uuid::now_v7().to_string()).expect("a UUID is a valid header value")
+        });
+    }
+
+    /// Forwards a read whose query is the body of a `POST`. The cluster validates the query string.
+    ///
+    /// # Errors
+    /// If no node of the cluster responds.
+    pub async fn forward_query<B: Serialize>(
+        &self,
+        app: &App,
+        path: &str,
+        query: Option<&str>,
+        body: &B,
+    ) -> Result<Response, Problem> {
+        let relay = Relay::change(Method::POST, with_query(path, query), body, app.config.request_timeout);
+        relay_read(app, &self.headers, &relay.map_err(of_cluster)?).await
     }
 
     /// Forwards a write to the cluster with the request's idempotency key. `order` is the order that the write affects, if its ID
@@ -158,10 +181,16 @@ pub async fn forward_read(
     path: String,
     query: Option<&str>,
 ) -> Result<Response, Problem> {
-    let query = query.map(|query| format!("?{query}")).unwrap_or_default();
-    let relay = Relay::get(format!("{path}{query}"), app.config.request_timeout);
+    relay_read(app, headers, &Relay::get(with_query(&path, query), app.config.request_timeout)).await
+}
+
+async fn relay_read(app: &App, headers: &HeaderMap, relay: &Relay) -> Result<Response, Problem> {
     let client = app.client.on_behalf(headers.get(AUTHORIZATION));
-    Ok(response(client.relay(&relay).await.map_err(of_cluster)?))
+    Ok(response(client.relay(relay).await.map_err(of_cluster)?))
+}
+
+fn with_query(path: &str, query: Option<&str>) -> String {
+    query.map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"))
 }
 
 /// Converts the cluster's response into this service's response. The header with the leader's address is omitted, because that is

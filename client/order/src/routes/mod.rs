@@ -1,6 +1,8 @@
 //! The HTTP routes, with one module per group. `app` mounts them.
 
+mod availability;
 mod health;
+mod holds;
 mod inventory;
 mod openapi;
 mod orders;
@@ -12,7 +14,7 @@ use holdfast_sdk::model::HoldId;
 use uuid::Uuid;
 
 use crate::app::App;
-use crate::relay::admit;
+use crate::relay::{BufferedRequest, admit};
 
 /// Builds the router. The health and OpenAPI routes bypass the in-flight limit, so they respond under overload.
 pub fn router(app: &App) -> Router<App> {
@@ -22,7 +24,7 @@ pub fn router(app: &App) -> Router<App> {
 
 /// The routes that are forwarded to the cluster.
 fn forwarded() -> Routes<App> {
-    orders::routes().merge(inventory::routes())
+    orders::routes().merge(inventory::routes()).merge(holds::routes()).merge(availability::routes())
 }
 
 /// The health, metrics and OpenAPI routes, which the service handles itself.
@@ -32,4 +34,10 @@ fn own() -> Routes<App> {
 
 fn new_hold_id() -> HoldId {
     HoldId::from_uuid(Uuid::now_v7())
+}
+
+/// Completes a request whose body has no id by which the cluster could recognise a retry: it gets an idempotency key instead.
+fn keyed<B>(request: &mut BufferedRequest, body: B) -> B {
+    request.ensure_key();
+    body
 }

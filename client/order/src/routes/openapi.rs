@@ -24,10 +24,12 @@ async fn show() -> Response {
 }
 
 fn document() -> Document {
-    let about = "Manages orders from placement to payment and refund.";
+    let about = "Manages carts and orders, from availability to payment, fulfillment, refund and return.";
     let mut document = Document::new("Holdfast order service", about);
     openapi::describe_orders(&mut document);
     openapi::describe_holds_of_a_row(&mut document);
+    openapi::describe_holds(&mut document);
+    openapi::describe_availability(&mut document);
     openapi::describe_service(&mut document, "Check readiness: the cluster must respond", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
     document

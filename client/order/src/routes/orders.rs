@@ -1,18 +1,20 @@
-//! The routes that place, read, change, pay, cancel and refund orders.
+//! The routes that take an order from placement to fulfillment, refund and return.
 
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Method, Uri};
 use holdfast_api::routes::OrderRoute;
-use holdfast_api::{Cancel, PayOrder, PlaceOrder, RefundOrder, ReplaceOrderLines};
+use holdfast_api::{
+    CancelOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
+};
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{Currency, OrderId, PaymentId};
+use holdfast_sdk::model::{OrderId, RefundId};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::new_hold_id;
+use super::{keyed, new_hold_id};
 use crate::app::App;
 use crate::config::LatePayments;
 use crate::relay::{BufferedRequest, forward_read};
@@ -27,41 +29,23 @@ pub fn routes() -> Routes<App> {
         OrderRoute::Pay => endpoint(pay),
         OrderRoute::Cancel => endpoint(cancel),
         OrderRoute::Refund => endpoint(refund),
+        OrderRoute::Extend => endpoint(extend),
+        OrderRoute::Fulfil => endpoint(fulfil),
+        OrderRoute::Return => endpoint(take_back),
     })
-}
-
-/// The outcome of a payment, as reported by the payment provider.
-#[derive(Debug, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-struct Payment {
-    /// The provider's id for the payment.
-    payment_id: PaymentId,
-    /// `SUCCEEDED` or `FAILED`.
-    outcome: String,
-    /// The amount in the currency's minor units.
-    amount_minor: Option<u64>,
-    /// The currency in which the payment was made.
-    currency: Option<Currency>,
-    /// Whether to reserve the stock again if the order has expired. Defaults to the service's policy.
-    reacquire: Option<bool>,
-}
-
-impl Payment {
-    fn under(self, policy: LatePayments) -> PayOrder {
-        let Self { payment_id, outcome, amount_minor, currency, reacquire } = self;
-        let reacquire = reacquire.unwrap_or(policy == LatePayments::Sell);
-        PayOrder { payment_id, outcome, amount_minor, currency, reacquire }
-    }
 }
 
 /// Places an order. The order always gets a TTL, because the buyer may never return.
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
     let whole = BufferedRequest::read(&app, request).await?;
-    let mut body: PlaceOrder = whole.json()?;
+    let mut body: NewOrder = whole.json()?;
     body.ttl_seconds.get_or_insert(app.config.order_ttl_seconds);
     if !whole.has_key() {
         body.order_id.get_or_insert_with(|| OrderId::from_uuid(Uuid::now_v7()));
-        body.hold_id.get_or_insert_with(new_hold_id);
+        // An order from a cart keeps the cart's hold.
+        if body.from_hold_id.is_none() {
+            body.hold_id.get_or_insert_with(new_hold_id);
+        }
     }
     Ok(whole.forward_write(&app, Method::POST, "/orders".to_owned(), &body, body.order_id).await?)
 }
@@ -81,7 +65,7 @@ async fn order(
 }
 
 async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let complete = |whole: &BufferedRequest, mut body: ReplaceOrderLines| {
+    let complete = |whole: &mut BufferedRequest, mut body: NewOrderLines| {
         if !whole.has_key() {
             body.hold_id.get_or_insert_with(new_hold_id);
         }
@@ -94,26 +78,54 @@ async fn replace_lines(State(app): State<App>, Path(order): Path<String>, reques
 /// acknowledged payment is never lost.
 async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let policy = app.config.late_payments;
-    let complete = |_: &BufferedRequest, body: Payment| body.under(policy);
+    let complete = |_: &mut BufferedRequest, mut body: ReportPayment| {
+        body.reacquire.get_or_insert(policy == LatePayments::Sell);
+        body
+    };
     on_order(&app, (Method::POST, &order, "payment"), request, complete).await
 }
 
+/// Cancels an order or some of its units. A partial cancellation gets a refund id, so that a retry towards the cluster does not
+/// cancel further units. Cancelling everything is idempotent without one.
 async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, (Method::POST, &order, "cancel"), request, |_, body: Cancel| body).await
+    let complete = |whole: &mut BufferedRequest, mut body: CancelOrder| {
+        if body.lines.is_some() && !whole.has_key() {
+            body.refund_id.get_or_insert_with(new_refund_id);
+        }
+        body
+    };
+    on_order(&app, (Method::POST, &order, "cancel"), request, complete).await
 }
 
 async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, (Method::POST, &order, "refund"), request, |_, body: RefundOrder| body).await
+    on_order(&app, (Method::POST, &order, "refund"), request, |_, body: ReportRefund| body).await
 }
 
-async fn on_order<A: DeserializeOwned, B: Serialize>(
+async fn extend(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    on_order(&app, (Method::POST, &order, "extend"), request, keyed::<Extend>).await
+}
+
+async fn fulfil(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    on_order(&app, (Method::POST, &order, "fulfillments"), request, |_, body: NewFulfillment| body).await
+}
+
+async fn take_back(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    on_order(&app, (Method::POST, &order, "returns"), request, |_, body: NewReturn| body).await
+}
+
+fn new_refund_id() -> RefundId {
+    RefundId::new(format!("R-{}", Uuid::now_v7())).expect("a prefixed UUID is a valid id")
+}
+
+async fn on_order<B: DeserializeOwned + Serialize>(
     app: &App,
     (method, order, action): (Method, &str, &str),
     request: Request,
-    complete: impl FnOnce(&BufferedRequest, A) -> B,
+    complete: impl FnOnce(&mut BufferedRequest, B) -> B,
 ) -> HandlerResult {
-    let whole = BufferedRequest::read(app, request).await?;
+    let mut whole = BufferedRequest::read(app, request).await?;
     let order: OrderId = id(order)?;
-    let body = complete(&whole, whole.json()?);
+    let body = whole.json()?;
+    let body = complete(&mut whole, body);
     Ok(whole.forward_write(app, method, format!("/orders/{order}/{action}"), &body, Some(order)).await?)
 }

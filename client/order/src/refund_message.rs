@@ -1,0 +1,118 @@
+//! Finds an order's due refunds, and builds the message that `refunds` posts to the refund receiver for each.
+//!
+//! A whole payment is identified by the top-level `orderId`, `paymentId` and `reference`. A refund for cancelled units has these
+//! three only inside `partOf`. A receiver that knows only whole payments therefore finds nothing to refund in it, whichever of
+//! the three it uses, and cannot return the whole payment for a part.
+
+use std::fmt::Display;
+use std::str::FromStr;
+
+use holdfast_api::{Order, Payment, Refund, ReportRefund, payment_state_name};
+use holdfast_sdk::model::{OrderId, PaymentId, PaymentState, RefundId};
+use serde_json::{Value, json};
+
+/// Identifies money that must be refunded.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Due {
+    pub order: OrderId,
+    pub payment: PaymentId,
+    /// The refund for cancelled units, or `None` if the whole payment is due.
+    pub refund: Option<RefundId>,
+}
+
+impl Due {
+    /// The id by which the receiver deduplicates. One payment can have many partial refunds, so each uses its own.
+    pub fn id(&self) -> &str {
+        self.refund.as_ref().map_or(self.payment.as_str(), RefundId::as_str)
+    }
+
+    /// The request that records the refund as paid.
+    pub fn settlement(&self) -> ReportRefund {
+        let mut body = ReportRefund::new();
+        body.payment_id = self.refund.is_none().then(|| self.payment.clone());
+        body.refund_id.clone_from(&self.refund);
+        body
+    }
+}
+
+/// The due refunds of `order`, each with its message. An entry is an error if the cluster sent an invalid id.
+pub fn due_refunds(order: &Order) -> Vec<Result<(Due, Value), String>> {
+    let due = payment_state_name(PaymentState::RefundDue);
+    let payments = order.payments.iter().filter(|payment| payment.status == due);
+    let parts = order.refunds.iter().filter(|refund| refund.status == due);
+    payments.map(|payment| whole(order, payment)).chain(parts.map(|refund| partial(order, refund))).collect()
+}
+
+fn whole(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
+    let due = Due { order: parse(&order.order_id)?, payment: parse(&payment.payment_id)?, refund: None };
+    let message = json!({
+        "orderId": order.order_id, "paymentId": payment.payment_id, "amountMinor": payment.amount_minor,
+        "currency": payment.currency, "reference": order.reference,
+    });
+    Ok((due, message))
+}
+
+fn partial(order: &Order, refund: &Refund) -> Result<(Due, Value), String> {
+    let due = Due {
+        order: parse(&order.order_id)?,
+        payment: parse(&refund.payment_id)?,
+        refund: Some(parse(&refund.refund_id)?),
+    };
+    let message = json!({
+        "refundId": refund.refund_id, "lines": refund.lines,
+        "amountMinor": refund.amount_minor, "currency": refund.currency,
+        "partOf": {"orderId": order.order_id, "paymentId": refund.payment_id, "reference": order.reference},
+    });
+    Ok((due, message))
+}
+
+fn parse<T: FromStr<Err: Display>>(id: &str) -> Result<T, String> {
+    id.parse().map_err(|error| format!("the cluster listed a refund with an invalid id: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ORDER: &str = "O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5";
+
+    fn due_of(payments: &Value, refunds: &Value) -> Vec<(Due, Value)> {
+        let order = json!({
+            "orderId": ORDER, "status": "PAID", "holdId": "H", "reference": "customer 7", "refundDue": true,
+            "lines": [], "payments": payments, "refunds": refunds,
+        });
+        due_refunds(&serde_json::from_value(order).unwrap()).into_iter().map(Result::unwrap).collect()
+    }
+
+    #[test]
+    fn a_whole_payment_is_announced_and_settled_under_its_payment_id() {
+        let payments = json!([
+            {"paymentId": "p1", "status": "ACCEPTED"},
+            {"paymentId": "p2", "status": "REFUND_DUE", "amountMinor": 5, "currency": "EUR"},
+        ]);
+        let [(due, message)] = due_of(&payments, &json!([])).try_into().unwrap();
+        assert_eq!((due.id(), json!(due.settlement())), ("p2", json!({"paymentId": "p2"})));
+        let expected = json!({
+            "orderId": ORDER, "paymentId": "p2", "amountMinor": 5, "currency": "EUR", "reference": "customer 7",
+        });
+        assert_eq!(message, expected);
+    }
+
+    #[test]
+    fn a_partial_refund_names_its_payment_only_inside_part_of() {
+        let lines = json!([{"storeId": "S1", "itemId": "A", "qty": 1}]);
+        let payments =
+            json!([{"paymentId": "p1", "status": "ACCEPTED", "amountMinor": 900, "currency": "EUR"}]);
+        let refunds = json!([
+            {"refundId": "r1", "paymentId": "p1", "status": "REFUNDED", "lines": lines, "seq": 7},
+            {"refundId": "r2", "paymentId": "p1", "status": "REFUND_DUE", "lines": lines, "seq": 9},
+        ]);
+        let [(due, message)] = due_of(&payments, &refunds).try_into().unwrap();
+        assert_eq!((due.id(), json!(due.settlement())), ("r2", json!({"refundId": "r2"})));
+        let expected = json!({
+            "refundId": "r2", "lines": lines, "amountMinor": null, "currency": null,
+            "partOf": {"orderId": ORDER, "paymentId": "p1", "reference": "customer 7"},
+        });
+        assert_eq!(message, expected);
+    }
+}
