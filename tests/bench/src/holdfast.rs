@@ -279,6 +279,33 @@ impl Holdfast {
         Ok(ran)
     }
 
+    /// Posts `bodies` to `path` on the leader, in random order.
+    ///
+    /// # Errors
+    /// If the bodies cannot be written to a file, or requests fail.
+    pub async fn wrk_bodies(
+        &self,
+        path: &str,
+        bodies: &[serde_json::Value],
+        connections: u64,
+    ) -> Result<Ran> {
+        let file = self.dir.join("requests.txt");
+        let lines: Vec<String> = bodies.iter().map(ToString::to_string).collect();
+        fs::write(&file, format!("{path}\n{}\n", lines.join("\n"))).during(file.display())?;
+        let (script, address, seconds) = (&self.room.script(), &self.address(self.leader), self.room.seconds);
+        let wrk = Wrk {
+            script,
+            address,
+            kind: "listed",
+            rows: 0,
+            size: 1,
+            file: Some(&file),
+            connections,
+            seconds,
+        };
+        wrk.run().await?.checked(path)
+    }
+
     /// Counts what a load was told, and what it may have done beside that.
     pub fn count(&mut self, ran: &Ran, unanswered: u64) {
         self.acknowledged += ran.ok;

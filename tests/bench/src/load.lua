@@ -62,6 +62,15 @@ function kinds.batch()
   request = function() return bodies[math.random(1, #bodies)] end
 end
 
+-- FILE has a path on its first line, and a JSON body on each further line. Each request posts one of the bodies.
+function kinds.listed(file)
+  local path, requests = nil, {}
+  for line in io.lines(file) do
+    if path then requests[#requests + 1] = post(path, line) else path = line end
+  end
+  request = function() return requests[math.random(1, #requests)] end
+end
+
 function kinds.put()
   local requests, value = {}, base64('available=1000000000 reserved=1')
   for row = 0, rows - 1 do

@@ -80,7 +80,7 @@ pub struct Wrk<'a> {
     pub rows: u64,
     /// Commands in a batch.
     pub size: u64,
-    /// Revisions of the rows, for a swap.
+    /// The revisions of the rows for `swap`, or the requests for `listed`.
     pub file: Option<&'a Path>,
     /// Connections.
     pub connections: u64,

@@ -49,7 +49,7 @@ struct Cli {
     /// Fewer and shorter measurements
     #[arg(long)]
     quick: bool,
-    /// Rounds of each part [default: 5, 10 for hot and baseline, and 1 with --quick]
+    /// Rounds of each part [default: 5, 10 for hot, fulfillment and baseline, and 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
     /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
@@ -64,7 +64,7 @@ struct Cli {
     /// Where the programs of Holdfast lie
     #[arg(long)]
     bin: PathBuf,
-    /// Another build of holdfast-node for `baseline` to compare with
+    /// Another build of holdfast-node for `baseline` and `fulfillment` to compare with
     #[arg(long, required_if_eq("parts", "baseline"))]
     baseline_node: Option<PathBuf>,
     /// Where the report goes

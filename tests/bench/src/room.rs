@@ -17,7 +17,7 @@ pub struct Room {
     pub bin: PathBuf,
     /// The node program that clusters run.
     pub node: PathBuf,
-    /// The node program that `baseline` compares with.
+    /// The node program that `baseline` and `fulfillment` compare with.
     pub baseline_node: Option<PathBuf>,
     /// Rounds of each part.
     pub rounds: usize,

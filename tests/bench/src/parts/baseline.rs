@@ -7,53 +7,65 @@ use super::{Figures, Goal, Part, batch};
 use crate::failure::{During, Result};
 use crate::holdfast::Holdfast;
 use crate::room::Room;
-use crate::rounds::{Case, merge, one_round};
+use crate::rounds::{Case, Series, merge, one_round};
 
 /// The share of the baseline's rate that a change must keep.
 const GOAL: Goal = Goal::AtLeast(0.9);
 const BATCH_SIZE: u64 = 1000;
 const BATCH_CLIENTS: u64 = 4;
 
-/// Case names by workload, for this build and for the baseline.
-const NAMES: [[&str; 2]; 3] = [
-    ["single", "baseline single"],
-    ["bincode batches", "baseline bincode batches"],
-    ["JSON batches", "baseline JSON batches"],
-];
+/// The case names of each workload, for this build and for the baseline.
+pub const SINGLE: [&str; 2] = ["single", "baseline single"];
+const BINCODE: [&str; 2] = ["bincode batches", "baseline bincode batches"];
+const JSON: [&str; 2] = ["JSON batches", "baseline JSON batches"];
 
 /// This build's cluster and the baseline's.
 type Clusters = [Holdfast; 2];
 
-/// Measures both builds on fresh clusters in each round, so that holds do not accumulate.
+/// Measures single reservations and batches on both builds.
 pub async fn measure(room: &Room) -> Result<Figures> {
-    let node = room.baseline_node.clone().during("--baseline-node")?;
-    let baseline = Room { node, ..room.clone() };
-    let [single, bincode, json] = NAMES;
-    let mut cases = Vec::new();
+    let mut cases = Vec::from(single_cases());
     cases.extend([0, 1].map(|build| {
-        Case::rate(single[build], move |both: &mut Clusters| {
-            reserve(&mut both[build], ROWS, 64).boxed_local()
-        })
-    }));
-    cases.extend([0, 1].map(|build| {
-        Case::rate(bincode[build], move |both: &mut Clusters| {
+        Case::rate(BINCODE[build], move |both: &mut Clusters| {
             batch::compact(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
         })
     }));
     cases.extend([0, 1].map(|build| {
-        Case::rate(json[build], move |both: &mut Clusters| {
+        Case::rate(JSON[build], move |both: &mut Clusters| {
             batch::json(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
         })
     }));
     let (mut all, mut checks) = (Vec::new(), Vec::new());
     for round in 0..room.rounds {
-        let mut both = [Holdfast::start(room, 0, ROWS).await?, Holdfast::start(&baseline, 1, ROWS).await?];
-        merge(&mut all, one_round(round, &mut both, &cases).await?);
-        checks = vec![both[0].check().await?, format!("Baseline {}", both[1].check().await?)];
+        let series;
+        (series, checks) = measure_round(room, round, &cases).await?;
+        merge(&mut all, series);
     }
     let mut figures = Figures::new(Part::Baseline, all, checks);
-    for [current, baseline] in NAMES {
+    for [current, baseline] in [SINGLE, BINCODE, JSON] {
         figures.compare(current, baseline, Some(GOAL));
     }
     Ok(figures)
+}
+
+/// Single reservations on each build, named as in [`SINGLE`].
+pub fn single_cases<'a>() -> [Case<'a, Clusters>; 2] {
+    [0, 1].map(|build| {
+        Case::rate(SINGLE[build], move |both: &mut Clusters| {
+            reserve(&mut both[build], ROWS, 64).boxed_local()
+        })
+    })
+}
+
+/// Measures one round on fresh clusters, so that holds do not accumulate. Returns its series and what was checked.
+pub async fn measure_round(
+    room: &Room,
+    round: usize,
+    cases: &[Case<'_, Clusters>],
+) -> Result<(Vec<Series>, Vec<String>)> {
+    let node = room.baseline_node.clone().during("--baseline-node")?;
+    let baseline = Room { node, ..room.clone() };
+    let mut both = [Holdfast::start(room, 0, ROWS).await?, Holdfast::start(&baseline, 1, ROWS).await?];
+    let series = one_round(round, &mut both, cases).await?;
+    Ok((series, vec![both[0].check().await?, format!("Baseline {}", both[1].check().await?)]))
 }

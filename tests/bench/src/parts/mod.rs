@@ -9,6 +9,7 @@ mod disk;
 mod expiry;
 mod failover;
 mod feed;
+mod fulfillment;
 mod growth;
 mod handover;
 mod hot;
@@ -69,6 +70,8 @@ pub enum Part {
     Budget,
     /// The same stage by stage, by a profiler
     Profile,
+    /// Bulk availability and sourcing from a group, and with --baseline-node their cost to plain reservations
+    Fulfillment,
     /// This build against the node given by --baseline-node
     Baseline,
 }
@@ -123,13 +126,28 @@ impl Figures {
     /// # Panics
     /// When a name is none of a series.
     pub fn compare(&mut self, left: &str, right: &str, goal: Option<Goal>) {
-        let of = |name| {
-            let found = self.series.iter().find(|series| series.name == name);
-            found.unwrap_or_else(|| panic!("{name} is measured")).values()
-        };
-        if let Some(spread) = Spread::of_ratios(&of(left), &of(right)) {
+        if let Some(spread) = Spread::of_ratios(&self.named(left).values(), &self.named(right).values()) {
             self.ratios.push(Ratio { name: format!("{left} / {right}"), spread, goal });
         }
+    }
+
+    /// Compares the leader's CPU time per request in two series.
+    ///
+    /// # Panics
+    /// If no series has one of the names.
+    pub fn compare_leader_cpu(&mut self, left: &str, right: &str, goal: Option<Goal>) {
+        let micros = |name| -> Vec<f64> {
+            let samples = self.named(name).samples.iter();
+            samples.map(|sample| sample.beside.get("leaderMicros").copied().unwrap_or_default()).collect()
+        };
+        if let Some(spread) = Spread::of_ratios(&micros(left), &micros(right)) {
+            self.ratios.push(Ratio { name: format!("leader CPU, {left} / {right}"), spread, goal });
+        }
+    }
+
+    fn named(&self, name: &str) -> &Series {
+        let found = self.series.iter().find(|series| series.name == name);
+        found.unwrap_or_else(|| panic!("{name} is measured"))
     }
 
     /// Holds a series itself against a goal.
@@ -151,7 +169,7 @@ impl Part {
 
     /// Its rounds unless it is told: more where what is compared hardly differs.
     pub fn rounds(self) -> u16 {
-        if matches!(self, Self::Hot | Self::Baseline) { 2 * ROUNDS } else { ROUNDS }
+        if matches!(self, Self::Hot | Self::Fulfillment | Self::Baseline) { 2 * ROUNDS } else { ROUNDS }
     }
 
     /// Measures it.
@@ -177,6 +195,7 @@ impl Part {
             Self::Delay => delay::measure(room).await,
             Self::Budget => budget::measure(room).await,
             Self::Profile => profile::measure(room).await,
+            Self::Fulfillment => fulfillment::measure(room).await,
             Self::Baseline => baseline::measure(room).await,
         }
     }
@@ -211,5 +230,18 @@ mod tests {
         assert!(figures.ratios[0].goal.unwrap().is_met(12.5) && !Goal::AtLeast(12.6).is_met(12.5));
         assert_eq!(figures.ratios[1].name, "b, /s");
         assert!(Goal::AtMost(2.0).is_met(1.5));
+    }
+
+    #[test]
+    fn cpu_ratios_ignore_the_rates() {
+        let series = |name: &str, micros: [f64; 3]| {
+            let sample = |micros| Sample { value: 1.0, beside: [("leaderMicros".to_owned(), micros)].into() };
+            Series { samples: micros.map(sample).to_vec(), ..Series::new(name, "/s") }
+        };
+        let all = vec![series("bulk", [60.0, 140.0, 90.0]), series("single", [10.0, 20.0, 10.0])];
+        let mut figures = Figures::new(Part::Fulfillment, all, Vec::new());
+        figures.compare_leader_cpu("bulk", "single", None);
+        assert_eq!(figures.ratios[0].name, "leader CPU, bulk / single");
+        assert_eq!(figures.ratios[0].spread, Spread { min: 6.0, median: 7.0, max: 9.0 });
     }
 }

@@ -211,6 +211,7 @@ impl Part {
             Self::Delay => "delay",
             Self::Budget => "budget",
             Self::Profile => "profile",
+            Self::Fulfillment => "fulfillment",
             Self::Baseline => "baseline",
         }
     }
