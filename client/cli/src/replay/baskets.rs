@@ -90,7 +90,7 @@ pub struct Share(u64);
 
 impl Share {
     /// Returns this share of `units`, rounded up and saturating at `u64::MAX`.
-    fn of(self, units: u64) -> u64 {
+    pub fn of(self, units: u64) -> u64 {
         let millionths = u128::from(units) * u128::from(self.0);
         u64::try_from(millionths.div_ceil(u128::from(MILLION))).unwrap_or(u64::MAX)
     }

@@ -22,7 +22,7 @@ use crate::CliResult;
 use crate::failure::Failure;
 
 /// The TTL of a basket's hold. It is longer than any outage that a buyer retries through.
-const TTL_SECONDS: u64 = 600;
+pub const TTL_SECONDS: u64 = 600;
 /// How long a buyer keeps retrying a request. Retries reuse the original request's hold, order or payment ID, so they are
 /// idempotent.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
@@ -95,7 +95,7 @@ impl Workload {
             self.buy_one(place, basket, &mut tally).await.map_err(|error| basket_failure(basket, error))?;
             self.bar.inc(1);
             if self.played.fetch_add(1, Ordering::Relaxed) + 1 == self.baskets.len().div_ceil(2) {
-                self.run_at_half().await?;
+                run_at_half(self.at_half.as_deref(), &self.bar).await?;
             }
         }
     }
@@ -166,25 +166,23 @@ impl Workload {
         };
         with_retries(|| orders.place_order(body.clone())).await.map(|_| ())
     }
+}
 
-    /// Runs the `--at-half` command while the other buyers continue. Its output goes to standard error, because standard output
-    /// is reserved for the replay's report.
-    async fn run_at_half(&self) -> CliResult {
-        let Some(program) = &self.at_half else { return Ok(()) };
-        let ran = Command::new("sh").arg("-c").arg(program).stdin(Stdio::null()).output().await;
-        let output =
-            ran.map_err(|error| Failure::Usage(format!("cannot run the --at-half command: {error}")))?;
-        for line in [&output.stdout, &output.stderr].iter().flat_map(|text| text.split(|&byte| byte == b'\n'))
-        {
-            if !line.is_empty() {
-                self.bar.suspend(|| eprintln!("{}", String::from_utf8_lossy(line)));
-            }
+/// Runs the `--at-half` command while the other buyers continue. Its output goes to standard error, because standard output
+/// is reserved for the replay's report.
+pub async fn run_at_half(program: Option<&str>, bar: &ProgressBar) -> CliResult {
+    let Some(program) = program else { return Ok(()) };
+    let ran = Command::new("sh").arg("-c").arg(program).stdin(Stdio::null()).output().await;
+    let output = ran.map_err(|error| Failure::Usage(format!("cannot run the --at-half command: {error}")))?;
+    for line in [&output.stdout, &output.stderr].iter().flat_map(|text| text.split(|&byte| byte == b'\n')) {
+        if !line.is_empty() {
+            bar.suspend(|| eprintln!("{}", String::from_utf8_lossy(line)));
         }
-        if output.status.success() {
-            Ok(())
-        } else {
-            Err(Failure::Check(format!("the --at-half command failed: {}", output.status)))
-        }
+    }
+    if output.status.success() {
+        Ok(())
+    } else {
+        Err(Failure::Check(format!("the --at-half command failed: {}", output.status)))
     }
 }
 
@@ -212,7 +210,7 @@ async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), E
 }
 
 /// Retries a call while the cluster is unavailable or the outcome is unknown, for at most `RETRY_TIMEOUT`.
-async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
+pub async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
     mut call: impl FnMut() -> F,
 ) -> Result<T, Error> {
     let started = Instant::now();
@@ -226,7 +224,8 @@ async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
     }
 }
 
-fn basket_failure(basket: &Basket, error: Error) -> Failure {
+/// Names the basket in the error of one of its requests.
+pub fn basket_failure(basket: &Basket, error: Error) -> Failure {
     match error {
         Error::Refused(problem) => {
             Failure::Check(format!("basket {}: {}: {}", basket.id, problem.code.as_str(), problem.detail))
@@ -238,9 +237,13 @@ fn basket_failure(basket: &Basket, error: Error) -> Failure {
 /// Decides whether the basket at index `place` is released rather than sold. The choice depends on the seed, not on which buyer
 /// plays the basket.
 fn is_released(seed: u64, percent: f64, place: usize) -> bool {
+    basket_rng(seed, place).f64() * 100.0 < percent
+}
+
+/// Returns the source of random choices for the basket at index `place`.
+pub fn basket_rng(seed: u64, place: usize) -> fastrand::Rng {
     // The multiplier is the golden ratio as a fraction of 2^64, which gives neighbouring baskets very different seeds.
-    let seed = seed.wrapping_add((place as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15));
-    fastrand::Rng::with_seed(seed).f64() * 100.0 < percent
+    fastrand::Rng::with_seed(seed.wrapping_add((place as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15)))
 }
 
 #[cfg(test)]

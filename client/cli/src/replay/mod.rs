@@ -1,8 +1,10 @@
 //! `holdfast replay`: replays recorded shopping baskets against the cluster and verifies that every unit of stock is accounted for,
 //! even if nodes fail during the run. To play a basket is to reserve its stock and then confirm or release the reservation.
+//! With `--deferred`, the `deferred` module plays the baskets instead.
 
 mod baskets;
 mod buyers;
+mod deferred;
 mod reconcile;
 mod tally;
 
@@ -19,6 +21,7 @@ use serde_json::{Value, json};
 
 use self::baskets::{Baskets, RowKey, Share};
 use self::buyers::Workload;
+use self::deferred::DeferredArgs;
 use self::reconcile::Reconciliation;
 use self::tally::Report;
 use crate::CliResult;
@@ -68,6 +71,8 @@ pub struct ReplayArgs {
     #[arg(long, value_name = "HOST:PORT")]
     orders: Option<String>,
     #[command(flatten)]
+    deferred: DeferredArgs,
+    #[command(flatten)]
     input: StockArgs,
 }
 
@@ -90,6 +95,9 @@ impl ReplayArgs {
         let (mut found, rejects, input) = self.read(out)?;
         found.baskets.truncate(self.baskets.unwrap_or(usize::MAX));
         found.baskets = repeat_n(found.baskets, self.times.into()).flatten().collect();
+        if self.deferred.is_enabled {
+            return deferred::run(&self, client, out, &found, rejects.count(), input).await;
+        }
         let opening = found.opening(self.share);
         let orders = self.orders.as_ref().map(|address| client.of([address])).transpose()?;
         open_rows(client, out, &opening).await?;
@@ -179,8 +187,7 @@ async fn open_rows(client: &Client, out: &Output, opening: &BTreeMap<RowKey, u64
     Ok(())
 }
 
-/// Prints the report, reconciles every row, and audits the nodes that respond. A node that was killed during the run may still be
-/// down, but a majority must respond.
+/// Prints the report, reconciles every row, and audits the nodes.
 async fn settle(
     client: &Client,
     out: &Output,
@@ -195,19 +202,31 @@ async fn settle(
     if let Ok(account) = &account {
         out.line(&format!("{}\n", account.table()))?;
     }
+    let mut told = report.value();
+    told["account"] = account.as_ref().map_or(Value::Null, Reconciliation::value);
+    audit_and_finish(client, out, told, input, account.and_then(|account| account.check())).await
+}
+
+/// Audits the nodes that respond, and prints the JSON report `told` with the result. A node that was killed during the run may
+/// still be down, but a majority must respond. A failure in `reconciled` is returned only after everything has been printed.
+async fn audit_and_finish(
+    client: &Client,
+    out: &Output,
+    mut told: Value,
+    input: Value,
+    reconciled: CliResult,
+) -> CliResult {
     let majority = client.endpoints().len() / 2 + 1;
     let agreed = agree(client, majority, AGREE_WITHIN).await;
     let audited = audit_all(client).await;
     if out.is_json() {
-        let mut told = report.value();
-        told["account"] = account.as_ref().map_or(Value::Null, Reconciliation::value);
         told["audit"] = value(&audited, agreed.as_ref().ok());
         told["input"] = input;
         out.json(&told)?;
     } else {
         show(out, &audited, agreed.as_ref().ok())?;
     }
-    account?.check()?;
+    reconciled?;
     check(&audited, majority)?;
     agreed.map(|_| ())
 }
@@ -246,6 +265,17 @@ mod tests {
             std::fs::write(path("in.csv"), &text).unwrap();
             assert_eq!((exit_code("rejects.csv"), exit_code("./in.csv")), (expected, Some(2)));
             assert_eq!(std::fs::read_to_string(path("in.csv")).unwrap(), text);
+        }
+    }
+
+    #[test]
+    fn the_options_of_deferred_orders_require_the_mode() {
+        let parse = |flags: &[&str]| Flags::try_parse_from([&["replay", "in.csv"], flags].concat());
+        assert!(!parse(&[]).unwrap().args.deferred.is_enabled);
+        for flag in ["--move-percent", "--cancel-percent", "--return-percent", "--count-percent"] {
+            assert!(parse(&[flag, "50"]).is_err(), "{flag}");
+            assert!(parse(&["--deferred", flag, "101"]).is_err(), "{flag}");
+            assert!(parse(&["--deferred", flag, "50"]).unwrap().args.deferred.is_enabled, "{flag}");
         }
     }
 

@@ -16,7 +16,7 @@ use crate::failure::Failure;
 use crate::tables::one_row;
 
 /// The maximum number of rows that failed reconciliation to list in the error message.
-const MAX_LISTED_ROWS: usize = 20;
+pub const MAX_LISTED_ROWS: usize = 20;
 
 /// The result of comparing the cluster's rows with the buyers' own counts.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -36,17 +36,7 @@ impl Reconciliation {
         opening: &BTreeMap<RowKey, u64>,
         sold: &BTreeMap<RowKey, u64>,
     ) -> Result<Self, Failure> {
-        let mut stores: Vec<&StoreId> = opening.keys().map(|(store, _)| store).collect();
-        stores.dedup();
-        let mut rows: BTreeMap<RowKey, Row> = BTreeMap::new();
-        for store in stores {
-            let found: Vec<Row> = client.rows_of_store(store).try_collect().await?;
-            rows.extend(found.into_iter().filter_map(|row| {
-                let item = ItemId::new(&row.item_id).ok()?;
-                Some(((store.clone(), item), row))
-            }));
-        }
-        Ok(Self::settle(opening, sold, &rows))
+        Ok(Self::settle(opening, sold, &fetch_rows(client, opening).await?))
     }
 
     fn settle(
@@ -111,6 +101,24 @@ impl Reconciliation {
             self.wrong.iter().take(MAX_LISTED_ROWS).map(|line| format!("\n  {line}")).collect();
         Err(Failure::Check(format!("{} rows do not balance:{}", self.wrong.len(), told.concat())))
     }
+}
+
+/// Fetches all rows of the stores that have opening stock.
+pub async fn fetch_rows(
+    client: &Client,
+    opening: &BTreeMap<RowKey, u64>,
+) -> Result<BTreeMap<RowKey, Row>, Failure> {
+    let mut stores: Vec<&StoreId> = opening.keys().map(|(store, _)| store).collect();
+    stores.dedup();
+    let mut rows = BTreeMap::new();
+    for store in stores {
+        let found: Vec<Row> = client.rows_of_store(store).try_collect().await?;
+        rows.extend(found.into_iter().filter_map(|row| {
+            let item = ItemId::new(&row.item_id).ok()?;
+            Some(((store.clone(), item), row))
+        }));
+    }
+    Ok(rows)
 }
 
 #[cfg(test)]
