@@ -2,6 +2,7 @@
 //!
 //! Only the nodes are replaced. The CLI and the order and sync services stay those of the release throughout.
 
+mod deferred;
 mod load;
 mod released_cli;
 mod rollout;
@@ -15,6 +16,7 @@ use futures_util::FutureExt;
 use holdfast_model::MODEL_VERSION;
 use serde_json::json;
 
+use crate::deferred::DeferredOrder;
 use crate::rollout::{Build, CatchUp, Rollout};
 
 /// The newest model version that the released nodes support.
@@ -58,6 +60,8 @@ async fn upgrade(released: PathBuf) -> String {
     }
     // API keys need version 2, which every member supports.
     leader.post("/keys", json!({"name": "mixed", "roles": ["sell"]})).await.expect(201);
+    let mut deferred = DeferredOrder::prepare(&leader).await;
+    deferred.expect_refusal(&leader).await;
     rollout.exercise().await;
     rollout.expect_model_version(RELEASED_MODEL_VERSION).await;
 
@@ -76,9 +80,17 @@ async fn upgrade(released: PathBuf) -> String {
     rollout.expect_model_version(MODEL_VERSION).await;
     rollout.cluster.http(1).post("/keys", json!({"name": "upgraded", "roles": ["sell"]})).await.expect(201);
 
+    step("a deferred order works, and the released CLI changes a row with committed and blocked units");
+    let leader = rollout.cluster.leader_http().await;
+    deferred.commit_and_block(&leader).await;
+    deferred.change_with_released_cli(rollout.cli.released(), &leader).await;
+    rollout.exercise().await;
+
     step("the leader restarts under the newest rules");
     let leader = rollout.cluster.leader().await;
     rollout.restart(leader, Build::Current, CatchUp::Snapshot).await;
+    let leader = rollout.cluster.leader_http().await;
+    deferred.complete(rollout.cli.released(), &leader).await;
     rollout.finish().await
 }
 

@@ -33,6 +33,10 @@ impl ReleasedCli {
         self.rounds
     }
 
+    pub const fn released(&self) -> &Cli {
+        &self.released
+    }
+
     pub async fn raise_model_version(&self) {
         self.released.text(&["cluster", "raise-model-version"]).await;
     }
