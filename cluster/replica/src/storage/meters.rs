@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use holdfast_metrics::{Histogram, SIZES};
-use holdfast_model::{Applied, Refusal, RowKey};
+use holdfast_model::{Applied, Refusal, RowKey, Source};
 use parking_lot::Mutex;
 
 use crate::host::network::Channel;
@@ -67,10 +67,14 @@ impl Default for Meters {
 }
 
 impl Meters {
-    /// Counts the commands and rejections of an applied entry.
+    /// Counts the commands and rejections of an applied entry. An aborted atomic batch counts only the commands that caused the
+    /// abort, and neither its marker nor the commands that were undone.
     pub(crate) fn applied(&self, commands: usize, applied: &Applied) {
         self.commands.fetch_add(commands as u64, Ordering::Relaxed);
-        let refusals = || applied.replies.iter().filter_map(|reply| reply.result.as_ref().err());
+        let refusals = || {
+            let all = applied.replies.iter().filter_map(|reply| reply.result.as_ref().err());
+            all.filter(|refusal| !matches!(refusal, Refusal::BatchAborted))
+        };
         if refusals().next().is_none() {
             return;
         }
@@ -114,14 +118,33 @@ impl Meters {
     }
 }
 
+/// Whether two refusals are counted together. Fulfillments, refunds and returns share a variant, but not an error code.
+fn is_same_kind(one: &Refusal, other: &Refusal) -> bool {
+    match (one, other) {
+        (Refusal::PartExists { part: one }, Refusal::PartExists { part: other }) => {
+            discriminant(one) == discriminant(other)
+        }
+        _ => discriminant(one) == discriminant(other),
+    }
+}
+
 impl RefusalCounts {
     fn add(&mut self, refusal: &Refusal) {
-        match self.kinds.iter_mut().find(|(kind, _)| discriminant(kind) == discriminant(refusal)) {
+        match self.kinds.iter_mut().find(|(kind, _)| is_same_kind(kind, refusal)) {
             Some((_, count)) => *count += 1,
             None => self.kinds.push((refusal.clone(), 1)),
         }
-        if let Refusal::InsufficientStock { lines, .. } = refusal {
-            lines.iter().for_each(|line| self.add_row(&line.row));
+        match refusal {
+            Refusal::InsufficientStock { lines, .. } => lines.iter().for_each(|line| self.add_row(&line.row)),
+            Refusal::Unsourced { lines, .. } => {
+                for line in lines {
+                    // A line that names a group has no row.
+                    if let Source::Store(store) = &line.source {
+                        self.add_row(&RowKey { store: store.clone(), item: line.item.clone() });
+                    }
+                }
+            }
+            _ => {}
         }
     }
 
@@ -165,6 +188,16 @@ mod tests {
             replayed: false,
         };
         Applied { replies: items.into_iter().map(refused).collect(), ..Applied::default() }
+    }
+
+    #[test]
+    fn an_aborted_batch_counts_only_the_command_that_was_refused() {
+        let mut applied = short_of([7]);
+        let aborted = Reply { result: Err(Refusal::BatchAborted), seq: Seq(0), replayed: false };
+        applied.replies.splice(..0, [aborted.clone(), aborted]);
+        let meters = Meters::default();
+        meters.applied(3, &applied);
+        assert!(matches!(meters.refusals()[..], [(Refusal::InsufficientStock { .. }, 1)]));
     }
 
     #[test]

@@ -7,7 +7,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_fuzz::cases;
-use holdfast_model::{Entry, Inventory, Record, Seq, codec};
+use holdfast_model::{
+    ClusterTime, Entry, HoldId, Inventory, Line, MAX_ID_BYTES, OrderEvent, OrderEventKind, OrderId,
+    OrderPart, OrderStatus, Quantity, Record, Seq, UtcMillis, codec,
+};
 use proptest::prelude::*;
 use tempfile::TempDir;
 
@@ -45,6 +48,38 @@ fn the_ledger_gives_ranges_and_survives_a_reopening_and_a_replay() {
     ledger.trim(Seq(10)).unwrap();
     assert!(matches!(ledger.movements(Seq(3), 1), Err(LedgerError::Compacted { oldest: Seq(10) })));
     assert_eq!(seqs(&ledger.movements(Seq(9), 2).unwrap()), [10, 11]);
+}
+
+#[test]
+fn the_largest_order_event_survives_a_reopening() {
+    let line = |number: u32| {
+        let id = format!("{number:0MAX_ID_BYTES$}");
+        Line { store: id.parse().unwrap(), item: id.parse().unwrap(), qty: Quantity::new(1).unwrap() }
+    };
+    let detail =
+        (OrderPart::Fulfillment("parcel".parse().unwrap()), (0..10_000).map(line).collect::<Vec<_>>());
+    let event = Record::Order(OrderEvent {
+        seq: Seq(21),
+        at: ClusterTime(21),
+        at_utc: UtcMillis(21),
+        kind: OrderEventKind::Fulfilled,
+        order: OrderId::from_uuid(uuid::Uuid::from_u128(1)),
+        status: OrderStatus::Fulfilled,
+        hold: HoldId::from_uuid(uuid::Uuid::from_u128(2)),
+        payment: None,
+        amount: None,
+        actor: None,
+        reason: None,
+        reference: None,
+        // Only the model can construct a detail.
+        detail: Some(codec::decode(&codec::encode(&detail)).unwrap()),
+    });
+    let dir = TempDir::new().unwrap();
+    let ledger = filled(&dir, 20);
+    ledger.append(std::slice::from_ref(&event)).unwrap();
+    ledger.flush().unwrap();
+    drop(ledger);
+    assert!(filled(&dir, 0).movements(Seq(20), 10).unwrap() == [event]);
 }
 
 /// What is done to a database of blocks.

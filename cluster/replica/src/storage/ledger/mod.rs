@@ -18,7 +18,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use holdfast_model::{Actor, Movement, OrderEvent, PaymentId, Reason, Record, Reference, Seq, codec};
+use holdfast_model::{
+    Actor, Line, MAX_ID_BYTES, Movement, OrderEvent, PaymentId, Reason, Record, Reference, Seq, codec,
+};
 use parking_lot::Mutex;
 
 use self::missing::MissingRanges;
@@ -28,11 +30,17 @@ pub use self::store::{Blocks, Store, StoreLocation};
 use crate::types::LedgerError;
 
 /// The approximate size limit of a block, in bytes. sled stores pages above 128 KiB in separate files that it never fsyncs, so
-/// blocks must stay far below that.
+/// blocks stay far below that. Only an order event with hundreds of lines is larger, and `sled_store` fsyncs its file.
 const BLOCK_BYTES: usize = 7 << 10;
 
 /// An upper bound on the encoded size of a record without its strings, in bytes.
 const RECORD_BYTES: usize = 160;
+
+/// An upper bound on the encoded size of one line of an order event without its IDs, in bytes.
+const LINE_BYTES: usize = 16;
+
+/// An upper bound on the encoded size of a record's detail without any lines, in bytes. It allows for one ID of the maximum length.
+const DETAIL_BYTES: usize = 128 + MAX_ID_BYTES;
 
 /// A cheaply cloneable handle to one member's ledger.
 #[derive(Clone)]
@@ -324,10 +332,21 @@ impl<'a> Reader<'a> {
 fn block_len(records: &[Record]) -> usize {
     let mut size = 0;
     let fits = records.iter().take_while(|record| {
-        size += RECORD_BYTES + text_bytes(record);
+        size += RECORD_BYTES + text_bytes(record) + detail_bytes(record);
         size <= BLOCK_BYTES
     });
     fits.count().max(1)
+}
+
+fn detail_bytes(record: &Record) -> usize {
+    let line_bytes = |line: &Line| LINE_BYTES + line.store.as_str().len() + line.item.as_str().len();
+    match record {
+        Record::Movement(movement) => movement.detail.as_ref().map_or(0, |_| DETAIL_BYTES),
+        Record::Order(event) => event
+            .detail
+            .as_ref()
+            .map_or(0, |detail| DETAIL_BYTES + detail.lines.iter().map(line_bytes).sum::<usize>()),
+    }
 }
 
 fn text_bytes(record: &Record) -> usize {

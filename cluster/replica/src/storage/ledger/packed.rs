@@ -18,9 +18,10 @@ const BLOCK: u8 = 1;
 /// The format byte of a value that holds a group of consecutive ledger blocks. The uncompressed length and the LZ4 data follow.
 const GROUP: u8 = 2;
 
-/// The largest uncompressed size of a group of ledger blocks, in bytes. A group must be able to hold at least one record, and a
-/// record is far smaller than this. A greater stored length is treated as corruption before any memory is allocated.
-const MAX_BYTES: u32 = 1 << 20;
+/// The largest uncompressed size of a group of ledger blocks, in bytes. A group must be able to hold the largest record, an order
+/// event with 10,000 lines of the longest IDs (2.7 MB). A greater stored length is treated as corruption before any
+/// memory is allocated.
+const MAX_BYTES: u32 = 4 << 20;
 
 /// Encodes a group of consecutive ledger blocks as one LZ4-compressed database value.
 pub fn pack(group: &[(Seq, Blob)]) -> Vec<u8> {

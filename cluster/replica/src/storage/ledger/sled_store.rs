@@ -3,6 +3,7 @@
 //! Consecutive blocks are written as one group, which makes batches about 13 % faster and single reservations on a few
 //! connections about 9 % faster.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io;
 use std::ops::RangeInclusive;
@@ -64,6 +65,8 @@ struct SledStore {
     newest: Arc<Mutex<WriteBuffer>>,
     /// Whether this database stores several ledger blocks per compressed value, rather than using the legacy uncompressed format.
     is_packed: bool,
+    /// The blob files that were fsynced. sled never changes one after writing it.
+    synced_blobs: Arc<Mutex<BTreeSet<PathBuf>>>,
 }
 
 /// Buffers the newest ledger blocks until there are enough to write as one database value (see `GROUP_BYTES`).
@@ -115,7 +118,15 @@ impl StoreLocation for SledLocation {
             let (blocks, notes) = (db.open_tree(blocks)?, db.open_tree(notes)?);
             // Reading both ends detects a database that opens but cannot be read.
             blocks.first()?;
-            Ok(SledStore { dir: self.0.clone(), db, blocks, notes, newest: Arc::default(), is_packed })
+            Ok(SledStore {
+                dir: self.0.clone(),
+                db,
+                blocks,
+                notes,
+                newest: Arc::default(),
+                is_packed,
+                synced_blobs: Arc::default(),
+            })
         })?;
         let last = opened.group_upto(Seq(u64::MAX))?;
         opened.newest.lock().written = last.and_then(|(_, group)| group.last().map(|(first, _)| *first));
@@ -174,6 +185,21 @@ impl SledStore {
             self.put(first, &newest.open)?;
             newest.written = newest.open.pop().map(|(last, _)| last);
             newest.open.clear();
+        }
+        Ok(())
+    }
+
+    /// Fsyncs the new blob files, in which sled stores its large pages.
+    fn sync_blobs(&self) -> io::Result<()> {
+        let dir = self.dir.join("blobs");
+        let blobs: BTreeSet<PathBuf> = match std::fs::read_dir(&dir) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            listed => listed?.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<_>>()?,
+        };
+        let mut synced = self.synced_blobs.lock();
+        if blobs != *synced {
+            blobs.difference(&synced).chain([&dir]).try_for_each(|path| sync(path))?;
+            *synced = blobs;
         }
         Ok(())
     }
@@ -288,21 +314,22 @@ impl Store for SledStore {
     fn flush(&self) -> io::Result<()> {
         self.write_buffered(&mut self.newest.lock())?;
         self.run(|store| store.db.flush())?;
-        let sync = |path: &Path| File::open(path)?.sync_all();
-        for path in [self.dir.join("db"), self.dir.join("conf"), self.dir.clone()] {
-            match sync(&path) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => {
-                    let text = format!("cannot sync {}: {error}", path.display());
-                    return Err(io::Error::new(error.kind(), text));
-                }
-                _ => {}
-            }
-        }
-        Ok(())
+        self.sync_blobs()?;
+        [self.dir.join("db"), self.dir.join("conf"), self.dir.clone()].iter().try_for_each(|path| sync(path))
     }
 
     fn size_bytes(&self) -> u64 {
         self.db.size_on_disk().unwrap_or_default()
+    }
+}
+
+/// Fsyncs a file or a directory, if it exists.
+fn sync(path: &Path) -> io::Result<()> {
+    match File::open(path).and_then(|file| file.sync_all()) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => {
+            Err(io::Error::new(error.kind(), format!("cannot sync {}: {error}", path.display())))
+        }
+        _ => Ok(()),
     }
 }
 
