@@ -1,5 +1,6 @@
 //! Authentication, authorization and per-caller rate limits. `http` authorizes each request before its handler runs, using the
-//! route table in `holdfast_api::access`. Writes are authorized a second time by the stores that they touch (`commands`).
+//! route table in `holdfast_api::access`. Writes are authorized a second time by the stores that they touch (`commands`),
+//! and responses show a caller only its own stores (`visibility`).
 //!
 //! A request that is forwarded to the leader carries its credentials, and the leader authorizes, rate-limits and audits it
 //! itself. This module never logs a secret: an API key is hashed before it is compared or looked up.
@@ -8,7 +9,9 @@ mod audited;
 mod caller;
 mod commands;
 mod jwt;
+mod stores;
 mod ticket;
+mod visibility;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -29,9 +32,10 @@ use sha2::{Digest, Sha256};
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
 use self::caller::Credential;
 pub use self::caller::{Caller, Principal};
-pub use self::commands::{check_commands, may_see, needs_admin};
+pub use self::commands::{check_commands, needs_admin};
 pub use self::jwt::{ClaimSettings, KeySource, TokenSettings, Tokens, jwks_url};
 use self::ticket::{TicketKey, revoked};
+pub use self::visibility::restrict_replies;
 
 use crate::errors::of_read_error;
 

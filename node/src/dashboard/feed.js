@@ -13,10 +13,10 @@ const PAINT_MS = 250;
 const NOTICED = 12;
 
 const TONES = {
-  RESERVED: "hold", EXTENDED: "hold",
+  RESERVED: "hold", EXTENDED: "hold", COMMITTED: "hold", BLOCKED: "hold",
   CONFIRMED: "sold", SOLD: "sold",
-  RELEASED: "back", EXPIRED: "back", SHORTFALL: "back",
-  CREATED: "", RECEIVED: "", ADJUSTED: "", COUNTED: "", TRANSFER_OUT: "", TRANSFER_IN: "", POLICY: "", RETIRED: "", REACTIVATED: "",
+  RELEASED: "back", EXPIRED: "back", SHORTFALL: "back", WRITTEN_OFF: "back",
+  CREATED: "", RECEIVED: "", ADJUSTED: "", COUNTED: "", TRANSFER_OUT: "", TRANSFER_IN: "", POLICY: "", RETIRED: "", REACTIVATED: "", EXPECTED: "",
 };
 
 let records = [];

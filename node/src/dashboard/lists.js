@@ -28,7 +28,8 @@ function tag(id, text, state) {
   else delete element.dataset.state;
 }
 
-function due(place, { holds, total }) {
+function due(place, { holds: open, total }) {
+  const holds = open.filter((hold) => hold.expiresInMs !== null);
   tag("due-count", total > 0 ? number(total) : "");
   if (holds.length === 0) return fill(place, note("No hold is about to expire", "Open holds that have an end appear here, the earliest first."));
   const line = (hold) => {

@@ -103,12 +103,12 @@ function parted(error) {
 
 function title(row) {
   const flag = (is, text, state) => (is ? h("span", { class: "tag", "data-state": state }, text) : null);
-  return h("div", { class: "found" }, h("b", {}, h("bdi", {}, row.storeId), " / ", h("bdi", {}, row.itemId)), flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), adjustButton(row));
+  return h("div", { class: "found" }, h("b", {}, h("bdi", {}, row.storeId), " / ", h("bdi", {}, row.itemId)), flag(row.oversold, "oversold", "bad"), flag(row.retired, "retired", "warn"), flag(row.safetyStock > 0, `safety stock ${number(row.safetyStock)}`), flag(row.backorderLimit > 0, `backorder limit ${number(row.backorderLimit)}`), flag(row.lowStockAt !== undefined, `low at ${number(row.lowStockAt ?? 0)}`), adjustButton(row));
 }
 
 function balances(row) {
   const item = (name, value) => h("div", {}, h("dt", {}, name), h("dd", { class: value < 0 ? "oversold" : undefined }, number(value)));
-  return h("dl", { class: "balances" }, item("Available", row.available), item("Reserved", row.reserved), item("On hand", row.onHand), item("Sellable", row.sellable));
+  return h("dl", { class: "balances" }, item("Available", row.available), item("Reserved", row.reserved), item("On hand", row.onHand), item("Sellable", row.sellable), item("Committed", row.committed), item("Blocked", row.blocked), item("Incoming", row.incoming));
 }
 
 function drawn(past) {
@@ -125,7 +125,7 @@ function reserved(holds) {
     const of = hold.lines.filter((line) => line.storeId === store && line.itemId === item);
     const units = of.reduce((sum, line) => sum + line.reserved, 0);
     const id = hold.orderId ?? hold.holdId;
-    return h("li", {}, h("span", { class: "mono", title: id }, tail(id), hold.owner ? h("small", {}, ` ${hold.owner}`) : null), h("span", { class: "number" }, `${number(units)} `, h("small", {}, hold.expiresInMs === null ? "without end" : `ends in ${span(hold.expiresInMs)}`)));
+    return h("li", {}, h("span", { class: "mono", title: id }, tail(id), hold.owner ? h("small", {}, ` ${hold.owner}`) : null), h("span", { class: "number" }, `${number(units)} `, h("small", {}, hold.kind === "BLOCK" ? `blocked: ${hold.reason}` : hold.kind === "COMMITTED" ? "committed" : hold.expiresInMs === null ? "without end" : `ends in ${span(hold.expiresInMs)}`)));
   };
   const more = holds.total - holds.holds.length;
   return [h("h3", {}, count(holds.total, "open hold", "open holds")), h("ul", { class: "list" }, holds.holds.slice(0, LISTED).map(line)), more > 0 || holds.holds.length > LISTED ? h("p", { class: "more" }, `and ${number(holds.total - Math.min(LISTED, holds.holds.length))} more`) : null];

@@ -1,18 +1,18 @@
-//! Parses the query of a `/feed` request, and filters records by store, item and kind.
+//! Parses the query of a `/feed` request, and filters records by store, item, kind and signal.
 
 use axum::extract::Query;
 use axum::http::Uri;
 use holdfast_api::Problem;
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, Signal, Signals, StoreId};
 
 use super::record::{self, Record};
 
 /// The maximum number of values for one parameter. A subscriber that needs more should subscribe without that filter.
 const MAX_VALUES: usize = 1000;
 
-/// Selects records by store, item and kind. A record must match all three lists, and an empty list matches everything.
+/// Selects records by store, item, kind and signal. A record must match all four lists, and an empty list matches everything.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Filter {
     /// A record matches only if it belongs to one of these stores. An empty list matches every record.
@@ -21,6 +21,8 @@ pub struct Filter {
     pub items: Vec<ItemId>,
     /// A record matches only if its kind, as the API names it, is one of these. An empty list matches every record.
     pub kinds: Vec<&'static str>,
+    /// A record matches only if it is a movement with one of these signals. An empty set matches every record.
+    pub signals: Signals,
 }
 
 /// The query parameters of a `/feed` request.
@@ -28,12 +30,12 @@ pub struct Filter {
 pub struct FeedQuery {
     /// The unparsed cursor to resume after.
     pub after: Option<String>,
-    /// The filter built from the `storeId`, `itemId` and `kind` parameters.
+    /// The filter built from the `storeId`, `itemId`, `kind` and `signal` parameters.
     pub filter: Filter,
 }
 
 impl FeedQuery {
-    /// Parses the query string. `storeId`, `itemId` and `kind` may be repeated. Only kinds may also be separated by commas,
+    /// Parses the query string. Every filter may be repeated. Only kinds and signals may also be separated by commas,
     /// because IDs can contain commas.
     ///
     /// # Errors
@@ -54,6 +56,11 @@ impl FeedQuery {
                     for text in value.split(',') {
                         add(&mut asked.filter.kinds, kind(text)?, &name)?;
                     }
+                }
+                "signal" => {
+                    let known = asked.filter.signals.iter().map(Ok);
+                    asked.filter.signals =
+                        known.chain(value.split(',').map(id::<Signal>)).collect::<Result<_, _>>()?;
                 }
                 _ => return Err(malformed(format!("there is no parameter {name:?} here"))),
             }
@@ -82,7 +89,7 @@ fn add<T: PartialEq>(values: &mut Vec<T>, value: T, name: &str) -> Result<(), Pr
 impl Filter {
     /// Whether the filter matches every record.
     pub fn is_open(&self) -> bool {
-        self.stores.is_empty() && self.items.is_empty() && self.kinds.is_empty()
+        self.stores.is_empty() && self.items.is_empty() && self.kinds.is_empty() && self.signals.is_empty()
     }
 
     /// Whether the filter matches `record`.
@@ -91,6 +98,7 @@ impl Filter {
         among(self.kinds.contains(&record::kind(record)), self.kinds.is_empty())
             && among(record::store(record).is_some_and(|id| self.stores.contains(id)), self.stores.is_empty())
             && among(record::item(record).is_some_and(|id| self.items.contains(id)), self.items.is_empty())
+            && among(self.signals.intersects(record::signals(record)), self.signals.is_empty())
     }
 }
 
@@ -129,6 +137,8 @@ mod tests {
             "kind=",
             "kind=sold",
             "kind=SOLD,",
+            "signal=",
+            "signal=LOW_STOCK,low",
             "typo=1",
             "after=1&after=2",
         ] {
@@ -137,6 +147,28 @@ mod tests {
         let many: Vec<String> = (0..=MAX_VALUES).map(|number| format!("storeId=S{number}")).collect();
         assert!(asked(&many[1..].join("&")).is_ok());
         assert!(asked(&many.join("&")).is_err());
+    }
+
+    #[test]
+    fn a_signal_filter_keeps_only_movements_with_one_of_its_signals() {
+        let plain = movement(1, "S1", "A");
+        let mut detail = holdfast_model::MovementDetail::default();
+        detail.signals = [Signal::OutOfStock].into_iter().collect();
+        let sold_out = Record::Movement(holdfast_model::Movement {
+            detail: Some(Box::new(detail)),
+            ..plain.movement().unwrap().clone()
+        });
+        for (query, wanted) in [
+            ("signal=OUT_OF_STOCK", true),
+            ("signal=LOW_STOCK,OUT_OF_STOCK", true),
+            ("signal=OUT_OF_STOCK&signal=LOW_STOCK", true),
+            ("signal=LOW_STOCK", false),
+            ("signal=OUT_OF_STOCK&storeId=S2", false),
+        ] {
+            let filter = asked(query).unwrap().filter;
+            assert_eq!(filter.wants(&sold_out), wanted, "{query}");
+            assert!(!filter.is_open() && !filter.wants(&plain), "{query}");
+        }
     }
 
     #[test]

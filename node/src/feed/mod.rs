@@ -46,6 +46,7 @@ mod tests {
             actor: None,
             reason: None,
             reference: None,
+            detail: None,
         })
     }
 

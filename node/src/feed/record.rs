@@ -1,7 +1,7 @@
 //! Accessors for ledger records. The rest of the feed inspects a record only through these.
 
 use holdfast_api::{kind_name, order_event_name, record_kind_name};
-use holdfast_model::{ItemId, MovementKind, OrderEventKind, Seq, StoreId};
+use holdfast_model::{ItemId, Movement, MovementKind, OrderEventKind, Seq, Signals, StoreId};
 
 pub use holdfast_model::Record;
 
@@ -24,6 +24,11 @@ pub fn item(record: &Record) -> Option<&ItemId> {
     record.item()
 }
 
+/// The stock signals of a movement. An order event has none.
+pub fn signals(record: &Record) -> Signals {
+    record.movement().map(Movement::signals).unwrap_or_default()
+}
+
 /// Appends the record's JSON to `out`, in the same form as `/movements`.
 pub fn json(record: &Record, out: &mut Vec<u8>) {
     serde_json::to_writer(out, &holdfast_api::Record::from(record))
@@ -32,5 +37,5 @@ pub fn json(record: &Record, out: &mut Vec<u8>) {
 
 /// The API names of all record kinds: stock movements and order events.
 pub fn kinds() -> impl Iterator<Item = &'static str> {
-    MovementKind::all().map(kind_name).chain(OrderEventKind::ALL.into_iter().map(order_event_name))
+    MovementKind::all().map(kind_name).chain(OrderEventKind::all().map(order_event_name))
 }

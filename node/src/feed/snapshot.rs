@@ -7,8 +7,10 @@ use std::sync::Arc;
 use axum::body::{Body, Bytes};
 use futures_util::stream;
 use holdfast_api::time::rfc3339;
-use holdfast_api::{Cursor, Epoch, Hold, Problem, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
-use holdfast_model::{Frozen, StoreId};
+use holdfast_api::{
+    Cursor, Epoch, Hold, IncomingTransfer, Problem, Row, SnapshotEnd, SnapshotHead, SnapshotLine,
+};
+use holdfast_model::{FULFILLMENT_VERSION, Frozen, StoreId};
 use tokio::sync::OwnedSemaphorePermit;
 
 use super::hub::Feed;
@@ -179,8 +181,17 @@ fn lines(
 ) -> (Vec<SnapshotLine>, Option<u32>) {
     match what {
         SnapshotKind::Rows => {
-            let (rows, next) = frozen.rows(store, slot, STEP_SLOTS);
-            (rows.iter().map(|row| SnapshotLine::Row(Box::new(Row::from(row)))).collect(), next)
+            let (rows, next) = frozen.rows_with_incoming(store, slot, STEP_SLOTS);
+            // Before this version, movements do not report goods in transit, so a reader could not keep the list up to date.
+            let has_transfers = frozen.model_version() >= FULFILLMENT_VERSION;
+            let lines = rows.iter().map(|(view, transfers)| {
+                let mut row = Row::from(view);
+                if has_transfers {
+                    row.incoming_transfers = transfers.iter().map(IncomingTransfer::from).collect();
+                }
+                SnapshotLine::Row(Box::new(row))
+            });
+            (lines.collect(), next)
         }
         SnapshotKind::Holds => {
             let (holds, next) = frozen.open_holds(store, slot, STEP_SLOTS);

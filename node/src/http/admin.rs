@@ -13,13 +13,16 @@ use super::{App, count_lookup};
 use crate::auth::needs_admin;
 use crate::errors::of_submit_error;
 
-/// Whether a command adds to the state, and so is rejected while disk space is low. Rotating a subscription's secret, or recording
-/// that a dead letter failed again, does not.
+/// Whether a command adds to the state, and so is rejected while disk space is low. Rotating a subscription's secret, recording
+/// that a dead letter failed again, or replacing a group without enlarging it does not.
 pub fn adds_state(inventory: &Inventory, command: &Command) -> bool {
     command.properties().effect != Effect::Updates
         && match command {
             Command::Subscription { subscription, .. } => inventory.subscription(*subscription).is_none(),
             Command::DeadLetter { letter, .. } => inventory.dead_letter(*letter).is_none(),
+            Command::SetGroup { group, stores } => {
+                inventory.group(group).is_none_or(|known| known.len() < stores.len())
+            }
             _ => true,
         }
 }

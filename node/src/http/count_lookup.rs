@@ -6,13 +6,16 @@
 use std::sync::Arc;
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Command, CountBasis, CountLookup, Inventory, ItemId, Refusal, Request, Seq, StoreId};
+use holdfast_model::{
+    Command, CountBasis, CountLookup, Inventory, ItemId, Refusal, Reply, Request, Seq, StoreId,
+};
 use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted, wall_clock};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
 use super::App;
+use super::idempotency::is_atomic;
 use super::write_path::{Attempt, catch_up_as_leader};
 use crate::blocking::blocking;
 use crate::errors::{of_ledger_error, of_submit_error};
@@ -24,6 +27,10 @@ const MAX_THREADS: usize = 8;
 /// A ledger look-up lets waiting look-ups run each time it has read this many records, so that a long one does not delay short
 /// ones.
 const RECORDS_PER_TURN: u64 = 256;
+
+/// How often an atomic batch is proposed before its stale look-ups are reported. Its own commands can make a look-up stale, in
+/// which case no retry helps.
+const MAX_ATOMIC_ATTEMPTS: usize = 4;
 
 /// Limits the CPU time and threads spent reading the ledger for stock counts that were taken as of an earlier time or sequence
 /// number.
@@ -42,6 +49,9 @@ impl Default for LookupLimiter {
 /// Proposes `requests` as one log entry and returns one reply for each. A stock count taken as of an earlier time or sequence
 /// number is first looked up in the ledger, and is retried if the state machine refuses that look-up as stale.
 pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
+    if is_atomic(&requests) {
+        return submit_atomic(app, &requests, deadline).await;
+    }
     let mut submitted = match attempt(app, requests.clone(), deadline).await {
         Attempt::Done(submitted) => submitted,
         failed => return failed,
@@ -66,6 +76,20 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
             _ => return Attempt::Refused(of_submit_error(&SubmitError::OutcomeUnknown)),
         }
     }
+}
+
+/// A stale look-up aborts an atomic batch, so all of it is proposed again.
+async fn submit_atomic(app: &App, requests: &[Request], deadline: Instant) -> Attempt<Submitted> {
+    let is_stale = |reply: &Reply| reply.result == Err(Refusal::StaleLookup);
+    for _ in 0..MAX_ATOMIC_ATTEMPTS {
+        match attempt(app, requests.to_vec(), deadline).await {
+            Attempt::Done(submitted) if submitted.replies.iter().any(is_stale) => {}
+            last => return last,
+        }
+    }
+    let detail = "nothing was applied: a counted row changed too often during the look-up of its count; retry, with the counts \
+                  first in the batch";
+    Attempt::Refused(Problem::new(ErrorCode::Overloaded, detail))
 }
 
 async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {

@@ -128,6 +128,11 @@ impl Submission {
     }
 }
 
+/// Whether the requests of a submission are an atomic batch, whose marker is always the first of them.
+pub fn is_atomic(requests: &[Request]) -> bool {
+    requests.first().is_some_and(|first| matches!(first.command, Command::Atomic { .. }))
+}
+
 /// The ID of the subscription or dead letter that a request with this key creates. Every retry gets the same ID, so it creates
 /// nothing new even if the key table was too full to store the key.
 fn derived_id(key: Key) -> Uuid {

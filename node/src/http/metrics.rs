@@ -3,6 +3,7 @@
 //! Every node reports the cluster-wide figures (holds, refusals, the ledger) from the state that it has applied. An alert
 //! or a panel must therefore take their maximum across nodes, not their sum.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use holdfast_api::{ErrorCode, Problem};
@@ -37,12 +38,13 @@ impl Problems {
 pub fn text(app: &App) -> String {
     let mut out = Text::default();
     let status = app.replica().status();
-    let stats = app.replica().read(holdfast_model::Inventory::stats);
+    let (stats, awaiting_fulfillment) =
+        app.replica().read(|inventory| (inventory.stats(), inventory.orders_awaiting_fulfillment()));
     consensus(&mut out, app, &status);
     commands(&mut out, app, &status);
     times(&mut out, app);
     sizes(&mut out, &status);
-    state(&mut out, &stats);
+    state(&mut out, &stats, awaiting_fulfillment);
     refusals(&mut out, app);
     feed(&mut out, app, &status);
     backups(&mut out, app, &status);
@@ -127,7 +129,7 @@ fn sizes(out: &mut Text, status: &Status) {
     }
 }
 
-fn state(out: &mut Text, stats: &Stats) {
+fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64) {
     out.gauge("holdfast_rows", "Stock rows.", stats.rows);
     out.gauges("holdfast_holds", "Holds that are open or still retained, by status.")
         .value(&[("status", "held")], stats.holds_open)
@@ -140,6 +142,11 @@ fn state(out: &mut Text, stats: &Stats) {
         .value(&[("status", "placed")], stats.orders_placed)
         .value(&[("status", "ended")], stats.orders_ended);
     for (name, help, value) in [
+        (
+            "holdfast_orders_awaiting_fulfillment",
+            "Paid orders that have committed units.",
+            awaiting_fulfillment,
+        ),
         ("holdfast_refunds_due", "Orders for which money is owed.", stats.refunds_due),
         ("holdfast_transfers_open", "Transfers with goods in transit.", stats.transfers_open),
         ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
@@ -151,19 +158,25 @@ fn state(out: &mut Text, stats: &Stats) {
     }
 }
 
+/// The number of commands that this node applied and that were refused, by error code. Several kinds of refusal can share a code.
+pub fn refusal_counts(app: &App) -> BTreeMap<ErrorCode, u64> {
+    let mut counts = BTreeMap::new();
+    for (refusal, count) in app.replica().meters().refusals() {
+        *counts.entry(Problem::from(&refusal).code).or_default() += count;
+    }
+    counts
+}
+
 fn refusals(out: &mut Text, app: &App) {
     let about = "Commands that this node applied and that were refused, and dead letters that it rejected as the leader, by code.";
     let mut refused = out.counters("holdfast_refusals_total", about);
-    let mut rejected_letters = app.dead_letter_shares().rejected();
-    for (refusal, mut count) in app.replica().meters().refusals() {
-        let code = Problem::from(&refusal).code;
-        if code == ErrorCode::DeadLettersFull {
-            count += std::mem::take(&mut rejected_letters);
-        }
-        refused.value(&[("code", code.as_str())], count);
-    }
+    let mut counts = refusal_counts(app);
+    let rejected_letters = app.dead_letter_shares().rejected();
     if rejected_letters > 0 {
-        refused.value(&[("code", ErrorCode::DeadLettersFull.as_str())], rejected_letters);
+        *counts.entry(ErrorCode::DeadLettersFull).or_default() += rejected_letters;
+    }
+    for (code, count) in counts {
+        refused.value(&[("code", code.as_str())], count);
     }
     let mut problems = out.counters("holdfast_problems_total", "Error responses of this node, by code.");
     for (code, count) in app.problems().by_code() {

@@ -9,10 +9,12 @@ mod dead_letter_share;
 mod forward;
 mod idempotency;
 mod metrics;
+mod paging;
 mod read_path;
 mod reply;
 pub mod routes;
 mod unicode_ids;
+mod withheld;
 mod write_path;
 
 pub use app::App;

@@ -20,6 +20,34 @@ pub fn parse_query(uri: &Uri, known: &[&str]) -> Result<Params, Problem> {
     Params::parse(uri, known, RULES)
 }
 
+/// Parses an optional parameter whose value must be one of the names in `choices`.
+///
+/// # Errors
+/// If it has another value.
+pub fn choice<T>(
+    params: &Params,
+    name: &str,
+    choices: impl IntoIterator<Item = (&'static str, T)>,
+) -> Result<Option<T>, Problem> {
+    let Some(text) = params.text(name) else { return Ok(None) };
+    let mut known = Vec::new();
+    for (choice, value) in choices {
+        if choice == text {
+            return Ok(Some(value));
+        }
+        known.push(choice);
+    }
+    Err(malformed(format!("{name} must be one of {}, got {text:?}", known.join(", "))))
+}
+
+/// Parses an optional flag. Generated clients spell out `false`, which means the same as leaving the flag out.
+///
+/// # Errors
+/// If it has another value than `true`, `false` or none.
+pub fn boolean(params: &Params, name: &str) -> Result<bool, Problem> {
+    if params.text(name) == Some("false") { Ok(false) } else { params.flag(name) }
+}
+
 /// Waits until this node may serve the read. A `local` read proceeds at once. A `linearizable` read, the default, waits until the
 /// state includes everything that was acknowledged before the request.
 ///

@@ -3,9 +3,9 @@
 
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, Problem, header, status_name};
+use holdfast_api::{AnswerBody, Hold, Problem, header};
 use holdfast_http::response::{json, problem};
-use holdfast_model::{Refusal, Reply};
+use holdfast_model::{HoldId, HoldKind, HoldStatus, Refusal, Reply};
 
 use super::App;
 
@@ -26,13 +26,20 @@ pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
 
 /// Builds the error response for a command that the state machine refused.
 ///
-/// For a released or expired hold, the `state` field is read from the hold itself. A partly sold hold is `CONFIRMED` even if the
-/// rest was released or expired, and the refusal's encoding, fixed by earlier releases, has no field to say so.
+/// For an ended hold, the `state` field is read from the hold itself. A partly sold hold is `CONFIRMED` even if the rest was released
+/// or expired, and a block is `WRITTEN_OFF` instead. The refusal's encoding, fixed by earlier releases, has no field to say so.
 pub fn of_refusal(app: &App, refusal: &Refusal) -> Problem {
     let problem = Problem::from(refusal);
-    let (Refusal::HoldReleased { hold } | Refusal::HoldExpired { hold }) = refusal else { return problem };
-    match app.replica().read(|inventory| inventory.hold(*hold)) {
-        Some(hold) => problem.with("state", status_name(hold.status)),
+    let find = |hold: &HoldId| app.replica().read(|inventory| inventory.hold(*hold));
+    let ended = match refusal {
+        Refusal::HoldReleased { hold } | Refusal::HoldExpired { hold } => find(hold),
+        Refusal::HoldConfirmed { hold } | Refusal::HoldExists { hold, state: HoldStatus::Confirmed } => {
+            find(hold).filter(|hold| hold.detail.kind == HoldKind::Block)
+        }
+        _ => None,
+    };
+    match ended {
+        Some(hold) => problem.with("state", Hold::from(&hold).status),
         None => problem,
     }
 }

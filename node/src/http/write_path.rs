@@ -25,8 +25,9 @@ use super::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
 pub use super::idempotency::keyed;
 use super::idempotency::{Aliases, Submission};
 use super::reply::of_reply;
+use super::withheld::Withheld;
 use super::{App, admin, count_lookup, dead_letter_share, unicode_ids};
-use crate::auth::{Audited, Principal, check_commands, needs_admin};
+use crate::auth::{Audited, Principal, check_commands, needs_admin, restrict_replies};
 use crate::errors::{of_admin_error, of_read_error, of_submit_error};
 
 /// Header names, built at compile time so that they are not parsed for each request.
@@ -161,33 +162,36 @@ async fn authorize_and_execute(
     mut submission: Submission,
     answer: impl FnOnce(Submitted) -> Response,
 ) -> Response {
-    if let Some(caller) = Principal::of(&buffered.parts)
-        && let Err(refused) =
-            check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await
-    {
-        return problem(&refused);
+    let caller = Principal::of(&buffered.parts);
+    let mut refusals = Vec::new();
+    if let Some(caller) = caller {
+        match check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await {
+            Ok(withheld) => refusals = withheld,
+            Err(refused) => return problem(&refused),
+        }
     }
     // This covers withheld commands too, because a follower forwards the whole request.
     let can_repeat = submission
         .requests
         .iter()
         .all(|request| request.key.is_some() || request.command.properties().idempotent);
-    let mut withheld = None;
     if unicode_ids::may_be_refused(app, &submission) {
         let deadline = match buffered.deadline(app) {
             Ok(deadline) => deadline,
             Err(refused) => return problem(&refused),
         };
-        let checked = Box::pin(unicode_ids::withhold(app, &mut submission, deadline)).await;
-        withheld = match checked {
-            Ok(Some(all)) if submission.requests.is_empty() => {
-                let nothing = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
-                return answer(all.merge(nothing));
-            }
-            Ok(some) => some,
+        match Box::pin(unicode_ids::refusals(app, &submission, deadline)).await {
+            Ok(withheld) => refusals.extend(withheld),
             Err(refused) => return problem(&refused),
-        };
+        }
     }
+    let withheld = match Withheld::take(&mut submission, refusals) {
+        Some(all) if submission.requests.is_empty() => {
+            let nothing = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
+            return answer(all.merge(nothing));
+        }
+        some => some,
+    };
     let Submission { mut requests, aliases } = submission;
     for request in &mut requests {
         request.command.assign_ids(Uuid::now_v7);
@@ -230,10 +234,15 @@ async fn authorize_and_execute(
         Attempt::of_submit(submitted)
     };
     match on_leader(app, buffered, can_repeat, submit).await {
-        Ok(submitted) => answer(match withheld {
-            Some(withheld) => withheld.merge(submitted),
-            None => submitted,
-        }),
+        Ok(mut submitted) => {
+            if let Some(stores) = caller.and_then(|caller| caller.stores.as_deref()) {
+                restrict_replies(&mut submitted.replies, stores);
+            }
+            answer(match withheld {
+                Some(withheld) => withheld.merge(submitted),
+                None => submitted,
+            })
+        }
         Err(response) => response,
     }
 }

@@ -1,16 +1,19 @@
-//! `POST /batch`: many commands in one request and one log entry.
+//! `POST /batch`: many commands in one request and one log entry. Each succeeds or fails independently, unless the batch is
+//! atomic.
 
 use axum::extract::{Request, State};
+use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
-    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchResult, ErrorCode, MAX_BATCH_COMMANDS,
-    OCTET_STREAM, Problem, WireBatch, check_post_url_in,
+    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, BatchResult, ErrorCode,
+    MAX_BATCH_COMMANDS, OCTET_STREAM, Problem, WireBatch, aborted_batch, check_post_url_in,
 };
-use holdfast_http::response::{HandlerResult, json, malformed, with_body};
+use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
-use holdfast_model::{Effect, codec};
-use holdfast_replica::Submitted;
+use holdfast_model::{
+    Command, Effect, Outcome, Refusal, Reply, Seq, codec, encode_released_replies, encode_replies,
+};
 
 use super::calls::calls;
 use crate::auth::Principal;
@@ -40,18 +43,50 @@ pub fn routes() -> Routes<App> {
     })
 }
 
+/// How the replies to a batch are encoded.
+#[derive(Clone, Copy)]
+enum Encoding {
+    Json,
+    /// The binary encoding that released clients read.
+    Released,
+    /// The binary encoding with the fields that model version 5 adds.
+    Detailed,
+}
+
+impl Encoding {
+    fn of(parts: &Parts) -> Result<Self, Problem> {
+        // Unlike a read, this route ignores unknown parameters, as it did before it had any.
+        let details =
+            parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix("details="));
+        let binary = match details {
+            None | Some("false") => Self::Released,
+            Some("true") => Self::Detailed,
+            Some(other) => return Err(malformed(format!("details must be true or false, got {other:?}"))),
+        };
+        Ok(if is_octets(&parts.headers) { binary } else { Self::Json })
+    }
+}
+
 async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
-    let is_octets = is_octets(&buffered.parts.headers);
-    let submission = read_commands(&buffered, is_octets)?;
-    let requests = &submission.requests;
-    if requests.is_empty() {
+    let encoding = Encoding::of(&buffered.parts)?;
+    let (commands, is_atomic) = match encoding {
+        Encoding::Json => decode_json(&buffered)?,
+        Encoding::Released | Encoding::Detailed => without_marker(decode_compact(&buffered.body)?)?,
+    };
+    check_batchable(&commands, is_atomic)?;
+    let created: Vec<bool> =
+        commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
+    let respond = |replies| answer(&app, encoding, is_atomic, &created, replies);
+    let submission = submission_of(commands, is_atomic, &buffered.parts)?;
+    if created.is_empty() {
         buffered.validate_routing_headers(&app)?;
-        let submitted = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
-        return Ok(answer(&app, is_octets, &[], &submitted));
+        let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
+        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect()));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
+    let requests = &submission.requests;
     let bytes = app.replica().read(|inventory| inventory.memory_bytes(requests));
     if bytes > BODIES_BYTES {
         let detail = format!("the batch needs more than {BODIES_BYTES} bytes of memory: send fewer commands");
@@ -64,22 +99,52 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         )
         .into());
     };
-    let created: Vec<bool> =
-        requests.iter().map(|request| request.command.properties().effect == Effect::Creates).collect();
-    Ok(execute_all(&app, &buffered, submission, |submitted| answer(&app, is_octets, &created, &submitted))
-        .await)
+    Ok(execute_all(&app, &buffered, submission, |submitted| respond(submitted.replies)).await)
 }
 
-fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Submission, Problem> {
-    let commands = if is_octets { decode_compact(&buffered.body)? } else { decode_json(buffered)? };
-    if let Some(place) = commands.iter().position(|one| !one.command.properties().batchable) {
-        return Err(malformed(format!("command {place} does not belong in a batch")));
+/// Removes the marker from the start of a binary batch, and returns whether there was one.
+fn without_marker(mut commands: Vec<BatchCommand>) -> Result<(Vec<BatchCommand>, bool), Problem> {
+    let Some(&BatchCommand { command: Command::Atomic { commands: declared }, .. }) = commands.first() else {
+        return Ok((commands, false));
+    };
+    commands.remove(0);
+    if declared as usize != commands.len() {
+        return Err(malformed(format!(
+            "the atomic marker declares {declared} commands, but {} follow it",
+            commands.len()
+        )));
     }
-    let key_of_batch = KeyText::of_header(&buffered.parts, MAX_BATCH_KEY_BYTES)?;
-    let caller = Principal::of(&buffered.parts);
-    let mut submission = Submission::with_capacity(commands.len());
+    Ok((commands, true))
+}
+
+/// Rejects the commands that the batch may not contain. That includes any further marker, which would otherwise group the commands
+/// of other callers in the same log entry.
+fn check_batchable(commands: &[BatchCommand], is_atomic: bool) -> Result<(), Problem> {
+    for (place, BatchCommand { command, .. }) in commands.iter().enumerate() {
+        if !command.properties().batchable {
+            return Err(malformed(format!("command {place} does not belong in a batch")));
+        }
+        if is_atomic && !command.can_be_atomic() {
+            return Err(malformed(format!(
+                "command {place} does not belong in an atomic batch, which takes only commands on rows, holds, orders and transfers"
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Attaches the idempotency keys, and puts the marker before the commands of an atomic batch.
+fn submission_of(commands: Vec<BatchCommand>, is_atomic: bool, parts: &Parts) -> Result<Submission, Problem> {
+    let key_of_batch = KeyText::of_header(parts, MAX_BATCH_KEY_BYTES)?;
+    let caller = Principal::of(parts);
+    let mut submission = Submission::with_capacity(commands.len() + usize::from(is_atomic));
+    if is_atomic {
+        let commands = u32::try_from(commands.len()).map_err(|_| too_many_commands())?;
+        submission.push(Command::Atomic { commands }, "batch", None, caller);
+    }
     for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
-        // A command without its own idempotency key gets one derived from the batch's key and its position.
+        // A command without its own idempotency key gets one derived from the batch's key and its position. The marker has no
+        // position, so a retry is recognized whether or not it is atomic.
         let key = match idempotency_key {
             Some(own) => Some(KeyText::literal(own)?),
             None => key_of_batch.as_ref().map(|key| key.at(place)),
@@ -89,9 +154,10 @@ fn read_commands(buffered: &BufferedRequest, is_octets: bool) -> Result<Submissi
     Ok(submission)
 }
 
-fn decode_json(buffered: &BufferedRequest) -> Result<Vec<BatchCommand>, Problem> {
-    match buffered.json_with::<BatchBody>(|body, _| BatchBody::error_code(body)) {
-        Ok(body) => Ok(body.commands),
+/// Returns the commands of a JSON batch, and whether it is atomic.
+fn decode_json(buffered: &BufferedRequest) -> Result<(Vec<BatchCommand>, bool), Problem> {
+    match buffered.json_with::<BatchRequest>(|body, _| BatchBody::error_code(body)) {
+        Ok(body) => Ok((body.commands, body.atomic)),
         Err(problem) if problem.code == ErrorCode::TooLarge => Err(too_many_commands()),
         Err(problem) => Err(problem),
     }
@@ -126,11 +192,29 @@ fn too_many_commands() -> Problem {
     Problem::new(ErrorCode::TooLarge, format!("a batch may have at most {MAX_BATCH_COMMANDS} commands"))
 }
 
-fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -> Response {
-    if is_octets {
-        return with_body(200, OCTET_STREAM, codec::encode_fast(&submitted.replies));
+/// Builds the response. The replies to an atomic batch start with that to its marker, which `created` does not cover.
+fn answer(app: &App, encoding: Encoding, is_atomic: bool, created: &[bool], replies: Vec<Reply>) -> Response {
+    match (encoding, replies.split_first()) {
+        (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
+        (Encoding::Detailed, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
+        (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
+            Ok(_) => outcomes(app, created, rest),
+            Err(_) => aborted(app, rest),
+        },
+        (Encoding::Json, _) => outcomes(app, created, &replies),
     }
-    let outcomes = submitted.replies.iter().zip(created).map(|(reply, &created)| {
+}
+
+fn aborted(app: &App, replies: &[Reply]) -> Response {
+    let failures = replies.iter().enumerate().filter_map(|(place, reply)| match &reply.result {
+        Ok(_) | Err(Refusal::BatchAborted) => None,
+        Err(refusal) => Some((place, of_refusal(app, refusal))),
+    });
+    problem(&aborted_batch(failures))
+}
+
+fn outcomes(app: &App, created: &[bool], replies: &[Reply]) -> Response {
+    let outcomes = replies.iter().zip(created).map(|(reply, &created)| {
         let mut outcome = BatchOutcome::of(reply, created);
         if let Err(refusal) = &reply.result {
             outcome.body = AnswerBody::Problem(of_refusal(app, refusal));
@@ -142,13 +226,56 @@ fn answer(app: &App, is_octets: bool, created: &[bool], submitted: &Submitted) -
 
 #[cfg(test)]
 mod tests {
-    use holdfast_model::Command;
-
     use super::*;
 
     fn compact(count: usize) -> Vec<u8> {
         let command = BatchCommand { command: Command::Tick, idempotency_key: None };
         codec::encode_fast(&vec![command; count])
+    }
+
+    fn keyless(commands: &[Command]) -> Vec<BatchCommand> {
+        commands
+            .iter()
+            .map(|command| BatchCommand { command: command.clone(), idempotency_key: None })
+            .collect()
+    }
+
+    fn create() -> Command {
+        Command::CreateSku { store: "S1".parse().unwrap(), item: "A".parse().unwrap(), opening: 1 }
+    }
+
+    #[test]
+    fn a_marker_must_come_first_and_cover_all_other_commands() {
+        let is_atomic = |commands: &[Command]| {
+            let (commands, is_atomic) = without_marker(keyless(commands)).ok()?;
+            check_batchable(&commands, is_atomic).ok().map(|()| is_atomic)
+        };
+        let marker = |commands| Command::Atomic { commands };
+        let delete_group = Command::DeleteGroup { group: "north".parse().unwrap() };
+        assert_eq!(is_atomic(&[create(), delete_group.clone()]), Some(false));
+        assert_eq!(is_atomic(&[marker(2), create(), create()]), Some(true));
+        assert_eq!(is_atomic(&[marker(0)]), Some(true));
+        for invalid in [
+            vec![marker(1), create(), create()],
+            vec![marker(2), create()],
+            vec![create(), marker(1), create()],
+            vec![marker(2), marker(1), create()],
+            vec![marker(1), delete_group],
+        ] {
+            assert_eq!(is_atomic(&invalid), None, "{invalid:?}");
+        }
+    }
+
+    #[test]
+    fn the_marker_has_no_key_and_does_not_shift_the_derived_keys() {
+        let request = Request::builder().header("idempotency-key", "k").body(()).unwrap();
+        let (parts, ()) = request.into_parts();
+        let [plain, atomic] = [false, true].map(|is_atomic| {
+            submission_of(keyless(&[create(), create()]), is_atomic, &parts).unwrap().requests
+        });
+        assert_eq!((&atomic[0].command, atomic[0].key), (&Command::Atomic { commands: 2 }, None));
+        assert!(plain.iter().all(|request| request.key.is_some()));
+        assert_eq!(atomic[1..], plain);
     }
 
     #[test]

@@ -4,9 +4,10 @@
 
 use axum::extract::{Extension, Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
-use axum::http::{HeaderMap, HeaderValue, Method};
+use axum::http::{HeaderMap, HeaderValue, Method, Uri};
 use axum::{Router, body};
 use futures_util::future::join_all;
+use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
 use holdfast_http::Delayed;
 use holdfast_http::response::{HandlerResult, malformed, problem, with_body};
@@ -89,13 +90,15 @@ fn texts(headers: &HeaderMap) -> Vec<(String, String)> {
 /// Converts an embedded call into an HTTP request.
 ///
 /// # Errors
-/// If the call is malformed, is itself a combined request, or is a read. Reads are rejected because their response could be an
-/// endless stream.
+/// If the call is malformed, is itself a combined request, or is a read. Reads are rejected because their response could be
+/// large, or an endless stream.
 fn request(credentials: Option<&HeaderValue>, call: WireCall) -> Result<Request, Problem> {
     let WireCall { method, path, headers, body } = call;
     let method: Method =
         method.parse().map_err(|_| malformed(format!("{method:?} is not an HTTP method")))?;
-    if method.is_safe() || path == CALLS_PATH {
+    let is_availability =
+        path.parse::<Uri>().is_ok_and(|uri| uri.path() == AvailabilityRoute::Read.access().path);
+    if method.is_safe() || is_availability || path == CALLS_PATH {
         return Err(malformed(format!(
             "{method} {path} cannot be combined with other requests; send it on its own"
         )));

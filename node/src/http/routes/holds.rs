@@ -3,117 +3,153 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::HoldRoute;
-use holdfast_api::{ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHold, Problem, ReleaseHold};
+use holdfast_api::{
+    ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHoldLines, NewSourcedHold, Problem, ReleaseHold,
+    hold_kind_name, status_name,
+};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    ClusterTime, Command, HoldId, HoldStatus, HoldView, Inventory, ItemId, RowKey, StoreId,
+    ClusterTime, Command, HoldCursor, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, ItemId, StoreId,
 };
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Principal, may_see};
-use crate::blocking::blocking;
+use crate::auth::Principal;
 use crate::http::App;
-use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::paging::{count_holds, read_page};
+use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes that create, read, confirm, release and extend holds.
+/// The values of `status` in `GET /holds`, each with the model's status and whether it selects written-off blocks. The model counts
+/// such a block as confirmed.
+const STATUSES: [(&str, (HoldStatus, bool)); 5] = [
+    (status_name(HoldStatus::Held), (HoldStatus::Held, false)),
+    (status_name(HoldStatus::Confirmed), (HoldStatus::Confirmed, false)),
+    (status_name(HoldStatus::Released), (HoldStatus::Released, false)),
+    (status_name(HoldStatus::Expired), (HoldStatus::Expired, false)),
+    ("WRITTEN_OFF", (HoldStatus::Confirmed, true)),
+];
+
+const KINDS: [HoldKind; 3] = [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block];
+
+/// The routes that create, list, read, confirm, release, extend and change holds.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         HoldRoute::Create => endpoint(new_hold),
-        HoldRoute::List => endpoint(open_holds),
+        HoldRoute::List => endpoint(list),
         HoldRoute::Get => endpoint(hold),
         HoldRoute::Confirm => endpoint(confirm),
         HoldRoute::Release => endpoint(release),
         HoldRoute::Extend => endpoint(extend),
+        HoldRoute::ReplaceLines => endpoint(replace_lines),
     })
 }
 
 async fn new_hold(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewHold = buffered.json()?;
-    let request = keyed(body.into_command(), "holds", &buffered.parts)?;
+    let body: NewSourcedHold = buffered.json()?;
+    let request = keyed(body.into_command().map_err(malformed)?, "holds", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn open_holds(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["storeId", "itemId", "limit"])?;
-    let limit = params.limit()?;
-    let row = match (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?) {
-        (Some(store), Some(item)) => Some(RowKey { store, item }),
-        (None, None) => None,
-        _ => return Err(malformed("storeId and itemId must be given together").into()),
-    };
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "itemId", "status", "kind", "after", "limit"])?;
+    let (after, limit) = (params.id::<HoldCursor>("after")?, params.limit()?);
+    let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
+    let (status, is_written_off) = choice(&params, "status", STATUSES)?.unwrap_or((HoldStatus::Held, false));
+    let kind = choice(&params, "kind", KINDS.map(|kind| (hold_kind_name(kind), kind)))?;
+    let mut filter = HoldFilter::default();
+    (filter.status, filter.kind) = (Some(status), kind.or(is_written_off.then_some(HoldKind::Block)));
+    (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
-    let (mut holds, total) = match row {
-        None => {
-            app.replica().read(|inventory| (inventory.holds_by_deadline(limit), inventory.stats().holds_open))
-        }
-        Some(row) => holds_on(&app, row, limit).await?,
-    };
+    // Only a block is written off, and a block is never sold.
+    if status == HoldStatus::Confirmed && is_written_off != (filter.kind == Some(HoldKind::Block)) {
+        return Ok(json(200, &HoldList { holds: Vec::new(), total: 0, next: None }));
+    }
+    let page =
+        read_page(&app, after, limit, |inventory, after, limit| inventory.scan_holds(&filter, after, limit))
+            .await;
+    let is_whole = after.is_none() && page.next.is_none();
+    let total = if is_whole { page.items.len() as u64 } else { total(&app, &filter).await };
     let now = app.replica().cluster_time();
-    holds.iter_mut().for_each(|hold| refresh_expiry(hold, now));
-    Ok(json(200, &HoldList { holds: holds.iter().map(Hold::from).collect(), total }))
+    let holds = page.items.into_iter().map(|hold| body_for(&principal, hold, now)).collect();
+    Ok(json(200, &HoldList { holds, total, next: page.next.map(|next| next.to_string()) }))
 }
 
-/// Lists the open holds on a row. Holds are not indexed by row, so this scans all of them on a blocking thread.
-async fn holds_on(app: &App, row: RowKey, limit: usize) -> Result<(Vec<HoldView>, u64), Problem> {
-    let room = app.feed().admit_snapshot()?;
-    let frozen = app.replica().read(Inventory::freeze);
-    let ((ids, total), _room) = blocking(move || (frozen.holds_on(&row, limit), room)).await?;
-    // Some may have ended meanwhile.
-    let open =
-        |inventory: &Inventory| ids.iter().filter_map(|id| inventory.hold(*id)).filter(is_open).collect();
-    Ok((app.replica().read(open), total))
+/// The number of matching holds. The state keeps a count of all open holds, which the dashboard polls.
+async fn total(app: &App, filter: &HoldFilter<'_>) -> u64 {
+    match filter {
+        HoldFilter { status: Some(HoldStatus::Held), kind: None, stores: None, item: None, .. } => {
+            app.replica().read(|inventory| inventory.stats().holds_open)
+        }
+        _ => count_holds(app, filter).await,
+    }
 }
 
-fn is_open(hold: &HoldView) -> bool {
-    hold.status == HoldStatus::Held
+/// The response body for a hold, with only the caller's lines and its remaining time as of `now`.
+fn body_for(principal: &Principal, mut hold: HoldView, now: ClusterTime) -> Hold {
+    if let Some(stores) = principal.stores() {
+        hold.restrict_to(stores);
+    }
+    refresh_expiry(&mut hold, now);
+    Hold::from(&hold)
 }
 
 /// Recomputes the time until the hold expires as of `now`. The state machine computed it as of the last log entry.
-fn refresh_expiry(hold: &mut HoldView, now: ClusterTime) {
+pub fn refresh_expiry(hold: &mut HoldView, now: ClusterTime) {
     if let Some(left) = hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
         *left = hold.expires_at.map_or(0, |deadline| deadline.since(now));
     }
 }
 
-async fn hold(State(app): State<App>, asker: Principal, Path(hold): Path<String>, uri: Uri) -> HandlerResult {
+async fn hold(
+    State(app): State<App>,
+    principal: Principal,
+    Path(hold): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
     let hold: HoldId = id(&hold)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
     let found = app.replica().read(|inventory| inventory.hold(hold));
-    let mut found =
+    let found =
         found.ok_or_else(|| Problem::new(ErrorCode::UnknownHold, format!("there is no hold {hold}")))?;
-    may_see(asker.0.as_ref(), found.lines.iter().map(|line| &line.row.store))?;
-    refresh_expiry(&mut found, now);
-    Ok(json(200, &Hold::from(&found)))
+    principal.may_see_hold(&found)?;
+    Ok(json(200, &body_for(&principal, found, now)))
 }
 
-async fn on_hold<B: DeserializeOwned>(
+/// Builds a command from the request body and the hold in the path, and executes it.
+pub async fn on_hold<B: DeserializeOwned>(
     app: &App,
     hold: &str,
     request: Request,
     route: &str,
-    command: impl FnOnce(B, HoldId) -> Command,
+    command: impl FnOnce(B, HoldId) -> Result<Command, String>,
 ) -> HandlerResult {
     let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
     let hold = id(hold)?;
-    let command = command(buffered.json()?, hold);
+    let command = command(buffered.json()?, hold).map_err(malformed)?;
     let request = keyed(command, route, &buffered.parts)?;
     Ok(execute(app, &buffered, request, false).await)
 }
 
 async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    on_hold(&app, &hold, request, "holds/confirm", ConfirmHold::into_command).await
+    let command = |body: ConfirmHold, hold| Ok(body.into_command(hold));
+    on_hold(&app, &hold, request, "holds/confirm", command).await
 }
 
 async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    on_hold(&app, &hold, request, "holds/release", ReleaseHold::into_command).await
+    let command = |body: ReleaseHold, hold| Ok(body.into_command(hold));
+    on_hold(&app, &hold, request, "holds/release", command).await
 }
 
 async fn extend(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    on_hold(&app, &hold, request, "holds/extend", Extend::into_command).await
+    let command = |body: Extend, hold| Ok(body.into_command(hold));
+    on_hold(&app, &hold, request, "holds/extend", command).await
+}
+
+async fn replace_lines(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
+    on_hold(&app, &hold, request, "holds/lines", NewHoldLines::into_command).await
 }

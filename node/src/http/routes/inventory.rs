@@ -4,20 +4,25 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
-    Adjust, Confirm, Count, ErrorCode, NewSku, Policy, Problem, Receive, Release, Reserve, Retire, Row,
-    RowPage, Sale,
+    Adjust, Confirm, Count, ErrorCode, NewSku, OrdersAtRisk, Problem, Receive, Release, Reserve, Retire, Row,
+    RowPage, RowPolicy, Sale,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Command, HoldId, HoldLineView, Inventory, ItemId, Line, Page, Quantity, RowView, Seq, StoreId,
+    Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, Line, OrderQuery, OrderSelection, Quantity,
+    RowFilter, Seq, StoreId,
 };
+use icu_normalizer::ComposingNormalizerBorrowed;
 use serde::de::DeserializeOwned;
 
+use super::orders::order_page;
+use crate::auth::Principal;
 use crate::errors::of_read_error;
 use crate::http::App;
-use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::paging::read_page;
+use crate::http::read_path::{await_consistency, boolean, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes for stock rows and for holds on a single row.
@@ -35,6 +40,7 @@ pub fn routes() -> Routes<App> {
         StockRoute::SetPolicy => endpoint(policy),
         StockRoute::Retire => endpoint(retire),
         StockRoute::Reactivate => endpoint(reactivate),
+        StockRoute::OrdersAtRisk => endpoint(orders_at_risk),
     });
     let holds = Routes::of(|route| match route {
         RowHoldRoute::Reserve => endpoint(reserve),
@@ -80,31 +86,52 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
 }
 
 async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
-    page(&app, &uri, |after, limit| {
-        let store: StoreId = id(&store)?;
-        Ok(app.replica().read(|inventory| inventory.rows_of_store(&store, after, limit)))
+    let params = parse_query(&uri, &["prefix", "lowStock", "oversold", "after", "limit"])?;
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    // Item IDs are stored in NFC. A prefix cannot be parsed as one, because it may be empty or end in a space.
+    let prefix = ComposingNormalizerBorrowed::new_nfc().normalize(params.text("prefix").unwrap_or_default());
+    let mut filter = RowFilter::default();
+    filter.prefix = &prefix;
+    (filter.low_stock, filter.oversold) = (boolean(&params, "lowStock")?, boolean(&params, "oversold")?);
+    let store: StoreId = id(&store)?;
+    await_consistency(&app, &params).await?;
+    let page = read_page(&app, after, limit, |inventory, after, limit| {
+        inventory.scan_rows(&store, &filter, after, limit)
     })
-    .await
+    .await;
+    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
 }
 
 async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
-    page(&app, &uri, |after, limit| {
-        let item: ItemId = id(&item)?;
-        Ok(app.replica().read(|inventory| inventory.rows_of_item(&item, after, limit)))
-    })
-    .await
+    let params = parse_query(&uri, &["after", "limit"])?;
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    let item: ItemId = id(&item)?;
+    await_consistency(&app, &params).await?;
+    let page = app.replica().read(|inventory| inventory.rows_of_item(&item, after, limit));
+    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
 }
 
-async fn page(
-    app: &App,
-    uri: &Uri,
-    look: impl FnOnce(Option<u64>, usize) -> Result<Page<RowView>, Problem>,
+async fn orders_at_risk(
+    State(app): State<App>,
+    principal: Principal,
+    path: RowPath,
+    uri: Uri,
 ) -> HandlerResult {
-    let params = parse_query(uri, &["after", "limit"])?;
+    let (store, item) = names(&path)?;
+    let params = parse_query(&uri, &["after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    await_consistency(app, &params).await?;
-    let page = look(after, limit)?;
-    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
+    await_consistency(&app, &params).await?;
+    let found = app.replica().read(|inventory| inventory.row(&store, &item));
+    let row = found.ok_or_else(|| unknown_item(&store, &item))?;
+    if !row.oversold() {
+        return Ok(json(200, &OrdersAtRisk::new(0, Vec::new(), None)));
+    }
+    let short_by = row.available.saturating_add_unsigned(row.policy.backorder_limit).unsigned_abs();
+    let mut query = OrderQuery::default();
+    query.selection = OrderSelection::Open;
+    (query.stores, query.item) = (Some(std::slice::from_ref(&store)), Some(&item));
+    let page = order_page(&app, &principal, &query, after, limit).await;
+    Ok(json(200, &OrdersAtRisk::new(short_by, page.orders, page.next)))
 }
 
 /// Builds a command from the request body and the row in the path, and executes it.
@@ -168,7 +195,10 @@ async fn on_part<B: DeserializeOwned>(
 }
 
 /// Selects the hold lines for a confirm or release that was sent to one row's URL. With `qty`, returns that many units of the
-/// row. Without it, returns `None`, meaning the whole hold, and fails if the hold also has lines on other rows.
+/// row. Without it, returns `None`, meaning the whole hold, and fails if that would affect other rows.
+///
+/// The check catches a client's mistake and is not atomic with the command. If the hold's lines are replaced concurrently, the command
+/// applies to the new lines. A client that shares a hold with other writers passes `qty`, which the state machine checks.
 async fn lines_on(
     app: &App,
     hold: HoldId,
@@ -179,28 +209,39 @@ async fn lines_on(
     if let Some(qty) = qty {
         return Ok(Some(vec![Line { store: store.clone(), item: item.clone(), qty }]));
     }
-    // A hold's rows never change.
     let replica = app.replica();
-    let look = || replica.read(|inventory| inventory.hold(hold)).map(|hold| hold.lines);
-    let mut rows = look();
-    // A follower leaves an unknown hold to the leader. A newly elected leader may not have applied the hold yet, so it waits for
-    // a read barrier and looks again.
-    if rows.is_none() && replica.leading().is_none_or(|leader| leader.id == replica.me().id) {
+    let check =
+        || replica.read(|inventory| inventory.hold(hold)).map(|hold| check_only_row(&hold, store, item));
+    let may_be_stale = match check() {
+        Some(Ok(())) => false,
+        // This node may not have applied the replacement of the hold's lines yet.
+        Some(Err(_)) => true,
+        // A follower leaves an unknown hold to the leader. A newly elected leader may not have applied the hold yet.
+        None => replica.leading().is_none_or(|leader| leader.id == replica.me().id),
+    };
+    if may_be_stale {
         let barrier = replica.read_barrier(app.request_timeout()).await;
         barrier.map_err(|error| of_read_error(&error))?;
-        rows = look();
+        check().transpose()?;
     }
+    Ok(None)
+}
+
+/// Checks that ending the whole hold affects only this row. Lines that were sold or released earlier are history. Expired units
+/// count, because a confirm can reacquire them.
+fn check_only_row(view: &HoldView, store: &StoreId, item: &ItemId) -> Result<(), Problem> {
+    let (hold, lines) = (view.hold, &view.lines);
     let is_elsewhere = |line: &HoldLineView| line.row.store != *store || line.row.item != *item;
-    match rows.filter(|lines| lines.iter().any(is_elsewhere)) {
-        None => Ok(None),
-        Some(lines) if lines.iter().all(is_elsewhere) => {
-            Err(Problem::new(ErrorCode::UnknownHold, format!("{hold} has no line on {store}/{item}")))
-        }
-        Some(_) => Err(Problem::new(
+    if lines.iter().all(is_elsewhere) {
+        return Err(Problem::new(ErrorCode::UnknownHold, format!("{hold} has no line on {store}/{item}")));
+    }
+    if lines.iter().any(|line| is_elsewhere(line) && (line.reserved > 0 || line.expired > 0)) {
+        return Err(Problem::new(
             ErrorCode::ExceedsHold,
             format!("{hold} has lines on other rows: give a qty, or use /holds/{hold}/confirm or /release"),
-        )),
+        ));
     }
+    Ok(())
 }
 
 async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
@@ -224,7 +265,7 @@ async fn receive(State(app): State<App>, path: RowPath, request: Request) -> Han
 }
 
 async fn policy(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Policy, store, item| Ok(body.into_command(store, item));
+    let command = |body: RowPolicy, store, item| Ok(body.into_command(store, item));
     on_row(&app, names(&path), request, "policy", false, command).await
 }
 

@@ -1,11 +1,14 @@
 //! The route handlers, one file per family of routes, and the router that `dispatch` calls.
 
+mod availability;
 mod backup;
 mod batch;
+mod blocks;
 mod calls;
 mod cluster;
 mod dispatch;
 mod feed;
+mod groups;
 mod health;
 mod holds;
 mod inventory;
@@ -31,6 +34,9 @@ use crate::http::App;
 fn all() -> Routes<App> {
     inventory::routes()
         .merge(holds::routes())
+        .merge(blocks::routes())
+        .merge(availability::routes())
+        .merge(groups::routes())
         .merge(transfers::routes())
         .merge(orders::routes())
         .merge(registry::routes())

@@ -15,6 +15,7 @@ use holdfast_replica::MemberStatus;
 use super::cluster::status_body;
 use crate::http::App;
 use crate::http::forward::{QUERY_TIMEOUT, QueryResponse};
+use crate::http::metrics::refusal_counts;
 use crate::http::read_path::parse_query;
 
 /// The largest response accepted from a member or service, in bytes. It fits a page of ten thousand stores.
@@ -57,8 +58,8 @@ async fn member_state(app: &App, member: &MemberStatus, credentials: Option<&Hea
 async fn refusals(State(app): State<App>, uri: Uri) -> HandlerResult {
     let limit = parse_query(&uri, &["limit"])?.limit()?;
     let meters = app.replica().meters();
-    let code = |(refusal, count): (_, u64)| RefusedCode { code: Problem::from(&refusal).code, count };
-    let mut codes: Vec<RefusedCode> = meters.refusals().into_iter().map(code).collect();
+    let refused = |(code, count)| RefusedCode { code, count };
+    let mut codes: Vec<RefusedCode> = refusal_counts(&app).into_iter().map(refused).collect();
     codes.sort_by_key(|refused| (std::cmp::Reverse(refused.count), refused.code));
     let rows = meters.most_refused(limit).into_iter().map(|(row, count)| RefusedRow {
         store_id: row.store.to_string(),

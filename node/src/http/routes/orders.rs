@@ -1,24 +1,26 @@
-//! Handlers for `/orders`: placing, changing, paying, cancelling and refunding.
+//! Handlers for `/orders`: placing, finding, changing, paying, fulfilling, cancelling, refunding and returning.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
-    Cancel, ErrorCode, Order, OrderFilter, OrderPage, PayOrder, PlaceOrder, Problem, RefundOrder,
-    ReplaceOrderLines,
+    CancelOrder, ErrorCode, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage,
+    Problem, ReportPayment, ReportRefund, order_selections,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ClusterTime, Command, OrderAction, OrderId, OrderView};
+use holdfast_model::{ClusterTime, Command, ItemId, OrderId, OrderQuery, OrderView, Reference, StoreId};
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Principal, may_see};
+use super::holds::refresh_expiry;
+use crate::auth::Principal;
 use crate::http::App;
-use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::paging::read_page;
+use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes that place, read, change, pay, cancel and refund orders.
+/// The routes that take an order from checkout to fulfillment and return.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         OrderRoute::Place => endpoint(place),
@@ -28,34 +30,51 @@ pub fn routes() -> Routes<App> {
         OrderRoute::Pay => endpoint(pay),
         OrderRoute::Cancel => endpoint(cancel),
         OrderRoute::Refund => endpoint(refund),
+        OrderRoute::Extend => endpoint(extend),
+        OrderRoute::Fulfil => endpoint(fulfil),
+        OrderRoute::Return => endpoint(take_back),
     })
 }
 
 async fn place(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: PlaceOrder = buffered.json()?;
-    let request = keyed(body.into_command(), "orders", &buffered.parts)?;
+    let body: NewOrder = buffered.json()?;
+    let request = keyed(body.into_command().map_err(malformed)?, "orders", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, true).await)
 }
 
-async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["status", "after", "limit"])?;
-    let filter = OrderFilter::of(params.text("status")).map_err(malformed)?;
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["status", "storeId", "itemId", "reference", "after", "limit"])?;
+    let selection = choice(&params, "status", order_selections())?.unwrap_or_default();
     let (after, limit) = (params.number("after")?, params.limit()?);
+    let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
+    let reference = params.id::<Reference>("reference")?;
+    let mut query = OrderQuery::default();
+    (query.selection, query.reference) = (selection, reference.as_ref());
+    (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
+    Ok(json(200, &order_page(&app, &principal, &query, after, limit).await))
+}
+
+/// Reads a page of the orders that match `query`, each with only the caller's lines.
+pub async fn order_page(
+    app: &App,
+    principal: &Principal,
+    query: &OrderQuery<'_>,
+    after: Option<u64>,
+    limit: usize,
+) -> OrderPage {
+    let page =
+        read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(query, after, limit))
+            .await;
     let now = app.replica().cluster_time();
-    let page = app.replica().read(|inventory| match filter {
-        OrderFilter::All => inventory.orders(None, after, limit),
-        OrderFilter::Status(status) => inventory.orders(Some(status), after, limit),
-        OrderFilter::RefundDue => inventory.orders_with_refund_due(after, limit),
-    });
-    let orders = page.items.into_iter().map(|order| body_at(order, now)).collect();
-    Ok(json(200, &OrderPage { orders, next: page.next }))
+    let orders = page.items.into_iter().map(|order| body_for(principal, order, now)).collect();
+    OrderPage { orders, next: page.next }
 }
 
 async fn order(
     State(app): State<App>,
-    asker: Principal,
+    principal: Principal,
     Path(order): Path<String>,
     uri: Uri,
 ) -> HandlerResult {
@@ -66,16 +85,16 @@ async fn order(
     let found = app.replica().read(|inventory| inventory.order(order));
     let unknown = || Problem::new(ErrorCode::UnknownOrder, format!("there is no order {order}"));
     let found = found.ok_or_else(unknown)?;
-    may_see(asker.0.as_ref(), found.hold.lines.iter().map(|line| &line.row.store))?;
-    Ok(json(200, &body_at(found, now)))
+    principal.may_see_order(&found)?;
+    Ok(json(200, &body_for(&principal, found, now)))
 }
 
-/// The response body for an order, with its remaining time as of `now` instead of the last log entry.
-fn body_at(mut order: OrderView, now: ClusterTime) -> Order {
-    let deadline = order.hold.expires_at;
-    if let Some(left) = order.hold.expires_in_ms.as_mut().filter(|left| **left > 0) {
-        *left = deadline.map_or(0, |deadline| deadline.since(now));
+/// The response body for an order, with only the caller's lines and its remaining time as of `now`.
+fn body_for(principal: &Principal, mut order: OrderView, now: ClusterTime) -> Order {
+    if let Some(stores) = principal.stores() {
+        order.restrict_to(stores);
     }
+    refresh_expiry(&mut order.hold, now);
     Order::from(&order)
 }
 
@@ -94,22 +113,32 @@ async fn on_order<B: DeserializeOwned>(
 }
 
 async fn replace_lines(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ReplaceOrderLines, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/lines", command).await
+    on_order(&app, &order, request, "orders/lines", NewOrderLines::into_command).await
 }
 
 async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    on_order(&app, &order, request, "orders/payment", PayOrder::into_command).await
+    on_order(&app, &order, request, "orders/payment", ReportPayment::into_command).await
 }
 
 async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Cancel, order| {
-        Ok(Command::Order { order, action: OrderAction::Cancel { reason: body.reason } })
-    };
-    on_order(&app, &order, request, "orders/cancel", command).await
+    on_order(&app, &order, request, "orders/cancel", CancelOrder::into_command).await
 }
 
 async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: RefundOrder, order| Ok(body.into_command(order));
-    on_order(&app, &order, request, "orders/refund", command).await
+    on_order(&app, &order, request, "orders/refund", ReportRefund::into_command).await
+}
+
+async fn extend(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    let command = |body: Extend, order| Ok(body.into_order_command(order));
+    on_order(&app, &order, request, "orders/extend", command).await
+}
+
+async fn fulfil(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    let command = |body: NewFulfillment, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/fulfillments", command).await
+}
+
+async fn take_back(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    let command = |body: NewReturn, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/returns", command).await
 }

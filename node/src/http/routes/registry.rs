@@ -5,8 +5,8 @@ use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::RegistryRoute;
 use holdfast_api::{
-    DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewSubscription, Problem, Retire, Subscription,
-    SubscriptionPage, letter_status,
+    DeadLetter, DeadLetterPage, ErrorCode, NewDeadLetter, NewFilteredSubscription, Problem, Retire,
+    Subscription, SubscriptionPage, letter_status,
 };
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -46,7 +46,9 @@ async fn on_registry(
 }
 
 async fn subscribe(State(app): State<App>, request: Request) -> HandlerResult {
-    let command = |buffered: &BufferedRequest| Ok(buffered.json::<NewSubscription>()?.into_command());
+    let command = |buffered: &BufferedRequest| {
+        buffered.json::<NewFilteredSubscription>()?.into_command().map_err(malformed)
+    };
     on_registry(&app, request, "subscriptions", true, command).await
 }
 

@@ -1,24 +1,32 @@
-//! Handlers for `/transfers`: goods in transit between stores.
+//! Handlers for `/transfers`: goods in transit between stores, and expected deliveries from suppliers.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
-use holdfast_api::{Cancel, Close, ErrorCode, NewTransfer, Problem, ReceiveTransfer, Transfer};
+use holdfast_api::{
+    Cancel, Close, ErrorCode, NewShipment, Problem, ReceiveTransfer, Transfer, TransferPage,
+    transfer_status_name,
+};
 use holdfast_http::query::id;
-use holdfast_http::response::{HandlerResult, json};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, TransferId};
+use holdfast_model::{Command, ItemId, StoreId, TransferFilter, TransferId, TransferStatus};
 use serde::de::DeserializeOwned;
 
-use crate::auth::{Principal, may_see};
+use crate::auth::Principal;
 use crate::http::App;
-use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::paging::read_page;
+use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
-/// The routes that create, read, receive, close and cancel stock transfers.
+const STATUSES: [TransferStatus; 3] =
+    [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled];
+
+/// The routes that create, list, read, receive, close and cancel stock transfers.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         TransferRoute::Create => endpoint(new_transfer),
+        TransferRoute::List => endpoint(list),
         TransferRoute::Get => endpoint(transfer),
         TransferRoute::Receive => endpoint(receive),
         TransferRoute::Close => endpoint(close),
@@ -28,14 +36,33 @@ pub fn routes() -> Routes<App> {
 
 async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewTransfer = buffered.json()?;
-    let request = keyed(body.into_command(), "transfers", &buffered.parts)?;
+    let body: NewShipment = buffered.json()?;
+    let request = keyed(body.into_command().map_err(malformed)?, "transfers", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, true).await)
+}
+
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params =
+        parse_query(&uri, &["storeId", "fromStoreId", "toStoreId", "itemId", "status", "after", "limit"])?;
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
+    // These two may name any store: the caller's own stores are then on the other side.
+    let (from, to) = (params.id::<StoreId>("fromStoreId")?, params.id::<StoreId>("toStoreId")?);
+    let mut filter = TransferFilter::default();
+    filter.status = choice(&params, "status", STATUSES.map(|status| (transfer_status_name(status), status)))?;
+    (filter.from, filter.to) = (from.as_ref(), to.as_ref());
+    (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
+    await_consistency(&app, &params).await?;
+    let page = read_page(&app, after, limit, |inventory, after, limit| {
+        inventory.scan_transfers(&filter, after, limit)
+    })
+    .await;
+    Ok(json(200, &TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)))
 }
 
 async fn transfer(
     State(app): State<App>,
-    asker: Principal,
+    principal: Principal,
     Path(transfer): Path<String>,
     uri: Uri,
 ) -> HandlerResult {
@@ -45,7 +72,7 @@ async fn transfer(
     let found = app.replica().read(|inventory| inventory.transfer(transfer)).ok_or_else(|| {
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
-    may_see(asker.0.as_ref(), [&found.from, &found.to].into_iter())?;
+    principal.may_see_transfer(&found)?;
     Ok(json(200, &Transfer::from(&found)))
 }
 

@@ -13,9 +13,10 @@ const TRANSFER: [&str; 2] =
     ["T-01981c50-0000-7000-8000-000000000001", "T-01981c50-0000-7000-8000-000000000002"];
 const SUBSCRIPTION: [&str; 2] =
     ["W-01981c50-0000-7000-8000-000000000001", "W-01981c50-0000-7000-8000-000000000002"];
+const GROUP: [&str; 2] = ["first", "second"];
 
 /// Makes a key and returns its secret.
-async fn key(admin: &Http, name: &str, roles: &[&str], stores: Option<&[&str]>) -> String {
+pub async fn key(admin: &Http, name: &str, roles: &[&str], stores: Option<&[&str]>) -> String {
     let made = eventually("the administrator may ask again", || async {
         let made = admin.post("/keys", json!({"name": name, "roles": roles, "stores": stores})).await;
         (made.status != 429).then_some(made)
@@ -37,7 +38,7 @@ fn trail(cluster: &Cluster, parts: &[&str]) -> Vec<String> {
     lines.filter(|line| parts.iter().all(|part| line.contains(part))).map(str::to_owned).collect()
 }
 
-/// Rows, holds, orders, transfers and subscriptions in the stores S1 and S2.
+/// Rows, holds, orders, transfers, subscriptions and groups in the stores S1 and S2.
 async fn stock(admin: &Http) {
     for store in ["S1", "S2", "S3"] {
         let new = json!({"storeId": store, "itemId": "A", "available": 100});
@@ -49,44 +50,56 @@ async fn stock(admin: &Http) {
         admin.post("/orders", json!({"orderId": ORDER[place], "lines": lines})).await.expect(201);
         let sent = json!({"transferId": TRANSFER[place], "itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1});
         admin.post("/transfers", sent).await.expect(201);
-        let mut webhook = body_of("/subscriptions", place);
+        let mut webhook = body_of("POST", "/subscriptions", place);
         webhook["subscriptionId"] = SUBSCRIPTION[place].into();
         admin.post("/subscriptions", webhook).await.expect(201);
+        let group = Some(json!({"storeIds": [store]}));
+        admin.send(Method::PUT, &format!("/groups/{}", GROUP[place]), &[], group).await.expect(200);
     }
 }
 
 /// A path of a route in one of the two stores.
-fn path_of(pattern: &str, scope: Scope, place: usize) -> String {
+fn path_of(access: &Access, place: usize) -> String {
     let store = ["S1", "S2"][place];
-    let path = pattern
+    let path = access
+        .path
         .replace("{storeId}", store)
         .replace("{itemId}", "A")
         .replace("{holdId}", HOLD[place])
         .replace("{orderId}", ORDER[place])
         .replace("{transferId}", TRANSFER[place])
+        .replace("{groupId}", GROUP[place])
         .replace("{name}", "nobody")
         .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
         .replace("{subscriptionId}", SUBSCRIPTION[place])
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
-    let of_store = if scope == Scope::Parameter { format!("storeId={store}") } else { String::new() };
+    // Without a store, these lists return the caller's own records instead of refusing it.
+    let is_list = access.method == "GET" && ["/holds", "/orders", "/transfers"].contains(&access.path);
+    let names_store = is_list || access.scope == Scope::Parameter;
+    let of_store = if names_store { format!("storeId={store}") } else { String::new() };
     // A feed has no end: a cursor that is none is refused once its caller was let in.
     let after = if path.ends_with("/feed") { "&after=nothing" } else { "" };
     format!("{path}?{of_store}{after}")
 }
 
 /// A body for a route in one of the two stores; those that need none or whose path says it all get an empty one.
-fn body_of(pattern: &str, place: usize) -> Value {
+fn body_of(method: &str, pattern: &str, place: usize) -> Value {
     let store = ["S1", "S2"][place];
     let lines = json!([{"storeId": store, "itemId": "A", "qty": 1}]);
     match pattern {
         "/admin/newSKU" => json!({"storeId": store, "itemId": "B", "available": 1}),
         "/holds" | "/orders" => json!({"lines": lines}),
-        "/orders/{orderId}/lines" => json!({"lines": lines}),
+        "/holds/{holdId}/lines" | "/orders/{orderId}/lines" => json!({"lines": lines}),
+        "/orders/{orderId}/fulfillments" => json!({"fulfillmentId": "f1"}),
+        "/orders/{orderId}/returns" => json!({"returnId": "r1", "lines": lines}),
+        "/blocks" => json!({"lines": lines, "reason": "damaged"}),
+        "/groups/{groupId}" if method == "PUT" => json!({"storeIds": [store]}),
+        "/availability" => json!({"itemIds": ["A"], "storeIds": [store]}),
         "/orders/{orderId}/payment" => json!({"paymentId": "p1", "outcome": "FAILED"}),
         "/orders/{orderId}/refund" => json!({"paymentId": "p1"}),
-        "/holds/{holdId}/extend" => json!({"ttlSeconds": 60}),
+        "/holds/{holdId}/extend" | "/orders/{orderId}/extend" => json!({"ttlSeconds": 60}),
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
         "/transfers/{transferId}/close" => json!({"reason": "lost"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
@@ -186,8 +199,8 @@ impl Table<'_> {
 
     /// What somebody who shows `shown` is told of a route in one of the two stores.
     async fn ask(&self, access: &Access, shown: Option<&str>, place: usize) -> String {
-        let (method, path) = (access.method.parse().unwrap(), path_of(access.path, access.scope, place));
-        let body = (method != Method::GET).then(|| body_of(access.path, place));
+        let (method, path) = (access.method.parse().unwrap(), path_of(access, place));
+        let body = (method != Method::GET).then(|| body_of(access.method, access.path, place));
         told(&self.http.with_key(shown).send(method, &path, &[], body).await)
     }
 
@@ -208,6 +221,8 @@ impl Table<'_> {
             }
             // In a batch each command needs its own role: here it is a reservation.
             Need::AnyRole if access.path == "/batch" => (Role::Sell, Some(Role::Stock)),
+            // Fulfillments and returns take the sell role or the stock role.
+            Need::AnyRole if access.path.starts_with("/orders/") => (Role::Sell, Some(Role::Read)),
             Need::AnyRole | Need::Role(Role::Read) => (Role::Read, None),
             Need::Role(Role::Sell) => (Role::Sell, Some(Role::Stock)),
             Need::Role(role @ (Role::Stock | Role::Admin)) => (role, Some(Role::Sell)),
@@ -374,7 +389,7 @@ async fn what_administrators_do_is_written_down_once_and_without_names_where_nob
     follower.get("/cluster/backup").await.expect(200);
     follower.get("/subscriptions?secrets=1").await.expect(200);
     follower.get("/subscriptions").await.expect(200);
-    let webhook = body_of("/subscriptions", 0);
+    let webhook = body_of("POST", "/subscriptions", 0);
     let subscribe =
         json!({"op": "subscribe", "storeId": "S1", "url": webhook["url"], "secret": webhook["secret"]});
     follower.post("/batch", json!({"commands": [subscribe]})).await.expect(200);

@@ -1,0 +1,89 @@
+//! Decides which records a caller that is restricted to specific stores may see, and removes the lines of other stores from them.
+//! The read handlers and the write path call it.
+
+use holdfast_api::Problem;
+use holdfast_api::access::Judged;
+use holdfast_model::{FulfillmentMode, HoldView, OrderView, Outcome, Reply, StoreId, TransferView};
+
+use super::Principal;
+
+/// Checks that the caller has every store of a hold.
+pub(super) fn needs_hold(caller: Judged<'_>, hold: &HoldView) -> Result<(), Problem> {
+    hold.lines.iter().try_for_each(|line| caller.needs_store(&line.row.store))
+}
+
+/// Checks that the caller may see an order. Each store fulfils its own part of a deferred order, so one line is enough there.
+pub(super) fn needs_order(caller: Judged<'_>, order: &OrderView) -> Result<(), Problem> {
+    let is_own = |store: &StoreId| caller.stores.is_none_or(|stores| stores.contains(store));
+    if order.fulfillment() == FulfillmentMode::Deferred
+        && order.hold.lines.iter().any(|line| is_own(&line.row.store))
+    {
+        return Ok(());
+    }
+    needs_hold(caller, &order.hold)
+}
+
+/// Removes the lines of other stores than `stores` from replies. Any reply can have some, because a retry returns the record as it
+/// is now, and another caller may have moved its lines.
+pub fn restrict_replies(replies: &mut [Reply], stores: &[StoreId]) {
+    for reply in replies {
+        match &mut reply.result {
+            Ok(Outcome::Hold(hold)) => hold.restrict_to(stores),
+            Ok(Outcome::Order(order)) => order.restrict_to(stores),
+            _ => {}
+        }
+    }
+}
+
+impl Principal {
+    /// The stores that the caller is restricted to, or `None` if it may access all.
+    pub fn stores(&self) -> Option<&[StoreId]> {
+        self.0.as_ref()?.stores.as_deref()
+    }
+
+    /// The stores whose records a list returns: the `named` store, or else those of the caller. `None` stands for all.
+    ///
+    /// # Errors
+    /// Fails if the named store is outside the caller's scope.
+    pub fn listed_stores<'a>(&'a self, named: Option<&'a StoreId>) -> Result<Option<&'a [StoreId]>, Problem> {
+        let Some(named) = named.map(std::slice::from_ref) else { return Ok(self.stores()) };
+        self.may_see_stores(named)?;
+        Ok(Some(named))
+    }
+
+    /// Checks that the caller may access all of `stores`.
+    ///
+    /// # Errors
+    /// Fails if a store is outside the caller's scope.
+    pub fn may_see_stores(&self, stores: &[StoreId]) -> Result<(), Problem> {
+        self.check(|caller| stores.iter().try_for_each(|store| caller.needs_store(store)))
+    }
+
+    /// Checks that the caller may read a hold by its ID.
+    ///
+    /// # Errors
+    /// Fails if one of the hold's stores is outside the caller's scope.
+    pub fn may_see_hold(&self, hold: &HoldView) -> Result<(), Problem> {
+        self.check(|caller| needs_hold(caller, hold))
+    }
+
+    /// Checks that the caller may read an order by its ID. The handler must still remove the lines of other stores.
+    ///
+    /// # Errors
+    /// Fails if the caller has no store of a deferred order, or lacks one of any other order.
+    pub fn may_see_order(&self, order: &OrderView) -> Result<(), Problem> {
+        self.check(|caller| needs_order(caller, order))
+    }
+
+    /// Checks that the caller may read a transfer.
+    ///
+    /// # Errors
+    /// Fails if both the source and the destination are outside the caller's scope.
+    pub fn may_see_transfer(&self, transfer: &TransferView) -> Result<(), Problem> {
+        self.check(|caller| caller.needs_store(&transfer.to).or_else(|_| caller.needs_store(&transfer.from)))
+    }
+
+    fn check(&self, rule: impl FnOnce(Judged<'_>) -> Result<(), Problem>) -> Result<(), Problem> {
+        self.0.as_ref().map_or(Ok(()), |caller| rule(caller.judged()))
+    }
+}

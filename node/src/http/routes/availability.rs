@@ -1,0 +1,48 @@
+//! `POST /availability`: reads many items in many stores at one sequence number. Any node serves it, like every other read.
+
+use axum::extract::{Request, State};
+use holdfast_api::routes::AvailabilityRoute;
+use holdfast_api::{Availability, AvailabilityQuery, Problem};
+use holdfast_http::response::{HandlerResult, JSON, with_body};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::{ItemId, StoreId};
+
+use crate::auth::Principal;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::write_path::BufferedRequest;
+
+/// The maximum size of a query, in bytes. It fits 10,000 of the longest IDs, even if every non-ASCII character is escaped.
+const MAX_QUERY_BYTES: usize = 4 << 20;
+
+/// The typical size of one pair or one item in the response, in bytes, without its IDs.
+const ENTRY_BYTES: usize = 56;
+
+/// The route that reads the availability of many items in many stores.
+pub fn routes() -> Routes<App> {
+    Routes::of(|AvailabilityRoute::Read| endpoint(availability))
+}
+
+async fn availability(State(app): State<App>, principal: Principal, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_QUERY_BYTES).await?;
+    let params = parse_query(&buffered.parts.uri, &[])?;
+    let query: AvailabilityQuery = buffered.json()?;
+    await_consistency(&app, &params).await?;
+    // One lock covers the group, the rows and the sequence number, so that they agree.
+    let (seq, items, stores, pairs) = app.replica().read(|inventory| {
+        let (items, stores) = query.resolve(|group| inventory.group(group).map(<[StoreId]>::to_vec))?;
+        let pairs = inventory.availability(&items, &stores);
+        Ok::<_, Problem>((inventory.last_seq(), items, stores, pairs))
+    })?;
+    principal.may_see_stores(&stores)?;
+    let mut bytes = Vec::with_capacity(response_bytes(&items, &stores));
+    serde_json::to_writer(&mut bytes, &Availability::of(seq.0, items, &stores, pairs))
+        .expect("the response has only strings and numbers");
+    Ok(with_body(200, JSON, bytes))
+}
+
+/// Estimates the size of the response, so that its buffer rarely has to grow.
+fn response_bytes(items: &[ItemId], stores: &[StoreId]) -> usize {
+    let of_stores: usize = stores.iter().map(|store| ENTRY_BYTES + store.as_str().len()).sum();
+    ENTRY_BYTES + items.iter().map(|item| ENTRY_BYTES + item.as_str().len() + of_stores).sum::<usize>()
+}

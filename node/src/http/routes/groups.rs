@@ -1,0 +1,81 @@
+//! Handlers for `/groups`: the ordered lists of stores that availability reads and sourced lines refer to.
+
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use holdfast_api::routes::GroupRoute;
+use holdfast_api::{Group, GroupPage, GroupStores, Problem, Retire};
+use holdfast_http::query::id;
+use holdfast_http::response::{HandlerResult, json};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::{Command, GroupId, GroupView, Refusal, StoreId};
+
+use crate::auth::Principal;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// A page ends early once its groups have this many stores, because copying them blocks `apply`. A page of the default size fits
+/// even if every group has the most stores.
+const MAX_PAGE_STORES: usize = 100_000;
+
+/// The routes that list, read, set and delete groups.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        GroupRoute::List => endpoint(list),
+        GroupRoute::Get => endpoint(group),
+        GroupRoute::Set => endpoint(set),
+        GroupRoute::Delete => endpoint(delete),
+    })
+}
+
+async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["after", "limit"])?;
+    let (after, limit) = (params.id::<GroupId>("after")?, params.limit()?);
+    await_consistency(&app, &params).await?;
+    let page = app.replica().read(|inventory| first_page(inventory.groups(after.as_ref()), limit));
+    Ok(json(200, &page))
+}
+
+fn first_page(views: impl Iterator<Item = GroupView>, limit: usize) -> GroupPage {
+    let (mut groups, mut stores) = (Vec::<Group>::new(), 0);
+    for view in views {
+        if groups.len() == limit || stores >= MAX_PAGE_STORES {
+            let next = groups.last().map(|last| last.group_id.clone());
+            return GroupPage::new(groups, next);
+        }
+        stores += view.stores.len();
+        groups.push(Group::new(view.group, view.stores));
+    }
+    GroupPage::new(groups, None)
+}
+
+async fn group(
+    State(app): State<App>,
+    principal: Principal,
+    Path(group): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
+    let group: GroupId = id(&group)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
+    let found = app.replica().read(|inventory| inventory.group(&group).map(<[StoreId]>::to_vec));
+    let stores = found.ok_or_else(|| Problem::from(&Refusal::UnknownGroup { group: group.clone() }))?;
+    principal.may_see_stores(&stores)?;
+    Ok(json(200, &Group::new(group, stores)))
+}
+
+async fn set(State(app): State<App>, Path(group): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let group = id(&group)?;
+    let body: GroupStores = buffered.json()?;
+    let request = keyed(body.into_command(group), "groups", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn delete(State(app): State<App>, Path(group): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let group = id(&group)?;
+    let Retire {} = buffered.json()?;
+    let request = keyed(Command::DeleteGroup { group }, "groups/delete", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
