@@ -1,4 +1,4 @@
-//! The shelf oracle catches a planted bug that the audit cannot see.
+//! The shelf oracle catches the planted bugs that concern physical goods.
 #![cfg(feature = "planted-bugs")]
 
 #[path = "it/chain/mod.rs"]
@@ -19,4 +19,28 @@ fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
         findings.rows
     );
     assert!(!findings.wrong_rows.is_empty(), "{findings:?}");
+}
+
+/// The violations that days with online trade show with `bug`, and do not show without it.
+fn violations_with(bug: Bug) -> Vec<String> {
+    let clean = driver::run_online(1..=50);
+    assert_eq!(clean.violations, [""; 0]);
+    assert_eq!(clean.missing(), [""; 0]);
+    plant(Some(bug));
+    let violations = driver::run_online(1..=50).violations;
+    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
+    violations
+}
+
+#[test]
+fn a_deferred_order_that_is_sold_at_payment_is_caught() {
+    let violations = violations_with(Bug::DeferredSoldAtPayment);
+    let is_at_payment = |it: &String| it.contains("the centre has") && it.contains("Pay {");
+    assert!(violations.iter().any(is_at_payment), "{violations:#?}");
+}
+
+#[test]
+fn units_that_are_returned_twice_are_caught() {
+    let violations = violations_with(Bug::ReturnedTwice);
+    assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
 }

@@ -58,7 +58,7 @@ pub async fn run(shop: Shop, number: u64, think_micros: u64) {
             read(&shop).await;
             continue;
         }
-        let requests = shop.oracle.look(|inventory, ledger| shop.workload.next(inventory, ledger));
+        let requests = shop.workload.next(&shop.oracle);
         place = write(&shop, &format!("c{number}-{operation}"), &requests, place).await;
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::chain::SITUATIONS;
+
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Fault {
@@ -175,7 +177,7 @@ pub const ROLE_CHANGES: [&str; 8] = [
     "Leader>Stopped",
 ];
 
-/// Commands that a run must have seen applied: all that there are.
+/// Commands that a run must have seen applied: all that there are, besides [`STOREFRONT_COMMANDS`].
 pub const COMMANDS: [&str; 33] = [
     "Adjust",
     "ApiKey Create",
@@ -212,14 +214,37 @@ pub const COMMANDS: [&str; 33] = [
     "TrimLedger",
 ];
 
+/// Commands that a run must have seen both accepted and refused: all that model version 5 adds.
+const STOREFRONT_COMMANDS: [&str; 18] = [
+    "Atomic",
+    "Block",
+    "DeleteGroup",
+    "Order CancelLines",
+    "Order Checkout",
+    "Order Extend",
+    "Order Fulfil",
+    "Order PayForHold",
+    "Order RefundLines",
+    "Order ReplaceSourced",
+    "Order Return",
+    "ReplaceHoldLines",
+    "ReserveSourced",
+    "SetGroup",
+    "SetLowStock",
+    "Ship",
+    "Subscription SubscribeToSignals",
+    "Unblock",
+];
+
 /// Kinds of clusters that a run must have seen.
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters that read by a lease"];
 
-/// Refusals that a run must have seen: all that there are but `ApiKeysFull`, for which no run makes enough keys, and
-/// `StaleLookup`, for which none makes enough changes. The model's own tests cover both.
-pub const REFUSALS: [&str; 50] = [
+/// Refusals that a run must have seen: all that there are but `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
+/// `TooManyPairs`, whose limits no run reaches, and `RefundExceedsPayment`, because the storefront states no amounts.
+pub const REFUSALS: [&str; 61] = [
     "ApiKeyExists",
+    "BatchAborted",
     "BelowZero",
     "CursorCompacted",
     "DeadLetterExists",
@@ -229,9 +254,12 @@ pub const REFUSALS: [&str; 50] = [
     "EventTableFull",
     "EventTooOld",
     "ExceedsHold",
+    "ExceedsOrder",
+    "GroupSize",
     "HoldConfirmed",
     "HoldExists",
     "HoldExpired",
+    "HoldIsBlock",
     "HoldOfOrder",
     "HoldReleased",
     "InsufficientStock",
@@ -241,10 +269,13 @@ pub const REFUSALS: [&str; 50] = [
     "KeyTableFull",
     "ModelVersion",
     "NoLines",
+    "NotABlock",
     "NotEmpty",
     "OrderConflict",
     "OrderExists",
     "OverReceipt",
+    "OverReturn",
+    "PartExists",
     "PaymentExists",
     "QuantityOutOfRange",
     "RefundNotDue",
@@ -257,17 +288,21 @@ pub const REFUSALS: [&str; 50] = [
     "TooManyLines",
     "TooManyPayments",
     "TooManyStores",
+    "TotalsChanged",
     "TransferConflict",
     "TransferExists",
     "TtlOutOfRange",
     "UnknownApiKey",
     "UnknownDeadLetter",
+    "UnknownGroup",
     "UnknownHold",
     "UnknownItem",
     "UnknownOrder",
     "UnknownPayment",
+    "UnknownRefund",
     "UnknownSubscription",
     "UnknownTransfer",
+    "Unsourced",
     "VersionConflict",
 ];
 
@@ -284,6 +319,8 @@ pub struct Coverage {
     pub commands: BTreeMap<String, u64>,
     /// How often each refusal was the reply.
     pub refusals: BTreeMap<String, u64>,
+    /// How often each storefront command was accepted, replayed and refused.
+    pub verdicts: BTreeMap<String, u64>,
     /// How often a member was seen to do something else than before.
     pub roles: BTreeMap<String, u64>,
     /// How often a consumer of the feed was given this, or refused for it.
@@ -318,6 +355,7 @@ impl Coverage {
         sum(&mut self.faults, &other.faults);
         sum(&mut self.commands, &other.commands);
         sum(&mut self.refusals, &other.refusals);
+        sum(&mut self.verdicts, &other.verdicts);
         sum(&mut self.roles, &other.roles);
         sum(&mut self.feed, &other.feed);
         sum(&mut self.counts, &other.counts);
@@ -330,22 +368,26 @@ impl Coverage {
         let refusals = REFUSALS.iter().filter(|name| !self.refusals.contains_key(**name));
         let feed = FEED.iter().filter(|what| !self.feed.contains_key(**what));
         let commands = COMMANDS.iter().filter(|name| !self.commands.contains_key(**name));
-        let clusters = CLUSTERS.iter().filter(|kind| !self.counts.contains_key(**kind));
-        let names =
-            roles.chain(refusals).chain(feed).chain(commands).chain(clusters).map(ToString::to_string);
-        faults.map(|fault| format!("{fault:?}")).chain(names).collect()
+        let verdicts = STOREFRONT_COMMANDS
+            .iter()
+            .flat_map(|name| ["accepted", "refused"].map(|verdict| format!("{name} {verdict}")))
+            .filter(|verdict| !self.verdicts.contains_key(verdict));
+        let counts = CLUSTERS.iter().chain(&SITUATIONS).filter(|kind| !self.counts.contains_key(**kind));
+        let names = roles.chain(refusals).chain(feed).chain(commands).chain(counts).map(ToString::to_string);
+        faults.map(|fault| format!("{fault:?}")).chain(names).chain(verdicts).collect()
     }
 
     /// All counts, for people.
     pub fn report(&self) -> String {
         fn list<K>(counts: &BTreeMap<K, u64>, name: impl Fn(&K) -> String) -> String {
-            let lines = counts.iter().map(|(key, count)| format!("  {:<32} {count:>12}\n", name(key)));
+            let lines = counts.iter().map(|(key, count)| format!("  {:<42} {count:>12}\n", name(key)));
             lines.collect()
         }
         [
             ("faults", list(&self.faults, |fault| format!("{fault:?}"))),
             ("commands applied", list(&self.commands, Clone::clone)),
             ("refusals", list(&self.refusals, Clone::clone)),
+            ("storefront commands", list(&self.verdicts, Clone::clone)),
             ("role changes", list(&self.roles, Clone::clone)),
             ("feed", list(&self.feed, ToString::to_string)),
             ("counts", list(&self.counts, ToString::to_string)),

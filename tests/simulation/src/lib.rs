@@ -5,6 +5,11 @@
 //! trouble, `client` and `consumer` do the work, and `oracle` watches; none of these knows of the others' plans. The same
 //! seed is the same run, step by step.
 
+#[path = "../../../cluster/model/tests/it/chain/mod.rs"]
+#[allow(dead_code, reason = "only the storefront is used here, not the stores' late reports")]
+mod chain;
+#[path = "../../../cluster/model/tests/it/chain/adapter.rs"]
+mod chain_adapter;
 mod client;
 mod cluster;
 mod consumer;
@@ -32,6 +37,7 @@ mod runtime;
 #[path = "../../../cluster/model/tests/it/sequence/mod.rs"]
 #[allow(dead_code, reason = "the model's own tests draw at other scales, too")]
 mod sequence;
+mod storefront;
 mod workload;
 mod world;
 

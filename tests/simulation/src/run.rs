@@ -18,6 +18,7 @@ use crate::nemesis::{Nemesis, operate};
 use crate::network::Net;
 use crate::oracle::Oracle;
 use crate::process::sim_nanos;
+use crate::storefront;
 use crate::workload::Workload;
 use crate::world::{Finding, World};
 
@@ -96,7 +97,7 @@ fn size_in_words(members: u64) -> &'static str {
 }
 
 async fn simulate(seed: u64, world: World) -> Duration {
-    let oracle = Oracle::new(world.clone());
+    let oracle = Oracle::new(world.clone(), storefront::shelves(seed));
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {

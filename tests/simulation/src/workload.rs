@@ -1,4 +1,5 @@
 //! What callers ask: every command of the model, drawn as the model's own tests draw them, with the state at hand.
+//! A seed with a storefront draws from `storefront` instead.
 
 use std::collections::VecDeque;
 
@@ -10,7 +11,9 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use uuid::Uuid;
 
+use crate::oracle::Oracle;
 use crate::sequence::{Scale, Step, Writer, rows, steps};
+use crate::storefront::Trade;
 
 /// A table of at most so many bytes is small,
 const SMALL_TABLE_BYTES: u64 = 4096;
@@ -40,6 +43,7 @@ struct Inner {
     writer: Writer,
     steps: VecDeque<Step>,
     flash_sales: Option<FlashSales>,
+    trade: Trade,
 }
 
 /// Abandoned holds on one row, followed by a reservation that needs their stock before they have all expired.
@@ -82,12 +86,24 @@ impl Workload {
         let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &bytes);
         let runner = TestRunner::new_with_rng(Config::default(), rng);
         let flash_sales = (seed % FLASH_SALE_SEEDS == 9).then(FlashSales::default);
-        let inner = Inner { runner, writer: Writer::default(), steps: VecDeque::new(), flash_sales };
+        let inner = Inner {
+            runner,
+            writer: Writer::default(),
+            steps: VecDeque::new(),
+            flash_sales,
+            trade: Trade::new(seed),
+        };
         Self(Mutex::new(inner))
     }
 
-    /// The next requests of a caller who has seen `inventory` and `ledger`.
-    pub fn next(&self, inventory: &Inventory, ledger: &[Movement]) -> Vec<Request> {
+    /// The next requests of a caller who has seen the committed state.
+    pub fn next(&self, oracle: &Oracle) -> Vec<Request> {
+        oracle
+            .with_shelves(|shelves, inventory, ledger| self.0.lock().trade.next(shelves, inventory, ledger))
+            .unwrap_or_else(|| oracle.look(|inventory, ledger| self.next_step(inventory, ledger)))
+    }
+
+    fn next_step(&self, inventory: &Inventory, ledger: &[Movement]) -> Vec<Request> {
         let mut inner = self.0.lock();
         if let Some(requests) = inner.flash_sales.as_mut().and_then(|sales| sales.next(inventory)) {
             return requests;
@@ -153,7 +169,22 @@ pub fn is_repeatable(request: &Request) -> bool {
         || match &request.command {
             Command::Reserve { .. }
             | Command::Transfer { .. }
-            | Command::Order { action: OrderAction::Place { .. } | OrderAction::Pay { .. }, .. } => true,
+            | Command::ReserveSourced { .. }
+            | Command::Block { .. }
+            | Command::Ship { .. }
+            | Command::Atomic { .. } => true,
+            Command::Order { action, .. } => matches!(
+                action,
+                OrderAction::Place { .. }
+                    | OrderAction::Pay { .. }
+                    | OrderAction::Checkout(_)
+                    | OrderAction::ReplaceSourced { .. }
+                    | OrderAction::PayForHold { .. }
+                    | OrderAction::Fulfil { .. }
+                    | OrderAction::CancelLines { refund: Some(_), .. }
+                    | OrderAction::RefundLines { .. }
+                    | OrderAction::Return(_)
+            ),
             command => command.event().is_some(),
         }
 }

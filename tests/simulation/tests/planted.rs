@@ -31,6 +31,7 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::LostLine
         | Bug::RefusedForAHoldThatIsOver
         | Bug::LateSaleSubtractedAfterCount => &["replies"],
+        Bug::DeferredSoldAtPayment | Bug::ReturnedTwice => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],
         Bug::PurgedBeyondOlderSnapshot => &["recovery"],

@@ -1,6 +1,9 @@
 //! Drives a simulated chain against the model, in the role of the leader.
 
-use std::collections::VecDeque;
+#[path = "chain/adapter.rs"]
+mod adapter;
+
+use std::collections::{BTreeMap, VecDeque};
 
 use fastrand::Rng;
 use holdfast_model::{
@@ -10,13 +13,19 @@ use holdfast_model::{
 };
 use uuid::Uuid;
 
-use crate::chain::{Central, Chain, Day, Observed, Report, Shelf, Step};
+use crate::chain::operation::Operation;
+use crate::chain::{Central, Chain, Day, Habits, Observed, Report, SITUATIONS, Shelf, Step};
+use adapter::line;
 
 /// A trading day of about twelve hours.
-const DAY: Day = Day { happenings: 300, max_gap_ms: 300_000, undated_counts: true };
+const DAY: Day = Day { happenings: 300, max_gap_ms: 300_000, undated_counts: true, online: None };
 
 /// The same within a second, where many things happen in the same millisecond.
 const RUSH: Day = Day { max_gap_ms: 1, ..DAY };
+
+/// An hour in which most of the trade is online.
+const ONLINE: Day =
+    Day { max_gap_ms: 20_000, online: Some(Habits { ttl_seconds: Some(120), damages_shelves: true }), ..DAY };
 
 /// The offset from cluster time to UTC.
 const MIDNIGHT_MS: i64 = 1_798_243_200_000;
@@ -30,21 +39,50 @@ pub struct Findings {
     pub overtaken_batches: u64,
     /// One line for each row whose on hand, sold or received total differs from its shelf.
     pub wrong_rows: Vec<String>,
+    /// The first violation of each day with online trade.
+    pub violations: Vec<String>,
+    pub situations: BTreeMap<&'static str, u64>,
+}
+
+impl Findings {
+    /// The situations of online trade that never occurred.
+    pub fn missing(&self) -> Vec<&'static str> {
+        let all = SITUATIONS.into_iter().chain(["short pick", "aborted batch", "retry"]);
+        all.filter(|name| self.situations.get(name).is_none_or(|times| *times == 0)).collect()
+    }
+
+    fn count(&mut self, situation: &'static str, times: u64) {
+        *self.situations.entry(situation).or_default() += times;
+    }
 }
 
 /// Simulates one day for each seed.
 pub fn run(seeds: impl Iterator<Item = u64>) -> Findings {
+    run_days(seeds, DAY, RUSH)
+}
+
+/// The same with online trade.
+pub fn run_online(seeds: impl Iterator<Item = u64>) -> Findings {
+    run_days(seeds, ONLINE, Day { online: ONLINE.online, ..RUSH })
+}
+
+fn run_days(seeds: impl Iterator<Item = u64>, usual: Day, rush: Day) -> Findings {
     let mut findings = Findings::default();
     for seed in seeds {
-        run_day(seed, &mut findings);
+        if let Err(violation) =
+            run_day(seed, if seed.is_multiple_of(4) { rush } else { usual }, &mut findings)
+        {
+            findings.violations.push(format!("seed {seed}: {violation}"));
+        }
     }
     findings
 }
 
-fn run_day(seed: u64, findings: &mut Findings) {
-    let mut chain = Chain::new(seed, if seed.is_multiple_of(4) { RUSH } else { DAY });
+fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
+    let mut chain = Chain::new(seed, day);
     chain.wait_until(MIDNIGHT_MS);
-    let mut leader = Leader { inventory: Inventory::new(), ledger: Vec::new(), rng: Rng::with_seed(!seed) };
+    let mut leader =
+        Leader { inventory: Inventory::new(), ledger: Vec::new(), followed: 0, rng: Rng::with_seed(!seed) };
     let creates = chain.shelves().iter().map(|shelf| {
         let Line { store, item, .. } = line(shelf, 1);
         Command::CreateSku { store, item, opening: shelf.units }
@@ -68,6 +106,10 @@ fn run_day(seed: u64, findings: &mut Findings) {
                     chain.committed(operation, reply.seq.0, chain.now_ms());
                 }
             }
+            Step::Trade(operations) => {
+                in_flight.drain(..).for_each(|(_, batch)| leader.commit_all(batch, &chain));
+                leader.trade(&operations, &mut chain, findings)?;
+            }
         }
         while leader.rng.bool()
             && let Some((read_at, batch)) = in_flight.pop_front()
@@ -78,6 +120,13 @@ fn run_day(seed: u64, findings: &mut Findings) {
     }
     in_flight.into_iter().for_each(|(_, batch)| leader.commit_all(batch, &chain));
 
+    if day.online.is_some() {
+        leader.follow(&mut chain)?;
+        findings.count("short pick", chain.short_picks());
+        let (front, shelves) = chain.storefront();
+        adapter::check(front, shelves, &leader.inventory)?;
+        front.situations.iter().for_each(|(situation, times)| findings.count(situation, *times));
+    }
     leader.audit();
     for shelf in chain.shelves() {
         let Line { store, item, .. } = line(shelf, 1);
@@ -93,15 +142,51 @@ fn run_day(seed: u64, findings: &mut Findings) {
                 .push(format!("seed {seed}, {store}/{item}: booked {booked:?}, shelf {physical:?}"));
         }
     }
+    Ok(())
 }
 
 struct Leader {
     inventory: Inventory,
     ledger: Vec<Record>,
+    /// The number of records that the storefront has seen.
+    followed: usize,
     rng: Rng,
 }
 
 impl Leader {
+    /// Commits online operations, sometimes twice as after a lost response, and compares the outcome with the goods.
+    fn trade(
+        &mut self,
+        operations: &[Operation],
+        chain: &mut Chain,
+        findings: &mut Findings,
+    ) -> Result<(), String> {
+        let requests = adapter::requests(operations, chain.shelves(), self.rng.bool());
+        let is_retried = self.rng.u8(0..5) == 0;
+        findings.count("retry", is_retried.into());
+        for _ in 0..=u8::from(is_retried) {
+            let replies = self.commit(requests.clone(), chain);
+            self.follow(chain)?;
+            let is_aborted = adapter::is_aborted(&replies[0]);
+            findings.count("aborted batch", is_aborted.into());
+            for (operation, reply) in operations.iter().zip(&replies[replies.len() - operations.len()..]) {
+                let verdict = adapter::verdict(reply, is_aborted, chain.shelves());
+                let settled = chain.settle(operation, &verdict, reply.seq.0, chain.now_ms());
+                settled.map_err(|why| format!("{why}, {reply:?}"))?;
+            }
+            let (front, shelves) = chain.storefront();
+            adapter::check(front, shelves, &self.inventory)
+                .map_err(|why| format!("{why}, after {operations:?}"))?;
+        }
+        Ok(())
+    }
+
+    fn follow(&mut self, chain: &mut Chain) -> Result<(), String> {
+        let (front, shelves) = chain.storefront();
+        let first = std::mem::replace(&mut self.followed, self.ledger.len());
+        adapter::follow(front, shelves, &self.ledger[first..])
+    }
+
     fn look_up(&self, mut request: Request, chain: &Chain) -> Request {
         if let Some(query) = self.inventory.count_query(&request.command, UtcMillis(chain.now_ms())) {
             let read = |seq: Seq| self.ledger.get(usize::try_from(seq.0).unwrap() - 1).cloned().ok_or(seq);
@@ -143,10 +228,6 @@ fn request(command: Command) -> Request {
 
 fn quantity(units: u64) -> Quantity {
     Quantity::new(units).expect("a quantity")
-}
-
-fn line(shelf: &Shelf, qty: u64) -> Line {
-    Line { store: shelf.store.parse().unwrap(), item: shelf.item.parse().unwrap(), qty: quantity(qty) }
 }
 
 /// Most reports are store events. Some sales and receipts have an idempotency key instead of an event id, and some counts have

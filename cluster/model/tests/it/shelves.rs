@@ -1,17 +1,31 @@
-//! Balances match the physical shelves, however late, duplicated and shuffled the stores' reports arrive.
+//! Balances match the physical shelves, however late, duplicated and shuffled the stores' reports arrive. No unit is promised
+//! twice, and no more comes back than left.
 //!
-//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days.
+//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. There are a fifth as many with online trade.
 
 use crate::chain_driver as driver;
 
 const DEFAULT_SEEDS: u64 = 10_000;
 
-#[test]
 #[expect(clippy::disallowed_methods, reason = "the variable sets the length of the test, not an outcome")]
+fn seeds() -> u64 {
+    std::env::var("HOLDFAST_SHELF_SEEDS").map_or(DEFAULT_SEEDS, |text| text.parse().expect("a number"))
+}
+
+#[test]
+fn no_unit_is_promised_twice_and_no_more_comes_back_than_left() {
+    let days = seeds().div_ceil(5);
+    let findings = driver::run_online(1..=days);
+    println!("{days} seeds with online trade: {:#?}", findings.situations);
+    let wrong: Vec<&String> = findings.violations.iter().chain(&findings.wrong_rows).collect();
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
+}
+
+#[test]
 fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
-    let seeds =
-        std::env::var("HOLDFAST_SHELF_SEEDS").map_or(DEFAULT_SEEDS, |text| text.parse().expect("a number"));
-    let driver::Findings { rows, reports, overtaken_batches, wrong_rows } = driver::run(1..=seeds);
+    let seeds = seeds();
+    let driver::Findings { rows, reports, overtaken_batches, wrong_rows, .. } = driver::run(1..=seeds);
     println!(
         "{seeds} seeds, {reports} reports delivered, {overtaken_batches} batches overtaken after their look-up: {} of {rows} rows wrong",
         wrong_rows.len()

@@ -1,6 +1,6 @@
 //! The committed order: what was applied first anywhere, replayed by a single-threaded model. It judges nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_model::{Applied, Digest, Entry, Inventory, Movement, Record, RowKey, RowView};
 use holdfast_replica::types::LogIdRecord;
@@ -54,10 +54,13 @@ impl Committed {
         let digest = self.inventory.digest();
         self.movements.extend(applied.movements().cloned());
         self.records.extend(applied.records.iter().cloned());
-        let touched: std::collections::BTreeSet<RowKey> = applied
-            .movements()
-            .map(|movement| RowKey { store: movement.store.clone(), item: movement.item.clone() })
-            .collect();
+        let mut touched = BTreeSet::new();
+        for movement in applied.movements() {
+            // Shipping changes the incoming stock of the destination without a movement there.
+            let destination = movement.detail.as_ref().and_then(|detail| Some(&detail.incoming.as_ref()?.to));
+            let stores = destination.into_iter().chain([&movement.store]);
+            touched.extend(stores.map(|store| RowKey { store: store.clone(), item: movement.item.clone() }));
+        }
         for row in touched {
             let view = self.inventory.row(&row.store, &row.item);
             self.rows.entry(row).or_default().push((at.index, view));

@@ -11,23 +11,31 @@ mod invariants;
 mod real_time;
 mod replies;
 mod sequence;
+mod shelf;
+mod storefront_ledger;
 pub mod time;
 mod votes;
 
 use std::sync::Arc;
 
-use holdfast_model::{Applied, Digest, Entry, Inventory, Movement, Record, Reply, RowKey, RowView, Seq};
+use holdfast_model::{
+    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply,
+    RowKey, RowView, Seq,
+};
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
 use holdfast_replica::{ApplyObserver, NodeId};
 use parking_lot::Mutex;
 
+use crate::chain::Shelf;
 use crate::process::sim_nanos;
 use crate::world::World;
 use acknowledged::Attempts;
 use committed::Committed;
 use invariants::Invariants;
 use replies::Replies;
+pub use shelf::Shelves;
+use storefront_ledger::StorefrontLedger;
 use time::Time;
 use votes::Votes;
 
@@ -40,6 +48,8 @@ struct Inner {
     committed: Mutex<Committed>,
     replies: Mutex<Replies>,
     invariants: Mutex<Invariants>,
+    shelves: Option<Mutex<Shelves>>,
+    storefront_ledger: Mutex<StorefrontLedger>,
     attempts: Mutex<Attempts>,
     votes: Mutex<Votes>,
     time: Mutex<Time>,
@@ -56,13 +66,15 @@ pub struct Sight {
 }
 
 impl Oracle {
-    /// The checks of a simulation that has not begun.
-    pub fn new(world: World) -> Self {
+    /// The checks of a simulation that has not begun. Only a seed with a storefront has `shelves`.
+    pub fn new(world: World, shelves: Option<Vec<Shelf>>) -> Self {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
             replies: Mutex::default(),
             invariants: Mutex::default(),
+            shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
+            storefront_ledger: Mutex::default(),
             attempts: Mutex::default(),
             votes: Mutex::default(),
             time: Mutex::default(),
@@ -78,6 +90,12 @@ impl Oracle {
     pub fn look<T>(&self, look: impl FnOnce(&Inventory, &[Movement]) -> T) -> T {
         let committed = self.0.committed.lock();
         look(&committed.inventory, &committed.movements)
+    }
+
+    /// Passes the goods, the committed state and its records to `look`, if the seed has a storefront.
+    pub fn with_shelves<T>(&self, look: impl FnOnce(&mut Shelves, &Inventory, &[Record]) -> T) -> Option<T> {
+        let committed = self.0.committed.lock();
+        Some(look(&mut self.0.shelves.as_ref()?.lock(), &committed.inventory, &committed.records))
     }
 
     /// The index of the last entry of commands that was applied anywhere, and the digest after it.
@@ -189,9 +207,23 @@ impl Oracle {
         }
         let own = committed.take(at, entry);
         self.judge("agreement", agreement::first(&committed, member, &own, applied, state));
-        self.judge("replies", self.0.replies.lock().check(entry, applied));
+        if let Some(shelves) = &self.0.shelves {
+            // The naive model has no storefront commands, so the goods judge the replies.
+            let mut shelves = shelves.lock();
+            self.judge("shelf", shelves.check(&committed.inventory, entry, applied));
+            let situations = std::mem::take(&mut shelves.front.situations);
+            self.0.world.cover(|coverage| {
+                situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
+            });
+        } else {
+            self.judge("replies", self.0.replies.lock().check(entry, applied));
+        }
         self.judge("sequence", sequence::check(&committed, &own));
-        self.judge("invariants", self.0.invariants.lock().check(&committed.inventory, entry, &own));
+        let invariants = match self.0.shelves {
+            Some(_) => self.0.storefront_ledger.lock().check(&committed.inventory, &own),
+            None => self.0.invariants.lock().check(&committed.inventory, entry, &own),
+        };
+        self.judge("invariants", invariants);
         let mut attempts = self.0.attempts.lock();
         self.judge("real_time", attempts.committed(at.index, entry, applied));
         let asked_at = attempts.asked_at(entry);
@@ -205,14 +237,29 @@ impl Oracle {
         self.0.world.cover(|coverage| {
             coverage.count("entries", 1);
             coverage.count("records", applied.records.len() as u64);
-            for request in &entry.requests {
+            for (request, reply) in entry.requests.iter().zip(&applied.replies) {
                 coverage.count("commands checked", 1);
-                *coverage.commands.entry(name_of(&request.command)).or_default() += 1;
+                let name = name_of(&request.command);
+                if let Some(verdict) = verdict_on(&request.command, reply) {
+                    *coverage.verdicts.entry(format!("{name} {verdict}")).or_default() += 1;
+                }
+                *coverage.commands.entry(name).or_default() += 1;
             }
             for refusal in applied.replies.iter().filter_map(|reply| reply.result.as_ref().err()) {
                 *coverage.refusals.entry(name_of(refusal)).or_default() += 1;
             }
         });
+    }
+}
+
+/// The outcome of a storefront command, unless it was only rolled back with its batch.
+fn verdict_on(command: &Command, reply: &Reply) -> Option<&'static str> {
+    match reply.result {
+        _ if command.model_version() != FULFILLMENT_VERSION => None,
+        Err(Refusal::BatchAborted) if !matches!(command, Command::Atomic { .. }) => None,
+        Err(_) => Some("refused"),
+        Ok(_) if reply.replayed => Some("replayed"),
+        Ok(_) => Some("accepted"),
     }
 }
 

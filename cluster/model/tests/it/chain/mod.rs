@@ -2,9 +2,19 @@
 //!
 //! It imports nothing from Holdfast and has no rule about time or counts. Goods move on its shelves, and a count reports what is
 //! there. A driver passes each [`Step`] to the system under test, and compares balances with [`Chain::shelves`] at the end.
-//! The model's property test and the end-to-end test both use it.
+//! On a day with online trade, a [`Storefront`] also judges every response. The model's property test and the end-to-end test use
+//! the chain, and the cluster simulation uses the storefront alone.
+
+mod checks;
+pub mod operation;
+mod storefront;
+mod traffic;
 
 use fastrand::Rng;
+
+use operation::{Operation, Verdict};
+pub use storefront::{SITUATIONS, Storefront};
+pub use traffic::{Habits, Traffic};
 
 pub const STORES: usize = 3;
 pub const ITEMS: usize = 2;
@@ -18,10 +28,35 @@ pub struct Shelf {
     pub units: u64,
     pub sold: u64,
     pub received: u64,
+    /// The part of `units` that is in a quarantine bin.
+    quarantined: u64,
+    /// The units on lorries that are bound for the shelf.
+    incoming: u64,
+    /// Something has happened on the shelf that the centre may not have heard of.
+    has_news: bool,
     /// Units have disappeared since the last count, so nobody can know the balance.
     shrunk: bool,
     /// The sequence of the last operation that the centre committed on this shelf.
     last_central_seq: u64,
+}
+
+impl Shelf {
+    pub fn new(store: String, item: String, units: u64) -> Self {
+        Self { store, item, units, ..Self::default() }
+    }
+
+    /// The units that a customer or a picker can take.
+    fn intact(&self) -> u64 {
+        self.units - self.quarantined
+    }
+
+    fn pick(&mut self, qty: u64) -> Result<(), String> {
+        if qty > self.intact() {
+            return Err(format!("a unit was promised twice: {qty} cannot leave {self:?}"));
+        }
+        self.units -= qty;
+        Ok(())
+    }
 }
 
 /// What a store saw.
@@ -60,6 +95,9 @@ pub enum Step {
     Deliver(Vec<Report>),
     /// Commit this operation no earlier than [`Chain::now_ms`], and call [`Chain::committed`] if it is accepted.
     Commit(Central),
+    /// Once every delivered report is applied, commit these in the same way, atomically if there are several, and call
+    /// [`Chain::settle`] for each.
+    Trade(Vec<Operation>),
 }
 
 /// The shape of a simulated day.
@@ -71,6 +109,8 @@ pub struct Day {
     pub max_gap_ms: i64,
     /// Whether some counts give a sequence and no time. The sync service does not accept those.
     pub undated_counts: bool,
+    /// The habits of online customers, if there are any.
+    pub online: Option<Habits>,
 }
 
 pub struct Chain {
@@ -82,23 +122,27 @@ pub struct Chain {
     /// The reports that each store has not delivered yet, or will deliver again.
     outboxes: [Vec<Report>; STORES],
     in_transit: Vec<Central>,
+    storefront: Storefront,
+    traffic: Option<Traffic>,
+    /// Every store is emptying its outbox before the next online operation.
+    is_catching_up: bool,
 }
 
 impl Chain {
     pub fn new(seed: u64, day: Day) -> Self {
         let mut rng = Rng::with_seed(seed);
-        let shelf = |index: usize| Shelf {
-            store: format!("S{}", index / ITEMS),
-            item: format!("I{}", index % ITEMS),
-            units: rng.u64(0..30),
-            ..Shelf::default()
+        let shelf = |index: usize| {
+            Shelf::new(format!("S{}", index / ITEMS), format!("I{}", index % ITEMS), rng.u64(0..30))
         };
-        let shelves = (0..STORES * ITEMS).map(shelf).collect();
+        let shelves: Vec<Shelf> = (0..STORES * ITEMS).map(shelf).collect();
         Self {
             rng,
             day,
             now_ms: 0,
             last_id: 0,
+            storefront: Storefront::new(&shelves),
+            traffic: day.online.map(|habits| Traffic::new(seed, habits)),
+            is_catching_up: false,
             shelves,
             outboxes: Default::default(),
             in_transit: Vec::new(),
@@ -107,6 +151,14 @@ impl Chain {
 
     pub fn shelves(&self) -> &[Shelf] {
         &self.shelves
+    }
+
+    pub fn storefront(&mut self) -> (&mut Storefront, &[Shelf]) {
+        (&mut self.storefront, &self.shelves)
+    }
+
+    pub fn short_picks(&self) -> u64 {
+        self.traffic.as_ref().map_or(0, |traffic| traffic.short_picks)
     }
 
     pub fn now_ms(&self) -> i64 {
@@ -120,9 +172,16 @@ impl Chain {
 
     /// The next step. None once the day is over, every shelf has been counted since its last shrinkage, and every report is in.
     pub fn next_step(&mut self) -> Option<Step> {
+        if self.is_catching_up {
+            return self.trade();
+        }
         while self.day.happenings > 0 {
             self.day.happenings -= 1;
             self.now_ms += self.rng.i64(0..=self.day.max_gap_ms);
+            if self.traffic.is_some() && self.rng.u8(0..100) < 60 {
+                self.is_catching_up = self.rng.u8(0..3) == 0;
+                return self.trade();
+            }
             if let Some(step) = self.happen() {
                 return Some(step);
             }
@@ -130,7 +189,43 @@ impl Chain {
         while let Some(shelf) = self.shelves.iter().position(|shelf| shelf.shrunk) {
             self.count(shelf);
         }
+        self.mark_news();
         (0..STORES).find_map(|store| self.deliver(store))
+    }
+
+    fn trade(&mut self) -> Option<Step> {
+        if self.is_catching_up
+            && let Some(step) = (0..STORES).find_map(|store| self.deliver(store))
+        {
+            return Some(step);
+        }
+        self.is_catching_up = false;
+        self.mark_news();
+        Some(Step::Trade(self.traffic.as_mut()?.next(&self.storefront, &self.shelves)))
+    }
+
+    fn mark_news(&mut self) {
+        for (index, shelf) in self.shelves.iter_mut().enumerate() {
+            shelf.has_news =
+                shelf.shrunk || self.outboxes[index / ITEMS].iter().any(|report| report.shelf == index);
+        }
+    }
+
+    /// Judges the centre's verdict on an online operation and moves its goods. `seq` and `at_ms` are as for [`Chain::committed`].
+    pub fn settle(
+        &mut self,
+        operation: &Operation,
+        verdict: &Verdict,
+        seq: u64,
+        at_ms: i64,
+    ) -> Result<(), String> {
+        self.wait_until(at_ms);
+        let before: Vec<u64> = self.shelves.iter().map(|shelf| shelf.units).collect();
+        self.storefront.settle(&mut self.shelves, operation, verdict)?;
+        for (shelf, _) in self.shelves.iter_mut().zip(before).filter(|(shelf, units)| shelf.units != *units) {
+            shelf.last_central_seq = seq;
+        }
+        Ok(())
     }
 
     /// Moves the goods of an operation that the centre committed at `at_ms`, with `seq` as its last record.
@@ -144,11 +239,13 @@ impl Chain {
             }
             Central::Ship { id, from, to, qty } => {
                 self.shelves[from].units -= qty;
+                self.shelves[to].incoming += qty;
                 self.in_transit.push(Central::Arrive { id, to, qty });
                 from
             }
             Central::Arrive { to, qty, .. } => {
                 self.shelves[to].units += qty;
+                self.shelves[to].incoming -= qty;
                 to
             }
             Central::Adjust { shelf, delta, .. } => {
@@ -167,7 +264,7 @@ impl Chain {
         let (index, qty) = (self.rng.usize(0..self.shelves.len()), self.rng.u64(1..=4));
         self.last_id += 1;
         let (id, shelf) = (self.last_id, &mut self.shelves[index]);
-        let has_enough = shelf.units >= qty;
+        let has_enough = shelf.intact() >= qty;
         let observed = match self.rng.u8(0..100) {
             0..30 if has_enough => {
                 shelf.units -= qty;

@@ -1,0 +1,171 @@
+//! The workload of a storefront seed: carts, deferred orders, returns, blocks and shipments on simulated shelves, with counts in
+//! between. Clients act on the committed state, which has often changed by the time that their requests are applied.
+
+use fastrand::Rng;
+use holdfast_model::{
+    Cause, Command, Fact, FactKind, HoldId, Inventory, Line, MODEL_VERSION, MovementKind, Occurred,
+    OrderAction, OrderPart, Origin, Record, Request, Seq, Signal, SubscriptionAction, SubscriptionId,
+    TransferId,
+};
+use uuid::Uuid;
+
+use crate::chain::{Habits, Shelf, Traffic};
+use crate::chain_adapter::line;
+use crate::oracle::Shelves;
+use crate::sequence::rows;
+
+/// One seed in this many has a storefront. The others keep the mix of commands that finds rare consensus and expiry bugs.
+const STOREFRONT_SEEDS: u64 = 8;
+
+/// A fulfillment can be in flight while another client's request is applied, so the units that it picks must stay intact.
+const HABITS: Habits = Habits { ttl_seconds: Some(2), damages_shelves: false };
+
+/// The opening shelves of a seed, or `None` if it has no storefront. They are the rows that clients read in every seed.
+pub fn shelves(seed: u64) -> Option<Vec<Shelf>> {
+    let mut rng = Rng::with_seed(seed);
+    let shelves =
+        rows().into_iter().map(|row| Shelf::new(row.store.to_string(), row.item.to_string(), rng.u64(5..40)));
+    (seed % STOREFRONT_SEEDS == 3).then(|| shelves.collect())
+}
+
+/// Draws the requests of all clients.
+pub struct Trade {
+    rng: Rng,
+    traffic: Traffic,
+    previous: Vec<Request>,
+}
+
+impl Trade {
+    pub fn new(seed: u64) -> Self {
+        Self { rng: Rng::with_seed(!seed), traffic: Traffic::new(seed, HABITS), previous: Vec::new() }
+    }
+
+    /// The next submission of a client who has seen `inventory` and `ledger`.
+    pub fn next(&mut self, goods: &mut Shelves, inventory: &Inventory, ledger: &[Record]) -> Vec<Request> {
+        if ledger.is_empty() {
+            return opening(&goods.shelves);
+        }
+        let shelf = &goods.shelves[self.rng.usize(0..goods.shelves.len())];
+        let command = match self.rng.u8(0..100) {
+            0..6 => Some(count(shelf, inventory, ledger)),
+            6..12 => Some(self.administration(shelf)),
+            12..18 => self.mistake(shelf, ledger),
+            18..22 if !self.previous.is_empty() => return self.previous.clone(),
+            _ => None,
+        };
+        if let Some(command) = command {
+            return vec![request(command)];
+        }
+        self.previous = goods.send(self.traffic.next(&goods.front, &goods.shelves), self.rng.bool());
+        self.previous.clone()
+    }
+
+    /// A command that moves no goods, and is refused about half of the time.
+    fn administration(&mut self, shelf: &Shelf) -> Command {
+        let (store, group) = (line(shelf, 1).store, "spare".parse().expect("a group id"));
+        match self.rng.u8(0..3) {
+            0 => Command::SetGroup { group, stores: self.rng.bool().then_some(store).into_iter().collect() },
+            1 => Command::DeleteGroup { group },
+            _ => Command::Subscription {
+                subscription: SubscriptionId::from_uuid(Uuid::from_u128(self.rng.u128(1..=2))),
+                action: SubscriptionAction::SubscribeToSignals {
+                    store,
+                    url: "https://a/hook".parse().expect("a URL"),
+                    secret: format!("whsec_{}", "A".repeat(32)).parse().expect("a secret"),
+                    description: None,
+                    signals: [Signal::LowStock, Signal::OutOfStock].into_iter().collect(),
+                },
+            },
+        }
+    }
+
+    /// A command that must be refused, because it names an unknown row or misuses an id from the ledger.
+    fn mistake(&mut self, shelf: &Shelf, ledger: &[Record]) -> Option<Command> {
+        let known = line(shelf, 1);
+        let unknown = Line { item: "unknown".parse().expect("an item id"), ..known.clone() };
+        let (Line { store, item, qty }, uuid) = (unknown.clone(), Uuid::max());
+        Some(match self.rng.u8(0..6) {
+            0 => Command::SetLowStock {
+                store,
+                item,
+                low_stock_at: Some(1),
+                safety_stock: None,
+                backorder_limit: None,
+                expected_version: None,
+            },
+            1 => Command::Block {
+                hold: HoldId::from_uuid(uuid),
+                lines: vec![known, unknown],
+                reason: "recalled".parse().expect("a reason"),
+                reference: None,
+            },
+            2 => {
+                let (transfer, from) = (TransferId::from_uuid(uuid), Box::new(Origin::Supplier(None)));
+                Command::Ship {
+                    transfer,
+                    item,
+                    from,
+                    to: store,
+                    qty,
+                    expected_at: None,
+                    reason: None,
+                    reference: None,
+                }
+            }
+            3 => Command::ReplaceHoldLines {
+                hold: latest_hold(ledger, MovementKind::Blocked)?,
+                lines: vec![known.into()],
+            },
+            4 => {
+                let hold = latest_hold(ledger, MovementKind::Reserved)?;
+                Command::Unblock { hold, lines: None, write_off: true, reason: None, reference: None }
+            }
+            _ => ledger.iter().rev().find_map(|record| {
+                let Record::Order(event) = record else { return None };
+                let OrderPart::Fulfillment(id) = &event.detail.as_ref()?.part else { return None };
+                Some(Command::Order {
+                    order: event.order,
+                    action: OrderAction::Fulfil { fulfillment: id.clone(), lines: None },
+                })
+            })?,
+        })
+    }
+}
+
+fn request(command: Command) -> Request {
+    Request { command, key: None, actor: None }
+}
+
+/// A new cluster normally starts at the newest model version, and raising it again changes nothing.
+fn opening(shelves: &[Shelf]) -> Vec<Request> {
+    let creates = shelves.iter().map(|shelf| {
+        let Line { store, item, .. } = line(shelf, 1);
+        Command::CreateSku { store, item, opening: shelf.units }
+    });
+    let marker = Command::Atomic { commands: u32::try_from(shelves.len()).expect("a few shelves") };
+    [Command::RaiseModelVersion { to: MODEL_VERSION }, marker]
+        .into_iter()
+        .chain(creates)
+        .map(request)
+        .collect()
+}
+
+/// Reports the units on a shelf as of the last committed record, including those that are paid for or quarantined.
+fn count(shelf: &Shelf, inventory: &Inventory, ledger: &[Record]) -> Command {
+    let Line { store, item, .. } = line(shelf, 1);
+    let kind = FactKind::Count { counted: shelf.units, as_of_seq: Some(inventory.last_seq()) };
+    let mut command = Fact::new(store, item, kind, Occurred::Unstated).into_command();
+    let now = inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0));
+    if let Some(query) = inventory.count_query(&command, now) {
+        let read = |seq: Seq| {
+            ledger[..ledger.partition_point(|record| record.seq() <= seq)].last().cloned().ok_or(seq)
+        };
+        command.attach_lookup(query.run(read).expect("only committed records are read"));
+    }
+    command
+}
+
+fn latest_hold(ledger: &[Record], kind: MovementKind) -> Option<HoldId> {
+    let movement = ledger.iter().rev().filter_map(Record::movement).find(|movement| movement.kind == kind)?;
+    if let Cause::Hold { hold, .. } = movement.cause { Some(hold) } else { None }
+}
