@@ -14,6 +14,7 @@ use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 
 use crate::config::Config;
+use crate::groups::Groups;
 use crate::metrics::Counters;
 use crate::progress::Progress;
 use crate::push::{Delivered, Sender};
@@ -43,6 +44,8 @@ pub struct Shared {
     pub delivered: Arc<Delivered>,
     /// Reads and writes the subscriptions and dead letters that are stored in the cluster.
     pub registry: Registry,
+    /// The store groups that availability reads have named.
+    pub groups: Groups,
     /// Notified when this process changes a webhook subscription, so that the delivery workers are updated before the next poll.
     pub changed: Arc<Notify>,
     /// Sends webhook messages.

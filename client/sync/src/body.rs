@@ -1,7 +1,7 @@
 //! The JSON bodies of this service's responses and webhook messages. Their doc comments appear in the OpenAPI document.
 
 use holdfast_api::{Cursor, Epoch, Problem};
-use holdfast_sdk::model::StoreId;
+use holdfast_sdk::model::{MAX_TOTAL, StoreId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -42,6 +42,15 @@ pub struct RowBody {
     pub oversold: bool,
     /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
+    /// The part of `reserved` that paid orders have yet to fulfil.
+    pub committed: u64,
+    /// The part of `reserved` that is blocked.
+    pub blocked: u64,
+    /// Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5.
+    pub incoming: u64,
+    /// The sellable quantity at or below which the row is low on stock. Absent if the row has no such level.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub low_stock_at: Option<u64>,
 }
 
 impl RowBody {
@@ -53,14 +62,18 @@ impl RowBody {
             item_id: item.to_owned(),
             available: row.available,
             reserved: row.reserved,
-            on_hand: row.available.saturating_add_unsigned(row.reserved),
-            sellable: if row.retired { 0 } else { backed.saturating_sub_unsigned(row.safety_stock) },
+            on_hand: row.on_hand(),
+            sellable: row.sellable(),
             version: row.version,
             last_seq: row.last_seq,
             safety_stock: row.safety_stock,
             backorder_limit: row.backorder_limit,
             oversold: backed < 0,
             retired: row.retired,
+            committed: row.detail.committed,
+            blocked: row.detail.blocked,
+            incoming: u64::try_from(row.detail.incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL),
+            low_stock_at: row.detail.low_stock_at,
         }
     }
 }
@@ -194,6 +207,9 @@ pub struct SubscriptionBody {
     /// The free-text description that was given when the subscription was created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<String>,
+    /// The signals of which a movement must have one to be delivered. Absent if every movement is delivered.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub signals: Vec<String>,
     /// The signing secret. Present only in the response to the request that created or changed it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,

@@ -57,7 +57,7 @@ settings! {
     [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_SYNC_CORS_ORIGINS";
     /// Rate limit per authenticated caller, in requests per second. Unlimited if not set
     [value_name = "REQUESTS"] rate_limit: u32 = "HOLDFAST_SYNC_RATE_LIMIT";
-    /// Maximum number of feed records applied to the view in one transaction [default: 500]
+    /// Number of feed records applied to the view in one transaction, exceeded only to keep a log entry whole [default: 500]
     [value_name = "RECORDS"] batch: usize = "HOLDFAST_SYNC_BATCH";
     /// Delivered records retained per store, so that a store can resume from an earlier cursor [default: 10000]
     [value_name = "RECORDS"] outbox_keep: u64 = "HOLDFAST_SYNC_OUTBOX_KEEP";
@@ -133,7 +133,7 @@ pub struct Config {
     pub rate_limit: Option<u32>,
     /// The origins whose web pages may call this service, or `None` to turn CORS off.
     pub cors: Option<Cors>,
-    /// The maximum number of feed records applied to the view in one transaction.
+    /// The maximum number of feed records that are read for one transaction of the view.
     pub batch: usize,
     /// How many movements are retained per store.
     pub outbox: Outbox,

@@ -8,14 +8,16 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::StoreId;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
+use tokio::time::sleep;
 
 use crate::config::Outbox;
 use crate::metrics::Counters;
+use crate::pending::PendingRecords;
 use crate::progress::Progress;
 use crate::push::Delivered;
-use crate::source::{self, SourceError};
-use crate::view::{FeedRecord, Generation, ViewError, Views};
+use crate::source::{self, Snapshot, SourceError};
+use crate::view::{FeedRecord, Generation, SnapshotRow, ViewError, Views};
 use crate::wakers::Wakers;
 
 /// The maximum number of snapshot rows written in one transaction.
@@ -25,6 +27,11 @@ const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
 /// How often the cluster is asked for its sequence number. A current view reports a lag of up to this much.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_millis(250);
+/// How long records wait for a later one to show that their log entry is whole, before the cluster is asked. A busy feed needs
+/// no extra requests.
+const ENTRY_LINGER: Duration = Duration::from_millis(1);
+/// How often the cluster is asked for its model version while the view lacks the details of its rows.
+const VERSION_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The task that applies the cluster's change feed to the local stock view. It is the only writer of the view's rows and of its
 /// outboxes, which hold each store's recent movements.
@@ -42,10 +49,28 @@ pub struct Follower {
     pub progress: Arc<Progress>,
     /// The counters that the service exports as metrics.
     pub counters: Arc<Counters>,
-    /// The maximum number of feed records applied to the view in one transaction.
+    /// The maximum number of feed records that are read for one transaction.
     pub batch: usize,
     /// The limits on how many movements each store's outbox retains for delivery.
     pub outbox: Outbox,
+}
+
+/// The cluster's sequence number, which is always the end of a log entry.
+#[derive(Default)]
+struct Checkpoints {
+    latest: watch::Sender<u64>,
+    /// Requests a checkpoint ahead of its interval.
+    wanted: Notify,
+}
+
+/// The reasons for which the follower wakes up.
+enum Event {
+    Chunk(Option<Vec<Result<FeedRecord, SourceError>>>),
+    Checkpoint,
+    /// The feed has paused, and the last log entry is not known to be whole.
+    Idle,
+    /// The cluster reports the details that the view lacks.
+    Upgraded,
 }
 
 /// Why the follower stopped applying the feed to a view.
@@ -97,9 +122,10 @@ impl Follower {
                 (None, Some(view)) => {
                     let seq = view.seq();
                     self.progress.applied(seq);
+                    let checkpoints = Checkpoints::default();
                     let stopped = tokio::select! {
-                        stopped = self.follow(&view) => stopped,
-                        never = self.take_checkpoints(&view) => match never {},
+                        Err(stopped) = self.follow(&view, &checkpoints) => stopped,
+                        never = self.take_checkpoints(&view, &checkpoints) => match never {},
                     };
                     (Some(seq), stopped)
                 }
@@ -122,64 +148,118 @@ impl Follower {
             }
             let has_moved = seq.is_some_and(|seq| self.views.current().is_some_and(|view| view.seq() > seq));
             wait = if has_moved { FIRST_BACKOFF } else { (wait * 2).min(MAX_BACKOFF) };
-            tokio::time::sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
+            sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
         }
     }
 
-    /// Applies the feed to a view until an error occurs or the view is reported corrupt.
-    async fn follow(&self, view: &Arc<Generation>) -> FollowError {
-        let mark = view.mark();
-        tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = mark.rows, "following the feed");
-        let mut damaged = self.views.damaged();
-        let feed = source::follow(&self.client, &mark.epoch, mark.seq).ready_chunks(self.batch);
-        tokio::pin!(feed);
-        loop {
-            let chunk = tokio::select! {
-                chunk = feed.next() => chunk,
-                _ = damaged.wait_for(|number| *number == view.number) => {
-                    return FollowError::Rebuild("the view is corrupt".to_owned());
-                }
-            };
-            let Some(chunk) = chunk else { return FollowError::Retry("the feed ended".to_owned()) };
-            if let Err(stop) = self.apply_chunk(view, chunk).await {
-                return stop;
-            }
-        }
-    }
-
-    /// Writes a chunk of feed items to the view, then returns the feed's error if the chunk contained one.
-    async fn apply_chunk(
+    /// Applies the feed to a view, in whole log entries, until an error occurs or the view is reported corrupt.
+    async fn follow(
         &self,
         view: &Arc<Generation>,
-        chunk: Vec<Result<FeedRecord, SourceError>>,
-    ) -> Result<(), FollowError> {
-        let (mut records, mut end) = (Vec::new(), None);
-        for item in chunk {
-            match item {
-                Ok(record) => records.push(record),
-                Err(ended) => end = Some(ended),
+        checkpoints: &Checkpoints,
+    ) -> Result<Infallible, FollowError> {
+        let mark = view.mark();
+        tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = mark.rows, "following the feed");
+        let (mut damaged, mut checkpoint) = (self.views.damaged(), checkpoints.latest.subscribe());
+        let mut feed = source::follow(&self.client, &mark.epoch, mark.seq).ready_chunks(self.batch);
+        let mut lacks_details = !view.has_details().inspect_err(|error| self.views.report(view, error))?;
+        let mut upgrade = Box::pin(self.wait_for_details(Duration::ZERO));
+        let (mut pending, mut details) = (PendingRecords::default(), None);
+        let mut may_ask = false;
+        loop {
+            let mut failure = None;
+            let event = tokio::select! {
+                chunk = feed.next() => Event::Chunk(chunk),
+                _ = checkpoint.changed() => Event::Checkpoint,
+                () = sleep(ENTRY_LINGER), if may_ask => Event::Idle,
+                () = &mut upgrade, if lacks_details => Event::Upgraded,
+                _ = damaged.wait_for(|number| *number == view.number) => {
+                    return Err(FollowError::Rebuild("the view is corrupt".to_owned()));
+                }
+            };
+            match event {
+                Event::Chunk(None) => return Err(FollowError::Retry("the feed ended".to_owned())),
+                Event::Chunk(Some(chunk)) => failure = pending.extend(chunk).err(),
+                Event::Checkpoint => {}
+                Event::Idle => {
+                    checkpoints.wanted.notify_one();
+                    may_ask = false;
+                    continue;
+                }
+                Event::Upgraded => {
+                    details = self.read_details(view).await;
+                    lacks_details = details.is_none();
+                    upgrade = Box::pin(self.wait_for_details(VERSION_INTERVAL));
+                }
+            }
+            let received = pending.last_seq().unwrap_or_else(|| view.seq());
+            if let Some(details) = details.take_if(|details| details.seq <= received) {
+                self.write(view, pending.take_through(details.seq)).await?;
+                self.backfill(view, details).await?;
+            }
+            let entry_end = *checkpoint.borrow_and_update();
+            self.write(view, pending.take_whole_entries(entry_end)).await?;
+            may_ask = pending.last_seq().is_some_and(|last| last > entry_end);
+            if let Some(failure) = failure {
+                return Err(failure.into());
             }
         }
-        if !records.is_empty() {
-            self.write(view, records).await?;
+    }
+
+    /// Waits until the cluster reports the details of rows. Nothing on the feed announces a new model version, so this polls.
+    async fn wait_for_details(&self, delay: Duration) {
+        sleep(delay).await;
+        while source::epoch_with_details(&self.client).await.is_none() {
+            sleep(VERSION_INTERVAL).await;
         }
-        end.map_or(Ok(()), |ended| Err(ended.into()))
+    }
+
+    /// Reads the details of all rows, at a sequence number that the view has not passed. The view must not advance meanwhile.
+    async fn read_details(&self, view: &Generation) -> Option<Snapshot<Vec<SnapshotRow>>> {
+        let mark = view.mark();
+        match source::details(&self.client).await {
+            // A snapshot of another history is of no use, and the feed is about to cause a rebuild.
+            Ok(details) => (details.epoch == mark.epoch && details.seq >= mark.seq).then_some(details),
+            Err(SourceError::Rebuild(error) | SourceError::Retry(error)) => {
+                tracing::warn!(error, "cannot read a snapshot to backfill the view; retrying");
+                None
+            }
+        }
+    }
+
+    async fn backfill(
+        &self,
+        view: &Arc<Generation>,
+        details: Snapshot<Vec<SnapshotRow>>,
+    ) -> Result<(), FollowError> {
+        let (writer, seq, rows) = (view.clone(), details.seq, details.rows.len());
+        let written = blocking(move || writer.backfill(seq, &details.rows)).await;
+        written.inspect_err(|error| self.views.report(view, error))?;
+        tracing::info!(seq, rows, "the view is backfilled");
+        Ok(())
     }
 
     /// Keeps asking the cluster for its sequence number, which bounds the view's lag. The feed cannot prove that the view is
     /// current, because the node that serves it may itself be behind.
-    async fn take_checkpoints(&self, view: &Generation) -> Infallible {
+    async fn take_checkpoints(&self, view: &Generation, checkpoints: &Checkpoints) -> Infallible {
         loop {
             let (at, view_seq) = (Instant::now(), view.seq());
             // A cluster that is behind the view has been restored, and its sequence numbers say nothing about this view.
             if let Some(seq) = source::committed_seq(&self.client).await.filter(|&seq| seq >= view_seq) {
                 self.progress.checkpoint(at, seq);
+                checkpoints.latest.send_replace(seq);
             }
-            tokio::time::sleep_until((at + CHECKPOINT_INTERVAL).into()).await;
+            tokio::select! {
+                () = tokio::time::sleep_until((at + CHECKPOINT_INTERVAL).into()) => {}
+                () = checkpoints.wanted.notified() => {}
+            }
         }
     }
 
     async fn write(&self, view: &Arc<Generation>, records: Vec<FeedRecord>) -> Result<(), FollowError> {
+        if records.is_empty() {
+            return Ok(());
+        }
         let (writer, delivered, outbox) = (view.clone(), self.delivered.clone(), self.outbox);
         let count = records.len();
         let needed = move |store: &StoreId| delivered.upto(store);
@@ -198,10 +278,12 @@ impl Follower {
     async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
         let started = Instant::now();
+        let detailed_epoch = source::epoch_with_details(&self.client).await;
         let snapshot = source::snapshot(&self.client).await?;
+        let has_details = detailed_epoch.as_ref() == Some(&snapshot.epoch);
         let (views, epoch, seq, at_ms) = (self.views.clone(), snapshot.epoch, snapshot.seq, snapshot.at_ms);
         let view = Arc::new(blocking(move || views.begin(epoch, seq, at_ms)).await?);
-        let loaded = load(&view, snapshot.rows).await;
+        let loaded = load(&view, snapshot.rows, has_details).await;
         let view = Arc::into_inner(view).expect("those who loaded it are done");
         if let Err(stop) = loaded {
             Views::abandon(view);
@@ -219,16 +301,22 @@ impl Follower {
 
 async fn load(
     view: &Arc<Generation>,
-    rows: impl futures_util::Stream<Item = Result<source::SnapshotRow, SourceError>> + Unpin,
+    rows: impl futures_util::Stream<Item = Result<SnapshotRow, SourceError>> + Unpin,
+    has_details: bool,
 ) -> Result<(), FollowError> {
     let mut chunks = rows.ready_chunks(LOAD_ROWS);
     while let Some(chunk) = chunks.next().await {
-        let rows: Vec<source::SnapshotRow> = chunk.into_iter().collect::<Result<_, SourceError>>()?;
+        let rows: Vec<SnapshotRow> = chunk.into_iter().collect::<Result<_, SourceError>>()?;
         let writer = view.clone();
         blocking(move || writer.load(&rows)).await?;
     }
     let writer = view.clone();
     blocking(move || writer.finish()).await?;
+    if has_details {
+        // The rows were loaded with their details, so only the view's marker is missing.
+        let writer = view.clone();
+        blocking(move || writer.backfill(writer.seq(), &[])).await?;
+    }
     Ok(())
 }
 

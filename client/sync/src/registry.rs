@@ -4,8 +4,8 @@
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
-    BatchCommand, DeadLetter, DeadLetterPage, ErrorCode, MAX_BATCH_COMMANDS, NewSubscription, Problem,
-    letter_status_name,
+    BatchCommand, DeadLetter, DeadLetterPage, ErrorCode, MAX_BATCH_COMMANDS, NewFilteredSubscription,
+    Problem, letter_status_name,
 };
 use holdfast_sdk::model::{
     self, Command, DeadLetterId, Direction, LetterAction, LetterBody, LetterStatus, Reason, Refusal, StoreId,
@@ -36,6 +36,9 @@ pub struct Subscription {
     pub secrets: Vec<Secret>,
     /// The free-text description that was given when the subscription was created.
     pub description: Option<String>,
+    /// If not empty, only movements with one of these signals are delivered. They stay names, so that a signal of a later
+    /// release passes through.
+    pub signals: Vec<String>,
 }
 
 /// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
@@ -195,8 +198,8 @@ impl Registry {
     }
 
     /// Creates a subscription, or rotates its secret.
-    pub async fn subscribe(&self, body: NewSubscription) -> Result<(), Error> {
-        self.0.add_subscription(body).await.map(drop)
+    pub async fn subscribe(&self, body: NewFilteredSubscription) -> Result<(), Error> {
+        self.0.add_filtered_subscription(body).await.map(drop)
     }
 
     /// Removes a subscription.
@@ -289,6 +292,7 @@ fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error>
         url: body.url,
         secrets: secrets.collect::<Result<_, _>>()?,
         description: body.description,
+        signals: body.signals,
     })
 }
 

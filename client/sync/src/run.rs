@@ -15,6 +15,7 @@ use tokio::time::timeout;
 use crate::app::{App, Shared, router};
 use crate::config::Config;
 use crate::follow::Follower;
+use crate::groups::Groups;
 use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
@@ -120,6 +121,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
     let at_ms = views.current().map_or(0, |view| view.mark().at_ms);
     Ok(App::new(Shared {
         registry: Registry::new(client.clone()),
+        groups: Groups::new(client.clone()),
         client,
         views,
         wakers: Wakers::default(),

@@ -3,15 +3,20 @@
 use std::future::ready;
 use std::time::Duration;
 
-use futures_util::stream::{Stream, StreamExt};
-use holdfast_api::{Cursor, Epoch, Record, Row as ClusterRow, time};
-use holdfast_sdk::model::{ItemId, StoreId};
+use futures_util::stream::{Stream, StreamExt, TryStreamExt};
+use holdfast_api::{Cursor, Epoch, IncomingTransfer, Record, Row as ClusterRow, time};
+use holdfast_sdk::model::{IdError, ItemId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter, Relay};
+use serde::Deserialize;
 
-use crate::view::{FeedRecord, Row};
+use crate::view::{FeedRecord, InTransit, Incoming, Row, RowDetail, SnapshotRow};
 
 /// The time limit for reading the cluster's sequence number. A late response would prove little.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(3);
+/// The time limit for reading the cluster's model version.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
+/// The model version from which snapshots and movements report the transfers to a row.
+const DETAILS_VERSION: u32 = 5;
 
 /// Why reading the feed or a snapshot failed.
 #[derive(Debug)]
@@ -39,9 +44,6 @@ impl From<Error> for SourceError {
     }
 }
 
-/// A stock row from a snapshot, with the store and item that identify it.
-pub type SnapshotRow = (StoreId, ItemId, Row);
-
 /// A consistent snapshot of all stock rows.
 pub struct Snapshot<S> {
     /// The feed epoch, which identifies the history of the ledger that the snapshot's sequence number belongs to.
@@ -50,7 +52,7 @@ pub struct Snapshot<S> {
     pub seq: u64,
     /// When the snapshot was taken, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// The stream of rows. It ends with an error if the snapshot is truncated.
+    /// The rows. A stream of them ends with an error if the snapshot is truncated.
     pub rows: S,
 }
 
@@ -77,6 +79,30 @@ pub async fn committed_seq(client: &Client) -> Option<u64> {
     response.applied_seq.filter(|_| response.status == 200)
 }
 
+/// Returns the cluster's epoch if its snapshots and movements report the details of rows, or `None` if they do not or no node
+/// responds. Within an epoch the model version only rises, so the result holds for every later snapshot of that epoch.
+pub async fn epoch_with_details(client: &Client) -> Option<Epoch> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Status {
+        epoch: Epoch,
+        model_version: u32,
+    }
+    let response = client.relay(&Relay::get("/cluster", STATUS_TIMEOUT)).await.ok()?;
+    let status: Status = serde_json::from_slice(&response.body).ok()?;
+    (status.model_version >= DETAILS_VERSION).then_some(status.epoch)
+}
+
+/// Reads a snapshot, and keeps the rows that have a detail.
+///
+/// # Errors
+/// Fails if no node serves a whole snapshot.
+pub async fn details(client: &Client) -> Result<Snapshot<Vec<SnapshotRow>>, SourceError> {
+    let Snapshot { epoch, seq, at_ms, rows } = snapshot(client).await?;
+    let rows = rows.try_filter(|found| ready(found.row.has_detail())).try_collect().await?;
+    Ok(Snapshot { epoch, seq, at_ms, rows })
+}
+
 /// Opens a snapshot of all stores.
 ///
 /// # Errors
@@ -95,12 +121,16 @@ fn feed_record(record: Record) -> Result<FeedRecord, SourceError> {
         Record::Movement(movement) => Ok(FeedRecord {
             seq: movement.seq,
             at_ms: parse_time_ms(&movement.at)?,
+            incoming: movement.incoming.as_deref().map(incoming).transpose()?,
             movement: Some(Box::new(movement)),
         }),
         // Stores learn of an order through its movements, so an order event only advances the sequence number.
-        Record::Order(event) => {
-            Ok(FeedRecord { seq: event.seq, at_ms: parse_time_ms(&event.at)?, movement: None })
-        }
+        Record::Order(event) => Ok(FeedRecord {
+            seq: event.seq,
+            at_ms: parse_time_ms(&event.at)?,
+            movement: None,
+            incoming: None,
+        }),
     }
 }
 
@@ -110,10 +140,23 @@ fn parse_time_ms(text: &str) -> Result<i64, SourceError> {
     Ok(at.0)
 }
 
+fn invalid_id(error: IdError) -> SourceError {
+    SourceError::Retry(error.to_string())
+}
+
+fn incoming(transfer: &IncomingTransfer) -> Result<Incoming, SourceError> {
+    let expected_at = transfer.expected_at.as_deref().map(parse_time_ms).transpose()?.map(UtcMillis);
+    Ok(Incoming {
+        transfer: transfer.transfer_id.clone(),
+        to: StoreId::new(&transfer.to_store_id).map_err(invalid_id)?,
+        in_transit: InTransit { qty: transfer.qty, expected_at },
+    })
+}
+
 fn snapshot_row(row: &ClusterRow) -> Result<SnapshotRow, SourceError> {
-    let invalid_id = |error: holdfast_sdk::model::IdError| SourceError::Retry(error.to_string());
     let store = StoreId::new(&row.store_id).map_err(invalid_id)?;
     let item = ItemId::new(&row.item_id).map_err(invalid_id)?;
+    let transfers = row.incoming_transfers.iter().map(incoming).collect::<Result<Vec<_>, _>>()?;
     let row = Row {
         available: row.available,
         reserved: row.reserved,
@@ -122,6 +165,13 @@ fn snapshot_row(row: &ClusterRow) -> Result<SnapshotRow, SourceError> {
         safety_stock: row.safety_stock,
         backorder_limit: row.backorder_limit,
         retired: row.retired,
+        detail: RowDetail {
+            committed: row.committed,
+            blocked: row.blocked,
+            low_stock_at: row.low_stock_at,
+            // Below model version 5 a row has a total but no transfers, and the feed could not keep that total current.
+            incoming: transfers.iter().map(|transfer| u128::from(transfer.in_transit.qty)).sum(),
+        },
     };
-    Ok((store, item, row))
+    Ok(SnapshotRow { store, item, row, transfers })
 }

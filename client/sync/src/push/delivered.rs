@@ -12,7 +12,7 @@ use serde::Serialize;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Standing {
-    /// The last sequence number delivered to the receiver. Null while it awaits a reset or is disabled.
+    /// The last sequence number that was delivered to the receiver or skipped by its filter. Null while it awaits a reset or is disabled.
     pub delivered_seq: Option<u64>,
     /// The number of failed attempts since the last successful delivery.
     pub failures: u32,

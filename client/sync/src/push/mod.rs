@@ -214,6 +214,7 @@ mod tests {
             url: String::new(),
             secrets: Vec::new(),
             description: None,
+            signals: Vec::new(),
         };
         (dir, Arc::new(shared), subscription)
     }

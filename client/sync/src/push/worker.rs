@@ -96,22 +96,40 @@ impl Worker {
             return Ok(true);
         }
         match view.position(self.subscription.id)?.unwrap_or(Position::Reset(ResetReason::Start)) {
-            Position::At(after) => {
-                self.note_seq(Some(after));
-                let limit = self.shared.settings.batch;
-                match view.entries(&self.subscription.store, after, limit, MAX_MESSAGE_BYTES)? {
-                    Entries::Missed => self.move_to(view, Position::Reset(ResetReason::Behind)),
-                    Entries::Next(entries) if entries.is_empty() => return Ok(false),
-                    Entries::Next(entries) => {
-                        let epoch = view.mark().epoch;
-                        let message = movements(&self.address(&epoch), after, &entries);
-                        let message = message.map_err(|error| ViewError::Damaged(error.to_string()))?;
-                        self.movements(view, message, spans(&self.shared.tracer, &entries)).await
-                    }
-                }
+            Position::At(seq) => self.advance(view, seq, seq).await,
+            Position::Skipped { sent, upto } => self.advance(view, sent, upto).await,
+            Position::Reset(reason) => self.reset(view, reason).await.map(|()| true),
+        }
+    }
+
+    /// Delivers or skips the next movements after `after`. `sent` is the cursor of the last message: the next one names it as its
+    /// predecessor, so that a receiver with a filter sees no gap where movements were skipped. Returns false if there are none.
+    async fn advance(&mut self, view: &Generation, sent: u64, after: u64) -> Result<bool, ViewError> {
+        self.note_seq(Some(after));
+        let limit = self.shared.settings.batch;
+        let Entries::Next(entries) =
+            view.entries(&self.subscription.store, after, limit, MAX_MESSAGE_BYTES)?
+        else {
+            self.move_to(view, Position::Reset(ResetReason::Behind))?;
+            return Ok(true);
+        };
+        let Some(upto) = entries.last().map(|entry| entry.seq) else { return Ok(false) };
+        let mut matching = Vec::new();
+        for entry in entries {
+            if entry.matches(&self.subscription.signals)? {
+                matching.push(entry);
             }
-            Position::Reset(reason) => self.reset(view, reason).await,
-        }?;
+        }
+        if matching.is_empty() {
+            self.move_to(view, Position::Skipped { sent, upto })?;
+            // Skipping awaits nothing, so a long backlog would occupy the thread.
+            tokio::task::yield_now().await;
+            return Ok(true);
+        }
+        let epoch = view.mark().epoch;
+        let message = movements(&self.address(&epoch), sent, &matching);
+        let message = message.map_err(|error| ViewError::Damaged(error.to_string()))?;
+        self.movements(view, message, spans(&self.shared.tracer, &matching)).await?;
         Ok(true)
     }
 

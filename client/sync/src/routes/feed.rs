@@ -6,16 +6,17 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, Uri};
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
 use futures_util::stream;
-use holdfast_api::{Cursor, ErrorCode, Problem};
+use holdfast_api::{Cursor, ErrorCode, Problem, parse_signals, signal_names};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
+use serde_json::json;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, sleep_until};
 
@@ -52,7 +53,11 @@ pub async fn feed(
 struct Reader {
     app: App,
     store: StoreId,
+    /// If not empty, only movements with one of these signals are sent.
+    signals: Vec<String>,
     place: StreamPosition,
+    /// Whether movements were skipped since the last event with an id.
+    has_skipped: bool,
     ready: VecDeque<Event>,
     news: watch::Receiver<u64>,
     views: watch::Receiver<u64>,
@@ -63,7 +68,7 @@ struct Reader {
 }
 
 enum StreamPosition {
-    /// All movements up to this cursor have been queued for the client.
+    /// All movements up to this cursor have been queued for the client or skipped.
     At(Cursor),
     /// The client is receiving the balances of all rows.
     Reset(Reset),
@@ -90,7 +95,8 @@ impl Reset {
 impl Reader {
     fn new(app: App, store: &str, headers: &HeaderMap, uri: &Uri) -> Result<Self, Problem> {
         let store: StoreId = id(store)?;
-        let params = Params::of(uri, &["after", holdfast_api::ticket::PARAMETER])?;
+        let params = Params::of(uri, &["after", "signal", holdfast_api::ticket::PARAMETER])?;
+        let signals = signal_filter(uri)?;
         let resumed = match headers.get("last-event-id") {
             None => None,
             Some(value) => {
@@ -106,7 +112,18 @@ impl Reader {
         let permit = app.streams.clone().try_acquire_owned().map_err(full)?;
         let (news, views) = (app.wakers.listen(&store), app.views.changes());
         let ready = VecDeque::from([Event::default().retry(RECONNECT).comment("holdfast")]);
-        Ok(Self { app, store, place, ready, news, views, given_at: None, _permit: permit })
+        Ok(Self {
+            app,
+            store,
+            signals,
+            place,
+            has_skipped: false,
+            ready,
+            news,
+            views,
+            given_at: None,
+            _permit: permit,
+        })
     }
 
     /// Returns the next event, or `None` when the stream has ended.
@@ -132,7 +149,7 @@ impl Reader {
         event("error", None, problem).ok()
     }
 
-    /// Waits for the next event, or returns a keep-alive comment after `KEEP_ALIVE`.
+    /// Waits for the next event, or returns a keep-alive after `KEEP_ALIVE`.
     async fn wait(&mut self) -> Option<Event> {
         let mut stop = self.app.stop.clone();
         let keep_alive_at = Instant::now() + KEEP_ALIVE;
@@ -149,44 +166,58 @@ impl Reader {
             }
             self.news.borrow_and_update();
             self.views.borrow_and_update();
-            let was_read = self.app.views.current().is_some_and(|view| {
-                self.read(&view).inspect_err(|error| self.app.views.report(&view, error)).is_ok()
+            let has_advanced = self.app.views.current().is_some_and(|view| {
+                self.read(&view).inspect_err(|error| self.app.views.report(&view, error)).unwrap_or(false)
             });
-            if !was_read || self.ready.is_empty() && matches!(self.place, StreamPosition::At(_)) {
+            if self.ready.is_empty() {
                 tokio::select! {
+                    // More movements may follow those that were skipped.
+                    () = tokio::task::yield_now(), if has_advanced => {}
                     _ = self.news.changed() => {}
                     _ = self.views.changed() => {}
                     _ = stop.wait_for(|stop| *stop) => {}
-                    () = sleep_until(keep_alive_at) => return Some(Event::default().comment("")),
+                    () = sleep_until(keep_alive_at) => return Some(self.keep_alive()),
                 }
             }
         }
     }
 
-    /// Queues the next events from the view.
-    fn read(&mut self, view: &Arc<Generation>) -> Result<(), ViewError> {
+    /// A comment, or a bookmark if movements were skipped. Without it, a client that rarely gets a match would resume from a
+    /// cursor that is no longer retained.
+    fn keep_alive(&mut self) -> Event {
+        match (&self.place, std::mem::take(&mut self.has_skipped)) {
+            (StreamPosition::At(at), true) => {
+                Event::default().event("bookmark").id(at.to_string()).data(json!({"cursor": at}).to_string())
+            }
+            _ => Event::default().comment(""),
+        }
+    }
+
+    /// Queues the next events from the view. Returns false if the stream has caught up.
+    fn read(&mut self, view: &Arc<Generation>) -> Result<bool, ViewError> {
         let epoch = view.mark().epoch;
         match &mut self.place {
-            StreamPosition::Over => Ok(()),
+            StreamPosition::Over => return Ok(false),
             StreamPosition::At(at) if at.epoch.as_ref().is_some_and(|of| *of != epoch) => {
                 self.place = Reset::start(ResetReason::OtherEpoch);
-                Ok(())
             }
-            StreamPosition::At(at) => {
-                match view.entries(&self.store, at.seq, CHUNK, CHUNK_BYTES)? {
-                    Entries::Missed => self.place = Reset::start(ResetReason::Behind),
-                    Entries::Next(entries) => {
-                        for entry in entries {
-                            *at = Cursor::new(epoch.clone(), entry.seq);
+            StreamPosition::At(at) => match view.entries(&self.store, at.seq, CHUNK, CHUNK_BYTES)? {
+                Entries::Missed => self.place = Reset::start(ResetReason::Behind),
+                Entries::Next(entries) if entries.is_empty() => return Ok(false),
+                Entries::Next(entries) => {
+                    for entry in entries {
+                        self.has_skipped = !entry.matches(&self.signals)?;
+                        *at = Cursor::new(epoch.clone(), entry.seq);
+                        if !self.has_skipped {
                             let event = Event::default().event("movement").id(at.to_string());
                             self.ready.push_back(event.data(entry.json));
                         }
                     }
                 }
-                Ok(())
-            }
-            StreamPosition::Reset(_) => self.read_reset(view),
+            },
+            StreamPosition::Reset(_) => self.read_reset(view)?,
         }
+        Ok(true)
     }
 
     fn read_reset(&mut self, view: &Arc<Generation>) -> Result<(), ViewError> {
@@ -215,6 +246,14 @@ impl Reader {
         }
         Ok(())
     }
+}
+
+/// Reads the `signal` parameter, which may be repeated and may list several signals.
+fn signal_filter(uri: &Uri) -> Result<Vec<String>, Problem> {
+    let Query(pairs) = Query::<Vec<(String, String)>>::try_from_uri(uri)
+        .map_err(|error| malformed(format!("the query cannot be read: {error}")))?;
+    let names = pairs.iter().filter(|(name, _)| name == "signal").flat_map(|(_, list)| list.split(','));
+    parse_signals(names).map(signal_names).map_err(malformed)
 }
 
 fn event<T: Serialize>(name: &str, id: Option<String>, body: &T) -> Result<Event, ViewError> {

@@ -1,5 +1,6 @@
 //! The HTTP routes, with one module per group. `app` mounts them.
 
+mod availability;
 mod dead_letters;
 mod events;
 mod feed;
@@ -20,6 +21,7 @@ use crate::app::App;
 
 fn all() -> Routes<App> {
     state::routes()
+        .merge(availability::routes())
         .merge(subscriptions::routes())
         .merge(events::routes())
         .merge(dead_letters::routes())

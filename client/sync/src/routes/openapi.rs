@@ -5,11 +5,13 @@ use std::sync::LazyLock;
 
 use axum::response::Response;
 use holdfast_api::openapi::{self, Document};
-use holdfast_api::routes::{DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute};
-use holdfast_api::{EVENT_STREAM, ErrorCode as Code, header};
+use holdfast_api::routes::{
+    AvailabilityRoute, DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute,
+};
+use holdfast_api::{Availability, AvailabilityQuery, EVENT_STREAM, ErrorCode as Code, header};
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{ItemId, Signal, StoreId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
 
@@ -43,6 +45,7 @@ fn document() -> Document {
     let about = "Maintains a view of the stock, pushes movements to stores and accepts their events.";
     let mut document = Document::new("Holdfast sync service", about);
     describe_state(&mut document);
+    describe_availability(&mut document);
     describe_subscriptions(&mut document);
     describe_events(&mut document);
     describe_letters(&mut document);
@@ -55,6 +58,7 @@ fn document() -> Document {
 
 fn describe_state(document: &mut Document) {
     document.tag("State");
+    let signals: Vec<&str> = Signal::ALL.iter().map(|signal| signal.name()).collect();
     for &route in ViewRoute::ALL {
         match route {
             ViewRoute::Stores => document
@@ -84,10 +88,31 @@ fn describe_state(document: &mut Document) {
                     "description": "The cursor of the last event received. Overrides `after`.",
                     "schema": {"type": "string"},
                 }))
+                .parameter(json!({
+                    "name": "signal", "in": "query",
+                    "description": "Send only movements with one of these signals. Repeat the parameter, or separate the \
+                                    signals with commas. Resets are still sent, and a `bookmark` event gives the cursor \
+                                    after skipped movements.",
+                    "schema": {"type": "array", "items": {"type": "string", "enum": signals}},
+                }))
                 .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                 .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
                 .refuses(&[Code::Unauthenticated, Code::Forbidden])
                 .refuses(&[Code::Overloaded]),
+        };
+    }
+}
+
+fn describe_availability(document: &mut Document) {
+    document.tag("Availability");
+    for &route in AvailabilityRoute::ALL {
+        match route {
+            AvailabilityRoute::Read => document
+                .operation(route, "availability", "Read many items in many stores from one state of the view")
+                .takes::<AvailabilityQuery>()
+                .answers::<Availability>(200, "The availability, with the view's sequence number and lag.")
+                .refuses(&[Code::UnknownGroup, Code::TooManyPairs, Code::ViewRebuilding])
+                .refuses(CLUSTER),
         };
     }
 }

@@ -4,12 +4,12 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::WebhookRoute;
-use holdfast_api::{ErrorCode, NewSubscription, Problem, read_post_url};
+use holdfast_api::{ErrorCode, NewFilteredSubscription, Problem, parse_signals, read_post_url, signal_names};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{self, HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{Description, SecretError, StoreId, SubscriptionId, WebhookUrl};
+use holdfast_sdk::model::{Description, SecretError, Signal, StoreId, SubscriptionId, WebhookUrl};
 use holdfast_service::of_cluster;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -48,6 +48,10 @@ pub struct Wanted {
     secret: Option<String>,
     /// An optional free-text note, returned when subscriptions are listed.
     description: Option<Description>,
+    /// If not empty, only movements with one of these signals are delivered. Resets are still sent.
+    #[serde(default)]
+    #[schemars(extend("items" = {"type": "string", "enum": Signal::ALL.iter().map(|signal| signal.name()).collect::<Vec<_>>()}))]
+    signals: Vec<String>,
 }
 
 async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
@@ -55,7 +59,8 @@ async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: R
     let (parts, body) = request.into_parts();
     Params::of(&parts.uri, &[])?;
     let (body, _held) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
-    let Wanted { url, subscription_id, secret, description } = json_object(&parts.headers, &body)?;
+    let Wanted { url, subscription_id, secret, description, signals } = json_object(&parts.headers, &body)?;
+    let signals = signal_names(parse_signals(signals.iter().map(String::as_str)).map_err(malformed)?);
     app.config.webhooks.egress.check(url.as_str()).map_err(|why| malformed(format!("url: {why}")))?;
     let secret: Secret =
         secret.map_or_else(|| Ok(Secret::random()), |text| text.parse()).map_err(malformed)?;
@@ -69,14 +74,12 @@ async fn subscribe(State(app): State<App>, Path(store): Path<String>, request: R
         url: url.as_str().to_owned(),
         secrets: Vec::new(),
         description: description.as_ref().map(ToString::to_string),
+        signals: signals.clone(),
     };
-    let wanted = NewSubscription {
-        subscription_id: Some(subscription.id),
-        store_id,
-        url,
-        secret: secret.text().parse().map_err(|error: SecretError| malformed(error.to_string()))?,
-        description,
-    };
+    let stored_secret = secret.text().parse().map_err(|error: SecretError| malformed(error.to_string()))?;
+    let mut wanted = NewFilteredSubscription::new(store_id, url, stored_secret);
+    (wanted.subscription_id, wanted.description, wanted.signals) =
+        (Some(subscription.id), description, signals);
     Registry::new(app.client_for(&parts.headers)).subscribe(wanted).await.map_err(of_cluster)?;
     // An earlier subscription with this ID may have left its marker behind.
     if subscription_id.is_some() {
@@ -111,6 +114,7 @@ fn shown(subscription: Subscription, standing: Standing) -> SubscriptionBody {
         store_id: subscription.store.to_string(),
         url: subscription.url,
         description: subscription.description,
+        signals: subscription.signals,
         secret: None,
         circuit: if standing.failures == 0 && !standing.disabled { "CLOSED" } else { "OPEN" },
         standing,

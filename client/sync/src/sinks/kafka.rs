@@ -28,8 +28,8 @@ const AFTER: &str = "holdfast-after";
 const CURSOR: &str = "holdfast-cursor";
 /// How long the Kafka client retries internally.
 const RETRY_DEADLINE: Duration = Duration::from_secs(10);
-/// The maximum number of records in one produce request. By default, a broker rejects a batch of more than 1 MB.
-const MAX_PRODUCE_RECORDS: usize = BATCH / 2;
+/// The maximum size of the records in one produce request, in bytes. By default, a broker rejects a batch of more than 1 MB.
+const MAX_PRODUCE_BYTES: usize = 512 << 10;
 /// The size limit, in bytes, of a fetch request.
 const MAX_FETCH_BYTES: i32 = 1 << 20;
 /// The maximum wait of a fetch request, in milliseconds.
@@ -88,14 +88,33 @@ impl Sink for Kafka {
             parts[part].push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
         }
         let sent = self.0.iter().zip(parts).map(async |(partition, part)| {
-            for piece in part.chunks(MAX_PRODUCE_RECORDS) {
-                partition.produce(piece.to_vec(), Compression::NoCompression).await?;
+            for piece in produce_requests(part) {
+                partition.produce(piece, Compression::NoCompression).await?;
             }
             Ok(())
         });
         try_join_all(sent).await.map_err(|error: Error| root_cause(&error))?;
         Ok(0)
     }
+}
+
+/// Splits a partition's records, in order, into requests within the size limit. A larger record gets a request of its own.
+fn produce_requests(records: Vec<Record>) -> Vec<Vec<Record>> {
+    let (mut requests, mut bytes) = (Vec::<Vec<Record>>::new(), 0);
+    for record in records {
+        let size = record.approximate_size();
+        match requests.last_mut() {
+            Some(request) if bytes + size <= MAX_PRODUCE_BYTES => {
+                request.push(record);
+                bytes += size;
+            }
+            _ => {
+                requests.push(vec![record]);
+                bytes = size;
+            }
+        }
+    }
+    requests
 }
 
 async fn connect(to: &Target) -> Result<Client, String> {
@@ -175,6 +194,23 @@ fn now() -> DateTime<Utc> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn large_records_are_spread_over_several_requests() {
+        let record = |kib: usize| Record {
+            key: None,
+            value: Some(vec![0; kib << 10]),
+            headers: BTreeMap::new(),
+            timestamp: now(),
+        };
+        let requests = produce_requests([200, 200, 200, 600, 1, 2].map(record).into());
+        let kib =
+            |request: &Vec<Record>| request.iter().map(|record| record.approximate_size() >> 10).collect();
+        assert_eq!(
+            requests.iter().map(kib).collect::<Vec<Vec<_>>>(),
+            [vec![200, 200], vec![200], vec![600], vec![1, 2]]
+        );
+    }
 
     #[test]
     fn recovery_stops_at_the_first_record_that_did_not_arrive() {

@@ -5,8 +5,8 @@ use holdfast_api::{Cursor, Record};
 use super::key;
 use super::target::Target;
 
-/// The maximum number of records published in one batch. At most one more batch is read ahead, and a record is under 2 KiB, so
-/// this bounds a sink's memory use.
+/// The maximum number of records published in one batch. At most one more batch is read ahead, so this bounds a sink's memory use.
+/// A record is under 2 KiB, unless it is an order event with many lines.
 pub const BATCH: usize = 500;
 
 /// How many messages of other publishers are skipped, per stream or partition, in search of the last feed record.

@@ -2,12 +2,12 @@
 
 use holdfast_api::Epoch;
 use holdfast_fuzz::{anything, cases, damaged, edits, within};
-use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
+use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId, UtcMillis};
 use proptest::prelude::*;
 
 use super::record::{
-    Entry, Head, Mark, Position, ResetReason, Row, checksum, decode, encode, entry_key, head_key, item_of,
-    position_key, row_key, seq_of, store_of_head,
+    Entry, Head, InTransit, Mark, Position, ResetReason, Row, RowDetail, checksum, decode, encode, entry_key,
+    head_key, item_of, position_key, row_key, seq_of, store_of_head,
 };
 
 /// The number of bytes that decoding may allocate per byte of a stored record.
@@ -22,6 +22,7 @@ fn row() -> Row {
         safety_stock: 1,
         backorder_limit: 0,
         retired: true,
+        detail: RowDetail::default(),
     }
 }
 
@@ -30,7 +31,11 @@ fn values() -> Vec<Vec<u8>> {
     let mark = Mark { epoch, seq: 7, at_ms: 1_700_000_000_000, base: 3, rows: 1, checksum: u128::MAX };
     vec![
         encode(&mark),
-        encode(&row()),
+        row().encode(),
+        Row { detail: RowDetail { committed: 1, blocked: 1, low_stock_at: Some(3), incoming: 900 }, ..row() }
+            .encode(),
+        encode(&InTransit { qty: 900, expected_at: Some(UtcMillis(1_700_000_000_000)) }),
+        encode(&Position::Skipped { sent: 7, upto: 300 }),
         encode(&Head { last: 9, count: 3 }),
         encode(&Position::At(7)),
         encode(&Position::Reset(ResetReason::Behind)),
@@ -40,7 +45,8 @@ fn values() -> Vec<Vec<u8>> {
 
 fn read_as_all(key: &[u8], value: &[u8]) {
     drop(within(FACTOR, value, decode::<Mark>));
-    drop(within(FACTOR, value, decode::<Row>));
+    drop(within(FACTOR, value, Row::decode));
+    drop(within(FACTOR, value, decode::<InTransit>));
     drop(within(FACTOR, value, decode::<Head>));
     drop(within(FACTOR, value, decode::<Position>));
     drop(within(FACTOR, value, |value| Entry::decode(key, value)));
@@ -67,7 +73,7 @@ proptest! {
     #[test]
     fn a_damaged_row_has_another_checksum(edits in edits()) {
         let key = row_key(&StoreId::new("S1").unwrap(), &ItemId::new("A").unwrap());
-        let whole = encode(&row());
+        let whole = row().encode();
         let value = damaged(&whole, &edits);
         prop_assert_eq!(checksum(&key, &value) == checksum(&key, &whole), value == whole);
         let other = damaged(&key, &edits);

@@ -98,12 +98,12 @@ impl Generation {
         self.db.as_ref().expect("the database is there until the view is dropped")
     }
 
-    /// Checks the stored rows and outbox heads against the checksum and row count in the view's checkpoint.
+    /// Checks the stored rows, open transfers and outbox heads against the checksum and row count in the view's checkpoint.
     fn verify(&self) -> Result<(), ViewError> {
         let mark = self.mark();
         let (mut sum, mut rows) = (0_u128, 0);
         catch_sled_panic(|| {
-            for kind in [record::ROWS, record::HEADS] {
+            for kind in [record::ROWS, record::TRANSFERS, record::HEADS, record::HAS_DETAILS] {
                 for pair in self.tree().scan_prefix([kind]) {
                     let (key, value) = pair?;
                     sum = sum.wrapping_add(record::checksum(&key, &value));
@@ -129,6 +129,15 @@ impl Generation {
         self.state.lock().mark.seq
     }
 
+    /// Whether every row has its detail. If not, the view was built below model version 5 or by an earlier release, and has only
+    /// the details that movements have reported since.
+    ///
+    /// # Errors
+    /// Fails if the database cannot be read.
+    pub fn has_details(&self) -> Result<bool, ViewError> {
+        catch_sled_panic(|| self.tree().contains_key([record::HAS_DETAILS]))
+    }
+
     /// Returns the outbox summary (last sequence number and entry count) of each store that has movements, ordered by store ID.
     pub fn heads(&self) -> Vec<(StoreId, Head)> {
         self.state.lock().heads.iter().map(|(store, head)| (store.clone(), *head)).collect()
@@ -141,7 +150,7 @@ impl Generation {
     pub fn row(&self, store: &StoreId, item: &ItemId) -> Result<(Option<Row>, Mark), ViewError> {
         let _gate = self.gate.read();
         let found = catch_sled_panic(|| self.tree().get(record::row_key(store, item)))?;
-        Ok((found.map(|bytes| record::decode(&bytes)).transpose()?, self.mark()))
+        Ok((found.map(|bytes| Row::decode(&bytes)).transpose()?, self.mark()))
     }
 
     /// Reads up to `limit` of a store's rows that follow the item `after`.
@@ -176,7 +185,7 @@ impl Generation {
             .iter()
             .map(|(key, value)| {
                 let item = record::item_of(key).ok_or_else(|| ViewError::damaged("a row key is invalid"))?;
-                Ok((item.to_owned(), record::decode(value)?))
+                Ok((item.to_owned(), Row::decode(value)?))
             })
             .collect::<Result<_, ViewError>>()?;
         let next = rows.last().filter(|_| has_more).map(|(item, _)| item.clone());

@@ -4,6 +4,10 @@
 //! The view holds only derived data. If it fails to open, is corrupt, or cannot resume the feed, a new generation is built beside
 //! it from a snapshot. The old generation keeps serving reads until then, if it can.
 
+mod availability;
+mod changes;
+#[cfg(test)]
+mod detail_tests;
 mod error;
 #[cfg(test)]
 mod fuzz;
@@ -22,8 +26,8 @@ use tokio::sync::watch;
 
 pub use error::ViewError;
 pub use generation::{Entries, Generation, Page};
-pub use record::{Entry, Head, Mark, Position, ResetReason, Row};
-pub use write::FeedRecord;
+pub use record::{Entry, Head, InTransit, Mark, Position, ResetReason, Row, RowDetail};
+pub use write::{FeedRecord, Incoming, SnapshotRow};
 
 use error::OpenError;
 

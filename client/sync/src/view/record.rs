@@ -4,20 +4,29 @@
 //! |---|---|
 //! | `c` | [`Mark`]: the view's position and checksum |
 //! | `r` store NUL item | [`Row`] |
+//! | `t` store NUL item NUL transfer | [`InTransit`]: an open transfer to the row |
+//! | `d` | present once every row has its [`RowDetail`] |
 //! | `o` store NUL sequence | [`Entry`]: a movement in the store's outbox |
 //! | `s` store | [`Head`]: the end and length of the store's outbox |
 //! | `p` subscription | [`Position`]: the subscription's delivery position |
 
 use holdfast_api::Epoch;
 use holdfast_sdk::model::codec::{self, CodecError};
-use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
+use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId, UtcMillis};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128;
+
+use super::error::ViewError;
 
 /// The database key under which the view's checkpoint (`Mark`) is stored.
 pub const MARK: &[u8] = b"c";
 /// The key prefix of rows.
 pub const ROWS: u8 = b'r';
+/// The key prefix of open transfers.
+pub const TRANSFERS: u8 = b't';
+/// The key that marks a view whose rows all have their details. It is part of the checksum, so that a release that would not
+/// maintain the details rebuilds the view.
+pub const HAS_DETAILS: u8 = b'd';
 /// The database key prefix of outbox entries, which are the stock movements retained for delivery to each store.
 const ENTRIES: u8 = b'o';
 /// The database key prefix of the per-store outbox summaries (`Head`).
@@ -29,6 +38,8 @@ const NUL: u8 = 0;
 /// The format byte that starts an encoded outbox entry. Entries bypass the codec of the other values, so that their JSON is
 /// copied verbatim.
 const ENTRY_FORMAT: u8 = 1;
+/// The format byte of a row that is stored with its detail. It is far above the codec's formats, with which other rows start.
+const DETAILED_ROW_FORMAT: u8 = 0x80;
 
 /// The view's checkpoint: its position in the feed and the checksum of its contents.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,12 +55,12 @@ pub struct Mark {
     pub base: u64,
     /// The number of rows in the view.
     pub rows: u64,
-    /// The wrapping sum of the hashes of all rows and outbox heads, which detects corruption.
+    /// The wrapping sum of the hashes of all rows, open transfers and outbox heads, which detects corruption.
     pub checksum: u128,
 }
 
 /// A stock row, with the fields that stores see.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     /// Units on hand minus units reserved. May be negative.
     pub available: i64,
@@ -65,6 +76,75 @@ pub struct Row {
     pub backorder_limit: u64,
     /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
+    /// Only [`Row::encode`] stores this, because the encoding of the other fields predates it.
+    #[serde(skip)]
+    pub detail: RowDetail,
+}
+
+/// The fields that only some rows have.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowDetail {
+    /// The part of `reserved` that paid orders have yet to fulfil.
+    pub committed: u64,
+    /// The part of `reserved` that is blocked.
+    pub blocked: u64,
+    /// The sellable quantity at or below which the row is low on stock.
+    pub low_stock_at: Option<u64>,
+    /// The sum of the row's open transfers. Many stores can send to one row, so it can exceed any single quantity.
+    pub incoming: u128,
+}
+
+/// The part of a transfer or expected delivery that has not arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InTransit {
+    /// The number of units. A transfer with none left is not stored.
+    pub qty: u64,
+    /// When the units are expected, if the sender stated a time.
+    pub expected_at: Option<UtcMillis>,
+}
+
+impl Row {
+    /// Units physically in the store, according to the recorded movements.
+    pub const fn on_hand(&self) -> i64 {
+        self.available.saturating_add_unsigned(self.reserved)
+    }
+
+    /// Units that a new hold could reserve.
+    pub const fn sellable(&self) -> i64 {
+        if self.retired {
+            return 0;
+        }
+        self.available
+            .saturating_add_unsigned(self.backorder_limit)
+            .saturating_sub_unsigned(self.safety_stock)
+    }
+
+    /// Whether any field of the detail is set.
+    pub fn has_detail(&self) -> bool {
+        self.detail != RowDetail::default()
+    }
+
+    /// Encodes the row as a database value. A row without a detail keeps its released bytes, and so its checksum.
+    pub fn encode(&self) -> Vec<u8> {
+        if self.has_detail() {
+            [&[DETAILED_ROW_FORMAT], encode(&(self, self.detail)).as_slice()].concat()
+        } else {
+            encode(self)
+        }
+    }
+
+    /// Decodes a row in either format.
+    ///
+    /// # Errors
+    /// Fails if the bytes are malformed.
+    pub fn decode(value: &[u8]) -> Result<Self, CodecError> {
+        match value {
+            [DETAILED_ROW_FORMAT, rest @ ..] => {
+                decode::<(Self, RowDetail)>(rest).map(|(row, detail)| Self { detail, ..row })
+            }
+            _ => decode(value),
+        }
+    }
 }
 
 /// A stock movement in a store's outbox, where it is retained for delivery to that store.
@@ -95,13 +175,20 @@ pub enum Position {
     At(u64),
     /// The webhook receiver needs a reset (a full copy of the store's rows) before any further movements.
     Reset(ResetReason),
+    /// No movement after the last message has matched the subscription's filter.
+    Skipped {
+        /// The cursor of the last message, which the next message names as its predecessor.
+        sent: u64,
+        /// The last movement that was examined.
+        upto: u64,
+    },
 }
 
 impl Position {
-    /// The last sequence number delivered, or `None` while the receiver awaits a reset (a full copy of the store's rows).
+    /// The last sequence number delivered or skipped, or `None` while the receiver awaits a reset (a full copy of the store's rows).
     pub const fn seq(self) -> Option<u64> {
         match self {
-            Self::At(seq) => Some(seq),
+            Self::At(seq) | Self::Skipped { upto: seq, .. } => Some(seq),
             Self::Reset(_) => None,
         }
     }
@@ -133,6 +220,24 @@ impl ResetReason {
 }
 
 impl Entry {
+    /// Whether the movement has one of the signals in `filter`. An empty filter matches every movement.
+    ///
+    /// # Errors
+    /// Fails if the entry is not valid JSON.
+    pub fn matches(&self, filter: &[String]) -> Result<bool, ViewError> {
+        #[derive(Deserialize)]
+        struct Signalled {
+            #[serde(default)]
+            signals: Vec<String>,
+        }
+        if filter.is_empty() {
+            return Ok(true);
+        }
+        let Signalled { signals } = serde_json::from_str(&self.json)
+            .map_err(|error| ViewError::damaged(format!("entry {} is not valid JSON: {error}", self.seq)))?;
+        Ok(signals.iter().any(|signal| filter.contains(signal)))
+    }
+
     /// Encodes this entry as a database value: the format byte, the previous sequence number in big-endian order, and the JSON.
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(9 + self.json.len());
@@ -164,12 +269,12 @@ pub fn seq_of(key: &[u8]) -> Option<u64> {
     key.last_chunk().map(|bytes| u64::from_be_bytes(*bytes))
 }
 
-/// Encodes a database value of any type except `Entry`, which has its own encoding.
+/// Encodes a database value of any type except `Entry` and `Row`, which have their own encodings.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     codec::encode(value)
 }
 
-/// Decodes a database value of any type except `Entry`, which has its own encoding.
+/// Decodes a database value of any type except `Entry` and `Row`, which have their own encodings.
 ///
 /// # Errors
 /// Fails if the bytes are malformed.
@@ -187,6 +292,21 @@ pub fn row_key(store: &StoreId, item: &ItemId) -> Vec<u8> {
 /// The key prefix of a store's rows.
 pub fn rows_of(store: &StoreId) -> Vec<u8> {
     of_store(ROWS, store)
+}
+
+/// Builds the database key of an open transfer to a row.
+pub fn transfer_key(store: &StoreId, item: &ItemId, transfer: &str) -> Vec<u8> {
+    let mut key = transfers_to(store, item);
+    key.extend_from_slice(transfer.as_bytes());
+    key
+}
+
+/// The key prefix of the open transfers to a row.
+pub fn transfers_to(store: &StoreId, item: &ItemId) -> Vec<u8> {
+    let mut key = of_store(TRANSFERS, store);
+    key.extend_from_slice(item.as_str().as_bytes());
+    key.push(NUL);
+    key
 }
 
 /// Extracts the item ID from a row's key.
@@ -266,6 +386,27 @@ mod tests {
             }
         }
         assert!(keys.is_sorted_by(|a, b| a < b));
+    }
+
+    #[test]
+    fn a_row_without_a_detail_keeps_its_released_bytes() {
+        let mut row =
+            Row { available: -2, reserved: 3, version: 4, last_seq: 5, safety_stock: 6, ..Row::default() };
+        assert_eq!(row.encode(), [2, 3, 3, 4, 5, 6, 0, 0]);
+        assert_eq!(Row::decode(&row.encode()).unwrap(), row);
+        row.detail.low_stock_at = Some(0);
+        assert_eq!(Row::decode(&row.encode()).unwrap(), row);
+    }
+
+    #[test]
+    fn a_filter_looks_at_the_signals_and_not_at_free_text() {
+        let entry = |json: &str| Entry { seq: 2, prev: 1, json: json.to_owned() };
+        let filter = ["LOW_STOCK".to_owned(), "BACK_IN_STOCK".to_owned()];
+        assert!(entry(r#"{"signals":["LOW_STOCK","OUT_OF_STOCK"]}"#).matches(&filter).unwrap());
+        assert!(!entry(r#"{"signals":["LOW_STOCK_CLEARED"]}"#).matches(&filter).unwrap());
+        assert!(!entry(r#"{"reason":"LOW_STOCK"}"#).matches(&filter).unwrap());
+        assert!(entry("{}").matches(&[]).unwrap());
+        assert!(entry("{").matches(&filter).is_err());
     }
 
     #[test]

@@ -7,22 +7,22 @@ use tempfile::TempDir;
 use super::*;
 use crate::config::Outbox;
 
-const OUTBOX: Outbox = Outbox { keep: 1000, max: 1000 };
+pub(super) const OUTBOX: Outbox = Outbox { keep: 1000, max: 1000 };
 
-fn store() -> StoreId {
+pub(super) fn store() -> StoreId {
     StoreId::new("S1").unwrap()
 }
 
-fn subscription(number: u128) -> SubscriptionId {
+pub(super) fn subscription(number: u128) -> SubscriptionId {
     SubscriptionId::from_uuid(uuid::Uuid::from_u128(number))
 }
 
-fn epoch() -> Epoch {
+pub(super) fn epoch() -> Epoch {
     "e".parse().unwrap()
 }
 
 /// A view in a new directory that stands at `seq` and has one row, A with 10 available, which movement 1 made.
-fn view_at(seq: u64) -> (TempDir, Views) {
+pub(super) fn view_at(seq: u64) -> (TempDir, Views) {
     let dir = tempfile::tempdir().unwrap();
     let (views, notes) = Views::open(dir.path()).unwrap();
     assert!(notes.is_empty() && views.current().is_none());
@@ -30,23 +30,20 @@ fn view_at(seq: u64) -> (TempDir, Views) {
     (dir, views)
 }
 
+pub(super) fn snapshot_row(store: &str, item: &str, row: Row) -> SnapshotRow {
+    let (store, item) = (StoreId::new(store).unwrap(), ItemId::new(item).unwrap());
+    SnapshotRow { store, item, row, transfers: Vec::new() }
+}
+
 fn build(views: &Views, seq: u64) {
     let view = views.begin(epoch(), seq, 0).unwrap();
-    let row = Row {
-        available: 10,
-        reserved: 0,
-        version: 1,
-        last_seq: 1,
-        safety_stock: 0,
-        backorder_limit: 0,
-        retired: false,
-    };
-    view.load(&[(store(), ItemId::new("A").unwrap(), row)]).unwrap();
+    let row = Row { available: 10, version: 1, last_seq: 1, ..Row::default() };
+    view.load(&[snapshot_row("S1", "A", row)]).unwrap();
     view.finish().unwrap();
     views.switch(view);
 }
 
-fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
+pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
     let movement = Movement {
         seq,
         at: "2026-11-24T13:05:00.250Z".to_owned(),
@@ -70,8 +67,13 @@ fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
         reference: None,
         occurred_at: None,
         receipt_kind: None,
+        committed: None,
+        blocked: None,
+        low_stock_at: None,
+        signals: Vec::new(),
+        incoming: None,
     };
-    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)) }
+    FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }
 
 /// Movements 2 to `last`, each of one unit sold.
@@ -79,18 +81,18 @@ fn sales(last: u64) -> Vec<FeedRecord> {
     (2..=last).map(|seq| movement(seq, seq - 1, "SOLD", 11 - i64::try_from(seq).unwrap())).collect()
 }
 
-fn all(_: &StoreId) -> u64 {
+pub(super) fn all(_: &StoreId) -> u64 {
     u64::MAX
 }
 
-fn entries(view: &Generation, after: u64) -> Option<Vec<u64>> {
+pub(super) fn entries(view: &Generation, after: u64) -> Option<Vec<u64>> {
     match view.entries(&store(), after, 10_000, usize::MAX).unwrap() {
         Entries::Next(entries) => Some(entries.iter().map(|entry| entry.seq).collect()),
         Entries::Missed => None,
     }
 }
 
-fn row(view: &Generation) -> Option<Row> {
+pub(super) fn row(view: &Generation) -> Option<Row> {
     view.row(&store(), &ItemId::new("A").unwrap()).unwrap().0
 }
 
@@ -234,7 +236,7 @@ fn a_row_that_is_not_as_it_was_written_is_noticed() {
     let key = record::row_key(&store(), &ItemId::new("A").unwrap());
     let mut other = row(&view).unwrap();
     other.available += 1;
-    view.tree().insert(key, record::encode(&other)).unwrap();
+    view.tree().insert(key, other.encode()).unwrap();
     drop((view, views));
     let (views, notes) = Views::open(dir.path()).unwrap();
     assert!(views.current().is_none());
@@ -325,9 +327,9 @@ fn pages_of_rows_follow_each_other() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     let row = row(&view).unwrap();
-    let items = ["B", "C", "C+", "D"].map(|name| (store(), ItemId::new(name).unwrap(), row.clone()));
+    let items = ["B", "C", "C+", "D"].map(|name| snapshot_row("S1", name, row.clone()));
     view.load(&items).unwrap();
-    let other = (StoreId::new("S10").unwrap(), ItemId::new("A").unwrap(), row);
+    let other = snapshot_row("S10", "A", row);
     view.load(&[other]).unwrap();
     let (mut found, mut after) = (Vec::new(), None);
     loop {

@@ -6,9 +6,10 @@ use std::collections::btree_map::Entry as Slot;
 use holdfast_api::Movement;
 use holdfast_sdk::model::{ItemId, StoreId};
 
+use super::changes::Changes;
 use super::error::ViewError;
 use super::generation::{Generation, WriterState, catch_sled_panic};
-use super::record::{self, Entry, Head, MARK, Mark, Row};
+use super::record::{self, Entry, Head, InTransit, MARK, Mark, Row, RowDetail};
 use crate::config::Outbox;
 
 /// A store's outbox of retained movements may exceed its retention limit by this many entries before it is trimmed, so that
@@ -24,6 +25,32 @@ pub struct FeedRecord {
     pub at_ms: i64,
     /// The movement, or `None` for any other kind of record.
     pub movement: Option<Box<Movement>>,
+    /// For a movement of a transfer, the transfer's state after it.
+    pub incoming: Option<Incoming>,
+}
+
+/// The state of a transfer or expected delivery.
+#[derive(Debug, Clone)]
+pub struct Incoming {
+    /// The transfer's ID.
+    pub transfer: String,
+    /// The destination, which need not be the store of the movement that reports the transfer.
+    pub to: StoreId,
+    /// A quantity of 0 means that the transfer has ended.
+    pub in_transit: InTransit,
+}
+
+/// A stock row from a snapshot.
+#[derive(Debug, Clone)]
+pub struct SnapshotRow {
+    /// The row's store.
+    pub store: StoreId,
+    /// The row's item.
+    pub item: ItemId,
+    /// The row, whose incoming quantity is the sum of `transfers`.
+    pub row: Row,
+    /// The open transfers to the row.
+    pub transfers: Vec<Incoming>,
 }
 
 /// The result of applying a batch.
@@ -32,9 +59,6 @@ pub struct WriteResult {
     /// The stores that have new movements, each with the sequence number of its last one.
     pub stores: Vec<(StoreId, u64)>,
 }
-
-/// Maps the key of each row that a batch changes to the row's previously stored bytes and its new value.
-type TouchedRows = BTreeMap<Vec<u8>, (Option<sled::IVec>, Option<Row>)>;
 
 impl Generation {
     /// Applies the next feed records atomically, skipping those that are already in the view. This call blocks.
@@ -51,7 +75,7 @@ impl Generation {
     ) -> Result<WriteResult, ViewError> {
         let mut state = self.state.lock().clone_for_write();
         let mut batch = sled::Batch::default();
-        let mut touched = TouchedRows::new();
+        let mut changes = Changes::new(self);
         let mut stores: BTreeMap<StoreId, Head> = BTreeMap::new();
         for fed in records.iter().filter(|fed| fed.seq > self.seq()) {
             if fed.seq != state.mark.seq + 1 {
@@ -62,7 +86,11 @@ impl Generation {
             }
             if let Some(movement) = &fed.movement {
                 let (store, item) = names(movement)?;
-                self.change_row(&mut touched, record::row_key(&store, &item), movement)?;
+                let row = changes.row(&store, &item)?;
+                *row = after(row.take(), movement)?;
+                if let Some(incoming) = &fed.incoming {
+                    changes.set_incoming(&item, incoming)?;
+                }
                 let head = match stores.entry(store.clone()) {
                     Slot::Occupied(head) => head.into_mut(),
                     Slot::Vacant(place) => place.insert(self.head(&store, state.mark.base)),
@@ -75,7 +103,7 @@ impl Generation {
         for (store, head) in &mut stores {
             self.trim(&mut batch, store, head, outbox, needed(store))?;
         }
-        self.commit(batch, state.mark, touched, &stores)?;
+        self.commit(batch, state.mark, changes, &stores)?;
         Ok(WriteResult { stores: stores.into_iter().map(|(store, head)| (store, head.last)).collect() })
     }
 
@@ -83,22 +111,31 @@ impl Generation {
         self.state.lock().heads.get(store).copied().unwrap_or(Head { last: base, count: 0 })
     }
 
-    fn change_row(
-        &self,
-        touched: &mut TouchedRows,
-        key: Vec<u8>,
-        movement: &Movement,
-    ) -> Result<(), ViewError> {
-        let slot = match touched.entry(key) {
-            Slot::Occupied(slot) => slot.into_mut(),
-            Slot::Vacant(place) => {
-                let found = catch_sled_panic(|| self.tree().get(place.key()))?;
-                let row = found.as_ref().map(|bytes| record::decode(bytes)).transpose()?;
-                place.insert((found, row))
+    /// Gives the rows their details from a snapshot at the view's sequence number, and marks the view as having all details.
+    /// Outboxes and delivery positions stay as they are. This call blocks.
+    ///
+    /// # Errors
+    /// Fails if the snapshot does not match the view, or the database cannot be written. The view is then unchanged.
+    pub fn backfill(&self, seq: u64, rows: &[SnapshotRow]) -> Result<(), ViewError> {
+        if seq != self.seq() {
+            return Err(ViewError::Inconsistent(format!(
+                "the snapshot is at {seq}, the view at {}",
+                self.seq()
+            )));
+        }
+        let mut changes = Changes::new(self);
+        for SnapshotRow { store, item, row, transfers } in rows {
+            let stored = changes.row(store, item)?.as_mut().filter(|stored| stored.last_seq == row.last_seq);
+            let Some(stored) = stored else {
+                return Err(ViewError::Inconsistent(format!("{store}/{item} differs from the snapshot")));
+            };
+            stored.detail = RowDetail { incoming: stored.detail.incoming, ..row.detail };
+            for incoming in transfers {
+                changes.set_incoming(item, incoming)?;
             }
-        };
-        slot.1 = after(slot.1.take(), movement)?;
-        Ok(())
+        }
+        changes.mark_has_details()?;
+        self.commit(sled::Batch::default(), self.mark(), changes, &BTreeMap::new())
     }
 
     /// Trims a store's outbox of retained movements, oldest first. Entries up to the sequence number `delivered` are removed
@@ -134,15 +171,16 @@ impl Generation {
         Ok(())
     }
 
-    /// Writes the changed stock rows, outbox entries, outbox summaries and the new checkpoint in one atomic batch, and updates
+    /// Writes the changed stock rows and transfers, outbox entries, outbox summaries and the new checkpoint in one atomic batch, and updates
     /// the view's checksum.
     fn commit(
         &self,
         mut batch: sled::Batch,
         mut mark: Mark,
-        touched: TouchedRows,
+        changes: Changes<'_>,
         stores: &BTreeMap<StoreId, Head>,
     ) -> Result<(), ViewError> {
+        mark.rows = mark.rows.saturating_add_signed(changes.rows_added());
         let mut change = |key: Vec<u8>, old: Option<&[u8]>, new: Option<Vec<u8>>| {
             if let Some(old) = old {
                 mark.checksum = mark.checksum.wrapping_sub(record::checksum(&key, old));
@@ -155,17 +193,13 @@ impl Generation {
                 None => batch.remove(key),
             }
         };
-        let (mut made, mut gone) = (0, 0);
-        for (key, (old, new)) in touched {
-            made += u64::from(old.is_none() && new.is_some());
-            gone += u64::from(old.is_some() && new.is_none());
-            change(key, old.as_deref(), new.as_ref().map(record::encode));
+        for (key, old, new) in changes.into_values() {
+            change(key, old.as_deref(), new);
         }
         for (store, head) in stores {
             let old = self.state.lock().heads.get(store).map(record::encode);
             change(record::head_key(store), old.as_deref(), Some(record::encode(head)));
         }
-        mark.rows = mark.rows + made - gone;
         batch.insert(MARK, record::encode(&mark));
         let _gate = self.gate.write();
         catch_sled_panic(|| self.tree().apply_batch(batch))?;
@@ -179,13 +213,18 @@ impl Generation {
     ///
     /// # Errors
     /// Fails if the database cannot be written.
-    pub fn load(&self, rows: &[(StoreId, ItemId, Row)]) -> Result<(), ViewError> {
+    pub fn load(&self, rows: &[SnapshotRow]) -> Result<(), ViewError> {
         let mut batch = sled::Batch::default();
         let mut sum = 0_u128;
-        for (store, item, row) in rows {
-            let (key, value) = (record::row_key(store, item), record::encode(row));
+        let mut insert = |key: Vec<u8>, value: Vec<u8>| {
             sum = sum.wrapping_add(record::checksum(&key, &value));
             batch.insert(key, value);
+        };
+        for SnapshotRow { store, item, row, transfers } in rows {
+            insert(record::row_key(store, item), row.encode());
+            for Incoming { transfer, in_transit, .. } in transfers {
+                insert(record::transfer_key(store, item, transfer), record::encode(in_transit));
+            }
         }
         catch_sled_panic(|| self.tree().apply_batch(batch))?;
         let mut state = self.state.lock();
@@ -224,7 +263,7 @@ fn names(movement: &Movement) -> Result<(StoreId, ItemId), ViewError> {
 /// Returns the row after a movement, or `None` if the movement removes it.
 ///
 /// # Errors
-/// Fails if the movement's `prev_seq` is not the row's last movement.
+/// Fails if the movement's `prev_seq` is not the row's last movement, or it removes a row that has goods in transit.
 fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError> {
     let stands_at = row.as_ref().map_or(0, |row| row.last_seq);
     if movement.prev_seq != stands_at {
@@ -235,10 +274,16 @@ fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError
     }
     let was_retired = row.as_ref().is_some_and(|row| row.retired);
     let retires = movement.kind == "RETIRED";
+    let Row { safety_stock, backorder_limit, detail, .. } = row.unwrap_or_default();
     if retires && was_retired {
+        if detail.incoming > 0 {
+            return Err(ViewError::Inconsistent(format!(
+                "{} removes a row with goods in transit",
+                movement.seq
+            )));
+        }
         return Ok(None);
     }
-    let (safety_stock, backorder_limit) = row.map_or((0, 0), |row| (row.safety_stock, row.backorder_limit));
     Ok(Some(Row {
         available: movement.available,
         reserved: movement.reserved,
@@ -247,6 +292,12 @@ fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError
         safety_stock: movement.safety_stock.unwrap_or(safety_stock),
         backorder_limit: movement.backorder_limit.unwrap_or(backorder_limit),
         retired: (was_retired || retires) && movement.kind != "REACTIVATED",
+        detail: RowDetail {
+            committed: movement.committed.unwrap_or(0),
+            blocked: movement.blocked.unwrap_or(0),
+            low_stock_at: movement.low_stock_at,
+            incoming: detail.incoming,
+        },
     }))
 }
 

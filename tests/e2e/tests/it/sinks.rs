@@ -7,10 +7,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use holdfast_e2e::{
     Broker, Cluster, Http, KafkaMock, NatsServer, Published, RabbitMqServer, Sync, eventually,
 };
+use reqwest::Method;
 use serde_json::{Value, json};
 
 /// Rows that are sold from; one id has dots, which mean something to brokers.
 const ROWS: [(&str, &str); 4] = [("S1", "A"), ("S1", "B.1..x"), ("S2", "A"), ("S2", "C")];
+
+/// The first sale takes a row down to this level.
+const LOW_STOCK_AT: u64 = 999_999;
 
 /// How often broker and service are killed.
 const KILLS: u32 = 2;
@@ -81,6 +85,8 @@ async fn every_record_arrives(mut broker: impl Broker) {
         let row = json!({"storeId": store, "itemId": item, "available": 1_000_000});
         leader.post("/admin/newSKU", row).await.expect(201);
     }
+    let policy = json!({"lowStockAt": LOW_STOCK_AT});
+    leader.send(Method::PUT, "/inventory/S1/items/A/policy", &[], Some(policy)).await.expect(200);
     let flags = broker.flags();
     let mut sync = Sync::start(&cluster, &flags.iter().map(String::as_str).collect::<Vec<_>>()).await;
     broker.prepare(&sync).await;
@@ -105,6 +111,8 @@ async fn every_record_arrives(mut broker: impl Broker) {
     })
     .await;
     let published = broker.published().await;
+    let signalled = published.iter().find(|(_, record)| record["signals"] == json!(["LOW_STOCK"]));
+    assert_eq!(signalled.expect("a record has the signal").1["lowStockAt"], LOW_STOCK_AT);
     let mut expected: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
     for record in &ledger {
         expected.entry(format!("{:?}", about(record))).or_default().push(record);

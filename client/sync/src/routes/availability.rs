@@ -1,0 +1,68 @@
+//! The route that reads many items in many stores from the view.
+
+use std::time::Duration;
+
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use holdfast_api::access::Judged;
+use holdfast_api::routes::AvailabilityRoute;
+use holdfast_api::{AvailabilityQuery, ErrorCode, Problem, WhoAmI};
+use holdfast_http::body::{json_object, read_body};
+use holdfast_http::query::Params;
+use holdfast_http::response::{HandlerResult, json};
+use holdfast_http::{Routes, endpoint};
+use holdfast_sdk::model::{Roles, StoreId};
+use holdfast_service::of_cluster;
+
+use crate::app::App;
+
+/// The maximum size of a request body, in bytes. It is the same as on a node.
+const MAX_BODY_BYTES: usize = 4 << 20;
+
+/// Returns this module's routes.
+pub fn routes() -> Routes<App> {
+    Routes::of(|AvailabilityRoute::Read| endpoint(read))
+}
+
+async fn read(State(app): State<App>, request: Request) -> HandlerResult {
+    let (parts, body) = request.into_parts();
+    Params::of(&parts.uri, &[])?;
+    let (body, _permit) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
+    let query: AvailabilityQuery = json_object(&parts.headers, &body)?;
+    // Report a missing view before waiting for the cluster.
+    app.view()?;
+    let group_stores = match (&query.group_id, &query.store_ids) {
+        (Some(group), None) => {
+            let lag = Duration::from_millis(app.progress.lag_ms());
+            app.groups.stores(group, lag).await.map_err(of_cluster)?
+        }
+        _ => None,
+    };
+    let (items, stores) = query.resolve(|_| group_stores)?;
+    authorize(&app, &parts, &stores).await?;
+    let (lag_ms, view) = (app.progress.lag_ms(), app.view()?);
+    let reading = tokio::task::spawn_blocking(move || {
+        view.availability(items, &stores).map_err(|error| app.unreadable(&view, &error))
+    });
+    let failed = |error| Problem::new(ErrorCode::Stopped, format!("the read ended early: {error}"));
+    let mut availability = reading.await.map_err(failed)??;
+    availability.lag_ms = Some(lag_ms);
+    Ok(json(200, &availability))
+}
+
+/// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.
+async fn authorize(app: &App, parts: &Parts, stores: &[StoreId]) -> Result<(), Problem> {
+    if app.config.api_key.is_none() {
+        return Ok(());
+    }
+    let caller = match parts.extensions.get::<WhoAmI>() {
+        Some(caller) => caller.clone(),
+        None => app.client_for(&parts.headers).who_am_i().await.map_err(of_cluster)?,
+    };
+    // A caller has no name if the cluster has authentication turned off.
+    let Some(name) = &caller.name else { return Ok(()) };
+    let roles = Roles::of(&caller.roles)
+        .ok_or_else(|| Problem::new(ErrorCode::Unauthenticated, "the caller has no role"))?;
+    let principal = Judged { name, roles, stores: caller.stores.as_deref() };
+    stores.iter().try_for_each(|store| principal.needs_store(store))
+}
