@@ -2,7 +2,7 @@
 //! online trade.
 
 #[path = "../../../../cluster/model/tests/it/chain/mod.rs"]
-#[allow(dead_code, reason = "the model's driver also follows expiries and signals")]
+#[allow(dead_code, unused_imports, reason = "the model's driver also follows expiries and signals")]
 mod chain;
 
 use std::collections::BTreeMap;
