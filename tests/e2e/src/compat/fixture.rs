@@ -39,6 +39,7 @@ impl Fixture {
     pub fn unpack(source: &Path) -> Self {
         let mut fixture = Self { expected: read_json(&source.join(EXPECTED)), dir: work_dir() };
         correct_sellable(&mut fixture.expected);
+        list_undated_holds(&mut fixture.expected["contents"]);
         tar(fixture.dir(), "-xzf", &source.join(ARCHIVE), &["--no-same-owner"]);
         fixture
     }
@@ -264,4 +265,20 @@ fn correct_sellable(recorded: &mut Value) {
         Value::Array(items) => items.iter_mut().for_each(correct_sellable),
         _ => {}
     }
+}
+
+/// The recorded releases count open holds without a deadline in `total`, but do not list them. Each was also recorded under its own
+/// path, and is expected after the dated ones, in creation order.
+fn list_undated_holds(contents: &mut Value) {
+    let responses = contents.as_object().expect("responses by path");
+    let records: Vec<&Value> =
+        responses.values().filter_map(|page| page["movements"].as_array()).flatten().collect();
+    let listed = contents["/holds"]["holds"].as_array().expect("a list of holds");
+    let is_missing =
+        |hold: &&Value| hold["status"] == "HELD" && hold["expiresAt"].is_null() && !listed.contains(hold);
+    let mut undated: Vec<&Value> = responses.values().filter(is_missing).collect();
+    undated.sort_by_key(|hold| records.iter().position(|record| record["holdId"] == hold["holdId"]));
+    let holds: Vec<Value> = listed.iter().chain(undated).cloned().collect();
+    assert_eq!(contents["/holds"]["total"], holds.len(), "the record has every open hold");
+    contents["/holds"]["holds"] = holds.into();
 }

@@ -1,11 +1,11 @@
-//! Every request that docs/reference/http-api.md shows is sent, in order, to the process that it is for, and answered as shown there; so
-//! is what the services send by themselves.
+//! Replays the examples of docs/reference/http-api.md and fulfillment-api.md, each page against a new cluster, and compares the
+//! responses and the services' outgoing messages with the page.
 //!
 //! `HOLDFAST_REWRITE_DOCS=1` writes the real answers into the page instead of comparing them. Of a stream as many lines are
 //! read as are shown.
 
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use holdfast_e2e::{Answer, Cluster, Http, OrderService, Receiver, Refunder, Stream, Sync, eventually};
 use reqwest::Method;
@@ -106,8 +106,19 @@ struct Stage {
 
 #[tokio::test]
 async fn the_page_shows_real_answers() {
-    let page = std::fs::read_to_string(page_path()).expect("the page can be read");
     let mut stage = Stage::set().await;
+    stage.join_fourth_node();
+    replay("http-api.md", stage).await;
+}
+
+#[tokio::test]
+async fn the_fulfillment_page_shows_real_answers() {
+    replay("fulfillment-api.md", Stage::set().await).await;
+}
+
+async fn replay(name: &str, mut stage: Stage) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference").join(name);
+    let page = std::fs::read_to_string(&path).expect("the page can be read");
     let (mut rewritten, mut wrong, mut rest) = (String::new(), Vec::new(), page.as_str());
     while let Some((example, after)) = Example::next(rest) {
         let shown = {
@@ -122,25 +133,25 @@ async fn the_page_shows_real_answers() {
         rest = after;
     }
     if std::env::var_os("HOLDFAST_REWRITE_DOCS").is_some() {
-        std::fs::write(page_path(), rewritten + rest).expect("the page can be written");
+        std::fs::write(path, rewritten + rest).expect("the page can be written");
     } else {
-        assert!(wrong.is_empty(), "docs/reference/http-api.md shows other answers:\n{}", wrong.join("\n"));
+        assert!(wrong.is_empty(), "docs/reference/{name} shows other answers:\n{}", wrong.join("\n"));
     }
-}
-
-fn page_path() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/http-api.md")
 }
 
 impl Stage {
     async fn set() -> Self {
         let mut cluster = Cluster::start(3).await;
         let fourth = cluster.add_node(4);
-        let peer = cluster.nodes[0].peer_address.clone();
-        cluster.nodes[fourth].start(&["--join", &peer]);
         let status = cluster.leader_http().await.get("/cluster").await.expect(200).body;
         let epoch = status["epoch"].as_str().expect("an epoch").to_owned();
         Self { cluster, fourth, epoch, services: None }
+    }
+
+    /// Starts the member that the membership examples promote and remove.
+    fn join_fourth_node(&mut self) {
+        let peer = self.cluster.nodes[0].peer_address.clone();
+        self.cluster.nodes[self.fourth].start(&["--join", &peer]);
     }
 
     async fn services(&mut self) -> &Services {

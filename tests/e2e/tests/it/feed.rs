@@ -133,6 +133,32 @@ async fn a_filter_lets_through_what_is_asked_for_and_its_cursor_moves_all_the_sa
 }
 
 #[tokio::test]
+async fn a_signal_filter_keeps_the_movements_that_cross_a_threshold() {
+    let mut cluster = Cluster::start(3).await;
+    let http = cluster.leader_http().await;
+    let follower = cluster.follower().await;
+    create(&http, "S1", "A", 4).await;
+    let policy = Some(json!({"lowStockAt": 2}));
+    http.send(reqwest::Method::PUT, "/inventory/S1/items/A/policy", &[], policy).await.expect(200);
+    let mut live =
+        Stream::open(address(&cluster, follower), "/feed?after=2&signal=LOW_STOCK,OUT_OF_STOCK").await;
+    sell(&http, "S1", "A", 5).await;
+    http.post("/inventory/S1/items/A/receive", json!({"qty": 9})).await.expect(200);
+    http.post("/inventory/S1/items/A/reserve", json!({"qty": 8})).await.expect(201);
+
+    let signals = |lines: Vec<Value>| -> Value {
+        lines.iter().map(|line| json!([line["record"]["seq"], line["record"]["signals"]])).collect()
+    };
+    let falling = json!([[4, ["LOW_STOCK"]], [6, ["OUT_OF_STOCK"]], [9, ["LOW_STOCK", "OUT_OF_STOCK"]]]);
+    assert_eq!(signals(live.records(3).await), falling);
+    let path = "/feed?after=0&signal=BACK_IN_STOCK&signal=OUT_OF_STOCK";
+    let mut past = Stream::open(address(&cluster, follower), path).await;
+    let across_zero = json!([[6, ["OUT_OF_STOCK"]], [8, ["BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]);
+    assert_eq!(signals(past.records(2).await), across_zero);
+    http.get("/feed?signal=low").await.expect_problem(400, "malformed");
+}
+
+#[tokio::test]
 async fn a_cursor_that_makes_no_sense_is_refused_in_words() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;

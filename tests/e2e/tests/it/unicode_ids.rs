@@ -5,7 +5,7 @@ use holdfast_api::{
 };
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Stream};
-use holdfast_model::{Command, Refusal, codec};
+use holdfast_model::{Command, MODEL_VERSION, Refusal, codec};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -206,10 +206,29 @@ async fn an_upgraded_cluster_refuses_unicode_ids_until_its_model_version_is_rais
     assert_eq!(batch().await, [422, 200, 422, 200]);
 
     Cli::new(&current_bin(), &cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
-    assert_eq!(version().await, 4);
+    assert_eq!(version().await, MODEL_VERSION);
     assert_eq!(batch().await, [201, 200, 201, 200]);
     for (index, (path, body)) in writes.iter().enumerate() {
         let response = http.post_with_key(path, &format!("unicode-{index}"), body.clone()).await;
         assert!(matches!(response.status, 200 | 201), "{response:?}");
     }
+}
+
+#[tokio::test]
+async fn the_first_request_that_needs_version_5_raises_it_and_so_admits_unicode_ids() {
+    let (_fixture, mut cluster) = upgraded_cluster().await;
+    let http = cluster.http(0);
+    let version = async || http.get("/cluster").await.expect(200).body["modelVersion"].clone();
+    http.post("/admin/newSKU", new_row("U1", "A")).await.expect(201);
+    let order =
+        |mode: &str| json!({"fulfillment": mode, "lines": [{"storeId": "U1", "itemId": "A", "qty": 1}]});
+    http.post("/orders", order("IMMEDIATE")).await.expect(201);
+    http.post("/availability", json!({"itemIds": ["A"], "storeIds": ["U1"]})).await.expect(200);
+    http.get("/transfers?storeId=U1").await.expect(200);
+    assert_eq!(version().await, 2);
+
+    http.post("/orders", order("DEFERRED")).await.expect(201);
+    assert_eq!(version().await, 5);
+    http.post("/admin/newSKU", new_row("Köln", "A")).await.expect(201);
+    cluster.audit().await;
 }

@@ -1,0 +1,49 @@
+//! Runs the `sh` blocks of docs/guides/fulfillment.md, unchanged and in one shell, against a real cluster. Each line of a `json`
+//! block is an excerpt of the next response.
+
+use std::path::Path;
+
+use holdfast_e2e::compat::json::assert_contains;
+use holdfast_e2e::{Cluster, PATIENCE};
+use serde_json::Value;
+use tokio::process::Command;
+
+/// The contents of the code blocks in `language`, joined.
+fn blocks(page: &str, language: &str) -> String {
+    let fence = format!("```{language}\n");
+    page.split(&fence).skip(1).map(|rest| rest.split_once("```").expect("the block ends").0).collect()
+}
+
+#[tokio::test]
+async fn the_recipes_give_the_results_that_the_guide_shows() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/fulfillment.md");
+    let guide = std::fs::read_to_string(path).expect("the guide can be read");
+    let (mut cluster, certificates) = Cluster::prepare_secure(3);
+    for index in 0..3 {
+        cluster.start_node(index);
+    }
+    let follower = cluster.follower().await;
+
+    // `scripts/cluster` writes this file for its own cluster. `connect-to` sends every request to this test's node instead.
+    let dir = tempfile::tempdir().unwrap();
+    let (ca, address) = (certificates.ca(), &cluster.nodes[follower].http_address);
+    std::fs::create_dir(dir.path().join(".holdfast")).unwrap();
+    let settings = format!("cacert = \"{}\"\nconnect-to = \"::{address}\"\n", ca.display());
+    std::fs::write(dir.path().join(".holdfast/curl"), settings).unwrap();
+
+    let mut shell = Command::new("bash");
+    shell.args(["-euc", &blocks(&guide, "sh")]).current_dir(dir.path()).kill_on_drop(true);
+    shell.env_clear().env("HOME", dir.path()).env("PATH", std::env::var_os("PATH").unwrap());
+    let output = tokio::time::timeout(PATIENCE, shell.output()).await.expect("the recipes end").unwrap();
+    assert!(output.status.success(), "{output:?}");
+
+    let (shown, real) = (blocks(&guide, "json"), String::from_utf8(output.stdout).unwrap());
+    assert!(!shown.is_empty(), "the guide shows no response");
+    assert_eq!(shown.lines().count(), real.lines().count(), "the guide must show every response:\n{real}");
+    let parse =
+        |line: &str| serde_json::from_str::<Value>(line).unwrap_or_else(|error| panic!("{error}: {line}"));
+    for (shown, real) in shown.lines().zip(real.lines()) {
+        assert_contains(real, &parse(shown), &parse(real));
+    }
+    cluster.audit().await;
+}
