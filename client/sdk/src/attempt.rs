@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, WireCall, header};
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER};
 use reqwest::{Method, RequestBuilder, StatusCode};
@@ -13,6 +14,9 @@ use crate::transport::Transport;
 
 /// The cap on a node's `Retry-After`, so that a response cannot put a client to sleep for hours.
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(5);
+
+/// The only read that is sent with `POST`.
+pub const AVAILABILITY_PATH: &str = AvailabilityRoute::Read.access().path;
 
 /// A request body.
 #[derive(Debug, Clone)]
@@ -37,6 +41,11 @@ impl<'a> Call<'a> {
     /// A `GET` request.
     pub fn get(path: &'a str) -> Self {
         Self { method: Method::GET, path, key: None, payload: Payload::None, is_repeatable: true }
+    }
+
+    /// Whether the request changes nothing. Any node may serve it, and its outcome is never unknown.
+    pub fn is_read(&self) -> bool {
+        self.method.is_safe() || self.path.split('?').next() == Some(AVAILABILITY_PATH)
     }
 }
 
@@ -125,7 +134,7 @@ pub async fn attempt(transport: &Transport, target: &Target, call: &Call<'_>, ti
 /// The redirect, timeout and idempotency key headers of a request.
 fn control_headers(target: &Target, call: &Call<'_>, timeout: Duration) -> Vec<(&'static str, String)> {
     let mut headers = Vec::with_capacity(4);
-    if call.method != Method::GET {
+    if !call.is_read() {
         headers.push((header::REDIRECT, if target.forwards { "0" } else { "1" }.to_owned()));
         headers.push((header::TIMEOUT_MS, header::timeout_ms(timeout).to_string()));
     }
@@ -145,7 +154,7 @@ async fn send_coalesced(
 ) -> Option<Result<RawResponse, TransportError>> {
     let coalescer = transport.coalescer()?;
     let Payload::Json(body) = &call.payload else { return None };
-    if call.method.is_safe() || body.len() > coalescer::MAX_BODY_BYTES {
+    if call.is_read() || body.len() > coalescer::MAX_BODY_BYTES {
         return None;
     }
     let mut headers: Vec<(String, String)> = control_headers(target, call, timeout)

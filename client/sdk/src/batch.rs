@@ -1,8 +1,9 @@
 //! Sends many commands in one `/batch` request, in the binary encoding. IDs and idempotency keys are assigned before the first
 //! attempt, so that retries are safe.
 
-use holdfast_api::{BatchCommand, WireReplies};
-use holdfast_model::{Reply, codec};
+use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, Problem, aborted_batch};
+use holdfast_model::codec::{self, CodecError};
+use holdfast_model::{Command, Refusal, Reply};
 use reqwest::Method;
 use uuid::Uuid;
 
@@ -15,11 +16,12 @@ impl Client {
     /// independently.
     ///
     /// A command that creates something gets a new ID if its ID is nil, and a command that is not idempotent gets an idempotency
-    /// key, so retries within this call take effect once. A request may contain up to [`holdfast_api::MAX_BATCH_COMMANDS`]
+    /// key, so retries within this call take effect once. A request may contain up to [`MAX_BATCH_COMMANDS`]
     /// commands.
     ///
     /// # Errors
-    /// See [`Error`]. An error applies to the whole request; the refusal of a single command is in its reply.
+    /// See [`Error`]. An error applies to the whole request; the refusal of a single command is in its reply. Returns
+    /// [`Error::Invalid`] for a [`Command::Atomic`], which only [`Client::batch_atomic`] sends.
     pub async fn batch(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
         commands.iter_mut().for_each(make_idempotent);
         self.send_batch(&commands, true).await
@@ -45,18 +47,76 @@ impl Client {
         self.send_batch(commands, true).await
     }
 
+    /// Executes all of `commands` or none, and returns one successful reply per command, in order. IDs and idempotency keys are
+    /// assigned as in [`Client::batch`]. The batch may have up to 9,999 commands on rows, holds, orders and transfers.
+    ///
+    /// # Errors
+    /// If any command is refused, returns [`Error::Refused`] with the code `batch_aborted`. The problem's `failures` lists each
+    /// refused command with its `index`. Returns [`Error::Invalid`] if there are too many commands, or one cannot be atomic.
+    pub async fn batch_atomic(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
+        let marker = atomic_marker(&commands)?;
+        if commands.is_empty() {
+            return Ok(Vec::new());
+        }
+        commands.iter_mut().for_each(make_idempotent);
+        commands.insert(0, marker);
+        let mut replies = self.exchange(&commands, true).await?;
+        let problem = match replies.remove(0).result {
+            Ok(_) => return Ok(replies),
+            Err(Refusal::BatchAborted) => {
+                aborted_batch(replies.iter().enumerate().filter_map(|(index, reply)| match &reply.result {
+                    Ok(_) | Err(Refusal::BatchAborted) => None,
+                    Err(refusal) => Some((index, Problem::from(refusal))),
+                }))
+            }
+            Err(refusal) => Problem::from(&refusal),
+        };
+        Err(Error::Refused(Box::new(problem)))
+    }
+
     async fn send_batch(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
-        let payload = Payload::Octets(codec::encode_fast(commands).into());
-        let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable };
-        let body = self.call(&call).await?;
-        let codec::AtMost(replies): WireReplies =
-            codec::decode_fast(&body).map_err(|error| Error::Protocol(error.to_string()))?;
+        if let Some(index) = commands.iter().position(|one| matches!(one.command, Command::Atomic { .. })) {
+            return Err(Error::Invalid(format!(
+                "command {index} is the marker of an atomic batch; remove it and use Client::batch_atomic"
+            )));
+        }
+        self.exchange(commands, is_repeatable).await
+    }
+
+    async fn exchange(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
+        let body = self.call(&batch_call(commands, is_repeatable)).await?;
+        let replies = decode_replies(&body).map_err(|error| Error::Protocol(error.to_string()))?;
         if replies.len() == commands.len() {
             Ok(replies)
         } else {
             Err(Error::Protocol(format!("{} replies to {} commands", replies.len(), commands.len())))
         }
     }
+}
+
+/// The request for a binary batch. Without `details`, a node omits whatever the first release's decoder does not know.
+pub(crate) fn batch_call(commands: &[BatchCommand], is_repeatable: bool) -> Call<'static> {
+    let payload = Payload::Octets(codec::encode_fast(commands).into());
+    Call { method: Method::POST, path: "/batch?details=true", key: None, payload, is_repeatable }
+}
+
+pub(crate) fn decode_replies(body: &[u8]) -> Result<Vec<Reply>, CodecError> {
+    holdfast_model::decode_replies::<MAX_BATCH_COMMANDS>(body)
+}
+
+/// The command that precedes `commands` to make them atomic. It counts towards the batch's limit.
+fn atomic_marker(commands: &[BatchCommand]) -> Result<BatchCommand, Error> {
+    if let Some(index) = commands.iter().position(|one| !one.command.can_be_atomic()) {
+        return Err(Error::Invalid(format!(
+            "command {index} cannot be atomic; only commands on rows, holds, orders and transfers can"
+        )));
+    }
+    let count = u32::try_from(commands.len()).ok().filter(|_| commands.len() < MAX_BATCH_COMMANDS);
+    let count = count.ok_or_else(|| {
+        let (limit, got) = (MAX_BATCH_COMMANDS - 1, commands.len());
+        Error::Invalid(format!("an atomic batch may have up to {limit} commands, got {got}"))
+    })?;
+    Ok(BatchCommand { command: Command::Atomic { commands: count }, idempotency_key: None })
 }
 
 /// Makes a command safe to retry: assigns its missing IDs, and adds an idempotency key if it still needs one.
@@ -69,7 +129,7 @@ fn make_idempotent(request: &mut BatchCommand) {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_model::{Command, HoldId, ItemId, Line, OrderAction, OrderId, Quantity, StoreId};
+    use holdfast_model::{HoldId, ItemId, Line, OrderAction, OrderId, Quantity, StoreId};
 
     use super::*;
     use crate::calls::new_hold_id;

@@ -1,11 +1,12 @@
 //! One typed method for each route of the HTTP API. Each method declares what makes its request safe to retry.
 
 use holdfast_api::{
-    AddMember, Adjust, ApiKeyList, Audit, BatchBody, BatchCommand, BatchResult, Cancel, Close, Confirm,
-    ConfirmHold, Count, DeadLetter, Extend, Hold, MadeApiKey, NewApiKey, NewDeadLetter, NewHold, NewSku,
-    NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder, Policy, RaiseModelVersion, Receive,
-    ReceiveTransfer, RefundOrder, Release, ReleaseHold, ReplaceOrderLines, Reserve, Retire, Row, Sale,
-    Settings, Status, Subscription, Transfer, TransferLeadership, TrimLedger, WhoAmI, path_segment,
+    AddMember, Adjust, ApiKeyList, Audit, BatchCommand, BatchRequest, BatchResult, Cancel, Close, Confirm,
+    ConfirmHold, Count, DeadLetter, Extend, Hold, MadeApiKey, NewApiKey, NewDeadLetter,
+    NewFilteredSubscription, NewHold, NewSku, NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder,
+    Policy, RaiseModelVersion, Receive, ReceiveTransfer, RefundOrder, Release, ReleaseHold,
+    ReplaceOrderLines, Reserve, Retire, Row, Sale, Settings, Status, Subscription, Transfer,
+    TransferLeadership, TrimLedger, WhoAmI, path_segment,
 };
 use holdfast_model::{
     Actor, Command, DeadLetterId, HoldId, ItemId, OrderId, StoreId, SubscriptionId, TransferId,
@@ -21,7 +22,7 @@ use crate::client::{parse, payload};
 use crate::{Client, Error, fast_path};
 
 /// The source of a write's idempotency, which decides whether the client may retry it.
-enum Idempotency {
+pub(crate) enum Idempotency {
     /// The write is idempotent by itself: it identifies a hold, a transfer, an order or a store event, or it sets an absolute
     /// value.
     Inherent,
@@ -34,7 +35,7 @@ enum Idempotency {
 impl Idempotency {
     /// Returns `Inherent` for a write to a whole hold or transfer, because the hold or transfer ID is enough to deduplicate it.
     /// Returns `Keyed` for a write to only part of one, which needs an idempotency key.
-    const fn keyed_unless(is_whole: bool) -> Self {
+    pub(crate) const fn keyed_unless(is_whole: bool) -> Self {
         if is_whole { Self::Inherent } else { Self::Keyed }
     }
 }
@@ -244,7 +245,7 @@ impl Client {
         self.change(Method::POST, &format!("/orders/{order}/payment"), Idempotency::Inherent, body).await
     }
 
-    /// Cancels an unpaid order.
+    /// Cancels an unpaid order, or all open units of a paid order with deferred fulfillment.
     pub async fn cancel_order(&self, order: OrderId, body: &Cancel) -> Result<Order, Error> {
         self.change(Method::POST, &format!("/orders/{order}/cancel"), Idempotency::Inherent, body).await
     }
@@ -264,6 +265,16 @@ impl Client {
     /// Creates a webhook subscription, or rotates the secret of an existing one, and returns its ID. Generates the ID if the body
     /// has none.
     pub async fn add_subscription(&self, mut body: NewSubscription) -> Result<SubscriptionId, Error> {
+        let id = *body.subscription_id.get_or_insert_with(new_subscription_id);
+        let _: Value = self.change(Method::POST, "/subscriptions", Idempotency::Inherent, &body).await?;
+        Ok(id)
+    }
+
+    /// Like [`Client::add_subscription`], but the subscription may be limited to movements with certain signals.
+    pub async fn add_filtered_subscription(
+        &self,
+        mut body: NewFilteredSubscription,
+    ) -> Result<SubscriptionId, Error> {
         let id = *body.subscription_id.get_or_insert_with(new_subscription_id);
         let _: Value = self.change(Method::POST, "/subscriptions", Idempotency::Inherent, &body).await?;
         Ok(id)
@@ -408,23 +419,23 @@ impl Client {
 }
 
 impl Client {
-    /// Executes a JSON batch in the format of [`BatchBody`]. Each command succeeds or fails independently. A request that may
-    /// have been applied is retried only if every command is idempotent or has an idempotency key. [`Client::batch`] adds the
-    /// missing IDs and keys, and is faster.
+    /// Executes a JSON batch in the format of [`BatchRequest`]. Each command succeeds or fails independently, unless the batch
+    /// is `atomic`. A request that may have been applied is retried only if the client has an idempotency key, or every
+    /// command is idempotent or has its own. [`Client::batch`] adds the missing IDs and keys, and is faster.
     ///
     /// # Errors
     /// See [`Error`]. Returns [`Error::Invalid`] if the JSON is not a valid batch.
     pub async fn batch_json(&self, batch: &Value) -> Result<BatchResult, Error> {
-        let body = BatchBody::deserialize(batch)
+        let body = BatchRequest::deserialize(batch)
             .map_err(|error| Error::Invalid(format!("invalid batch: {error}")))?;
         let is_safe =
             |one: &BatchCommand| one.idempotency_key.is_some() || one.command.properties().idempotent;
-        let repeat =
-            if body.commands.iter().all(is_safe) { Idempotency::Inherent } else { Idempotency::Never };
+        let is_repeatable = self.key().is_some() || body.commands.iter().all(is_safe);
+        let repeat = if is_repeatable { Idempotency::Inherent } else { Idempotency::Never };
         self.change(Method::POST, "/batch", repeat, batch).await
     }
 
-    async fn change<B: Serialize, T: DeserializeOwned>(
+    pub(crate) async fn change<B: Serialize, T: DeserializeOwned>(
         &self,
         method: Method,
         path: &str,

@@ -116,8 +116,8 @@ impl Client {
     }
 
     /// Returns a client that sends `key` as the idempotency key of every write. Use it for one write only: a second write to the
-    /// same route is treated as a retry of the first, or refused if its content differs. Batches ignore this key, because each of
-    /// their commands carries its own.
+    /// same route is treated as a retry of the first, or refused if its content differs. Binary batches ignore this key, because
+    /// each of their commands carries its own.
     ///
     /// # Errors
     /// Fails unless the key has 1 to 255 printable ASCII characters. As in the header, `"k1"` is the same key as `k1`.
@@ -230,9 +230,7 @@ impl Client {
                 self.nodes().tls_mismatch(node, detail.clone());
                 Err(Error::Unavailable { detail, problem: None })
             }
-            Attempt::Unknown(detail) if call.method == Method::GET => {
-                Err(Error::Unavailable { detail, problem: None })
-            }
+            Attempt::Unknown(detail) if call.is_read() => Err(Error::Unavailable { detail, problem: None }),
             Attempt::Unknown(detail) => Err(Error::OutcomeUnknown(detail)),
             Attempt::Redirect(leader) => {
                 Err(Error::Protocol(format!("{node} unexpectedly redirected to {leader}")))
@@ -321,7 +319,7 @@ impl Client {
                 Attempt::Done { answer, .. } => return Ok(FinalResponse::Done(answer)),
                 Attempt::Refused { problem, answer } => {
                     return match seen.unknown {
-                        Some(detail) if !call.method.is_safe() && problem.code.is_about_caller() => {
+                        Some(detail) if !call.is_read() && problem.code.is_about_caller() => {
                             Err(Error::OutcomeUnknown(detail))
                         }
                         _ => Ok(FinalResponse::Refused(problem, answer)),
@@ -356,7 +354,7 @@ impl Client {
                 return Err(error);
             }
             if !pace.wait(seen.asked_wait.take()).await {
-                return Err(seen.into_error(call.method == Method::GET));
+                return Err(seen.into_error(call.is_read()));
             }
         }
     }

@@ -7,12 +7,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_api::{BatchCommand, Hold, Problem, WireReplies};
-use holdfast_model::{Command, Outcome, Refusal, Reply, codec};
-use reqwest::Method;
+use holdfast_api::{BatchCommand, Hold, Problem};
+use holdfast_model::{Command, Outcome, Refusal, Reply};
 use tokio::time::Instant;
 
-use crate::attempt::{Attempt, Call, Payload};
+use crate::attempt::Attempt;
+use crate::batch::{batch_call, decode_replies};
 use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::nodes::Target;
 use crate::{Client, Error};
@@ -27,6 +27,7 @@ pub struct FastPath(CoalescingQueue<(Command, Instant), FastPathResult>);
 
 /// The result of sending one command on the fast path.
 #[derive(Debug, Clone)]
+#[allow(clippy::large_enum_variant, reason = "nearly every result is a reply, which a box would allocate")]
 pub enum FastPathResult {
     /// The cluster applied or refused the command.
     Done(Reply),
@@ -72,12 +73,9 @@ impl FastPath {
             }
             let request = |(command, _)| BatchCommand { command, idempotency_key: None };
             let commands: Vec<_> = commands.into_iter().map(request).collect();
-            let payload = Payload::Octets(codec::encode_fast(&commands).into());
-            let call = Call { method: Method::POST, path: "/batch", key: None, payload, is_repeatable: true };
-            match client.attempt(&target, &call, timeout).await {
+            match client.attempt(&target, &batch_call(&commands, true), timeout).await {
                 Attempt::Done { answer, .. } => {
-                    let read = codec::decode_fast(&answer.body).map(|read: WireReplies| read.0);
-                    let (replies, missing) = decoded_responses(read);
+                    let (replies, missing) = decoded_responses(decode_replies(&answer.body));
                     distribute(callers, replies.into_iter().map(FastPathResult::Done), || {
                         FastPathResult::Unknown(missing.clone())
                     });

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::stream::{self, Stream};
 use holdfast_api::{Cursor, ErrorCode, FeedLine, Problem, Record};
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, Signal, StoreId};
 use serde_json::Value;
 
 use crate::client::Backoff;
@@ -125,10 +125,23 @@ impl Client {
         after: Option<Cursor>,
         filter: &FeedFilter,
     ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
+        self.subscribe_to_signals(after, filter, &[])
+    }
+
+    /// Like [`Client::subscribe`], but delivers only the movements that also carry one of `signals`. An empty list matches every
+    /// record.
+    pub fn subscribe_to_signals(
+        &self,
+        after: Option<Cursor>,
+        filter: &FeedFilter,
+        signals: &[Signal],
+    ) -> impl Stream<Item = Result<FeedEvent, FeedError>> + Unpin + use<> {
+        let mut query = query(filter);
+        query.extend(signals.iter().map(|signal| parameter("signal", signal.name())));
         let subscription = Subscription {
             client: self.clone(),
-            is_filtered: !(filter.stores.is_empty() && filter.items.is_empty() && filter.kinds.is_empty()),
-            query: query(filter),
+            is_filtered: !query.is_empty(),
+            query,
             after,
             node: None,
             failures: 0,

@@ -12,9 +12,11 @@
 //! of a hold or receiving *part* of a transfer.
 
 mod attempt;
+mod availability;
 mod backup;
 mod batch;
 mod calls;
+mod carts;
 mod client;
 mod coalescer;
 mod coalescing_queue;
@@ -22,11 +24,14 @@ mod discovery;
 mod error;
 mod fast_path;
 mod feed;
+mod fulfillment;
 mod lines;
 mod nodes;
 mod pages;
+mod queries;
 mod relay;
 mod snapshot;
+mod supply;
 mod transport;
 mod view;
 
@@ -37,6 +42,7 @@ pub use error::Error;
 pub use feed::{FeedError, FeedEvent, FeedFilter};
 pub use holdfast_api as api;
 pub use holdfast_model as model;
+pub use queries::{HoldQuery, OrderQuery, RowQuery, TransferQuery};
 pub use relay::Relay;
 pub use snapshot::Snapshot;
 pub use view::{SinkState, SyncService, ViewPage, ViewRow};

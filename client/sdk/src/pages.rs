@@ -92,7 +92,7 @@ impl Client {
         self.pages::<RowPage>(path, "after", None)
     }
 
-    /// Streams orders in the order they were placed. `status` optionally filters by an order status or by `REFUND_DUE`.
+    /// Streams orders in the order they were placed. `status` takes the values of [`crate::OrderQuery::status`].
     pub fn orders(&self, status: Option<&str>) -> impl Stream<Item = Result<Order, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
         self.pages::<OrderPage>(format!("/orders?limit={PAGE_SIZE}{status}"), "after", None)

@@ -27,7 +27,7 @@ impl Relay {
     }
 
     /// A write with the time limit `time`. It may be retried, so it must be idempotent: either it carries the ID of what it
-    /// creates or ends, or the client has an idempotency key ([`Client::with_key`]).
+    /// creates or ends, or the client has an idempotency key ([`Client::with_key`]). `POST /availability` is forwarded as a read.
     ///
     /// # Errors
     /// Fails if the body cannot be serialized.
@@ -48,13 +48,8 @@ impl Client {
     /// Fails if no node accepted the request or its outcome is unknown. Never returns [`Error::Refused`].
     pub async fn relay(&self, relay: &Relay) -> Result<Answer, Error> {
         let Relay { method, path, payload, time } = relay;
-        let call = Call {
-            method: method.clone(),
-            path,
-            key: self.key().filter(|_| *method != Method::GET),
-            payload: payload.clone(),
-            is_repeatable: true,
-        };
+        let mut call = Call { method: method.clone(), payload: payload.clone(), ..Call::get(path) };
+        call.key = self.key().filter(|_| !call.is_read());
         match self.call_within(&call, *time).await? {
             FinalResponse::Done(answer) | FinalResponse::Refused(_, answer) => Ok(answer),
         }

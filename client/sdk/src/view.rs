@@ -1,6 +1,6 @@
 //! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
-use holdfast_api::{Cursor, path_segment};
+use holdfast_api::{Availability, AvailabilityQuery, Cursor, path_segment};
 use holdfast_model::{ItemId, StoreId};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,18 @@ pub struct ViewRow {
     pub backorder_limit: u64,
     /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
+    /// The part of `reserved` that paid orders have yet to fulfil.
+    #[serde(default)]
+    pub committed: u64,
+    /// The part of `reserved` that is blocked.
+    #[serde(default)]
+    pub blocked: u64,
+    /// Units in transit to the row, from other stores and from suppliers.
+    #[serde(default)]
+    pub incoming: u64,
+    /// The sellable quantity at or below which the row is low on stock, if one is set.
+    #[serde(default)]
+    pub low_stock_at: Option<u64>,
 }
 
 /// A consistent page of one store's rows.
@@ -106,6 +118,14 @@ impl SyncService {
         let payload = payload(&json!({"cursor": cursor}))?;
         let call = Call { method: Method::PUT, payload, ..Call::get(&path) };
         parse(&self.0.call(&call).await?)
+    }
+
+    /// Reads the availability of many items in many stores from the view. The response's `lag_ms` bounds its staleness.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn availability(&self, query: &AvailabilityQuery) -> Result<Availability, Error> {
+        self.0.availability(query).await
     }
 
     /// Returns the page of a store's rows that follows the item `after`. An unknown store has no rows.

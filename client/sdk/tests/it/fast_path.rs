@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use crate::support::{Act, Node, client, held, hold, impatient};
 use holdfast_sdk::api::{CALLS_PATH, ConfirmHold, ErrorCode, Hold, WireBatch};
 use holdfast_sdk::model::{
-    ClusterTime, Command, HoldId, HoldStatus, HoldView, Outcome, Refusal, Reply, Seq, codec,
+    ClusterTime, Command, HoldDetail, HoldId, HoldStatus, HoldView, Outcome, Refusal, Reply, Seq, codec,
 };
 use holdfast_sdk::{Client, Error, Options};
 
@@ -24,6 +24,7 @@ fn view() -> HoldView {
         owner: None,
         order: None,
         lines: Vec::new(),
+        detail: HoldDetail::default(),
     }
 }
 
@@ -54,7 +55,7 @@ async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own(
 
     let seen = node.seen();
     let [batch] = &seen[..] else { panic!("one request for all: {seen:?}") };
-    assert_eq!(batch.path, "/batch");
+    assert_eq!(batch.path, "/batch?details=true");
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&batch.body).unwrap();
     let Command::Reserve { hold, .. } = &sent[0].command else { panic!("{sent:?}") };
     assert!(!hold.uuid().is_nil());
@@ -70,7 +71,7 @@ async fn what_is_refused_of_all_is_asked_for_one_by_one() {
         let node = Node::start([trouble, no_calls(), Act::json(&held())]).await;
         client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
-        assert_eq!(paths, ["/batch", CALLS_PATH, "/holds"]);
+        assert_eq!(paths, ["/batch?details=true", CALLS_PATH, "/holds"]);
     }
 }
 
@@ -96,7 +97,7 @@ async fn a_caller_s_own_key_and_a_part_of_a_hold_go_the_ordinary_way() {
     let client = client(&[&node.address]).with_coalescing();
     client.with_key("mine").unwrap().hold(hold()).await.unwrap();
     client.confirm(id(), &ConfirmHold { lines: Some(hold().lines), reacquire: false }).await.unwrap();
-    assert!(node.seen().iter().all(|request| request.path != "/batch"));
+    assert!(node.seen().iter().all(|request| !request.path.starts_with("/batch")));
 }
 
 #[tokio::test]

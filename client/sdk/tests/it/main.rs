@@ -3,6 +3,7 @@
 mod batches_and_pages;
 mod fast_path;
 mod feed;
+mod fulfillment;
 mod leader;
 mod retries;
 mod support;

@@ -1,0 +1,161 @@
+//! Filtered lists of holds, orders, transfers and rows. Each call returns one page, whose `next` is the `after` of the following
+//! query.
+
+use std::fmt::Display;
+
+use holdfast_api::{HoldList, OrderPage, OrdersAtRisk, RowPage, TransferPage, path_segment};
+use holdfast_model::{ItemId, Reference, StoreId};
+
+use crate::calls::row_path;
+use crate::pages::parameter;
+use crate::{Client, Error};
+
+/// Selects holds. A hold must meet every condition that is set.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HoldQuery {
+    /// A store in which the hold has a line.
+    pub store_id: Option<StoreId>,
+    /// An item of which the hold has a line.
+    pub item_id: Option<ItemId>,
+    /// `HELD` (the default), `CONFIRMED`, `RELEASED`, `EXPIRED` or `WRITTEN_OFF`.
+    pub status: Option<String>,
+    /// `RESERVATION`, `COMMITTED` or `BLOCK`.
+    pub kind: Option<String>,
+    /// The `next` of the previous page.
+    pub after: Option<String>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+/// Selects orders. An order must meet every condition that is set.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OrderQuery {
+    /// `PLACED`, `PAID`, `FULFILLED`, `CANCELLED`, `EXPIRED`, `REFUND_DUE`, `AWAITING_FULFILLMENT` or `OPEN`.
+    pub status: Option<String>,
+    /// A store in which the order has a line.
+    pub store_id: Option<StoreId>,
+    /// An item of which the order has a line.
+    pub item_id: Option<ItemId>,
+    /// The external reference with which the order was placed.
+    pub reference: Option<Reference>,
+    /// The `next` of the previous page.
+    pub after: Option<u64>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+/// Selects transfers and expected deliveries. Each must meet every condition that is set.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TransferQuery {
+    /// The source or the destination.
+    pub store_id: Option<StoreId>,
+    /// The source.
+    pub from_store_id: Option<StoreId>,
+    /// The destination.
+    pub to_store_id: Option<StoreId>,
+    /// The item that is sent.
+    pub item_id: Option<ItemId>,
+    /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
+    pub status: Option<String>,
+    /// The `next` of the previous page.
+    pub after: Option<u64>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+/// Selects rows of one store. A row must meet every condition that is set.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RowQuery {
+    /// The text with which the item ID starts.
+    pub prefix: Option<String>,
+    /// Selects only rows whose sellable quantity is at or below their low-stock level.
+    pub low_stock: bool,
+    /// Selects only oversold rows.
+    pub oversold: bool,
+    /// The `next` of the previous page.
+    pub after: Option<u64>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+/// A path to which query parameters are appended.
+struct Url(String);
+
+impl Url {
+    fn with(mut self, name: &str, value: Option<impl Display>) -> Self {
+        if let Some(value) = value {
+            // IDs in the path are percent-encoded, so only the query can have contributed a question mark.
+            self.0.push(if self.0.contains('?') { '&' } else { '?' });
+            self.0.push_str(&parameter(name, &value.to_string())[1..]);
+        }
+        self
+    }
+}
+
+/// Filtered lists.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Returns a page of holds, including committed holds and blocks.
+    pub async fn find_holds(&self, query: &HoldQuery) -> Result<HoldList, Error> {
+        let url = Url("/holds".to_owned())
+            .with("storeId", query.store_id.as_ref())
+            .with("itemId", query.item_id.as_ref())
+            .with("status", query.status.as_ref())
+            .with("kind", query.kind.as_ref())
+            .with("after", query.after.as_ref())
+            .with("limit", query.limit);
+        self.get(&url.0).await
+    }
+
+    /// Returns a page of orders, in the order they were placed.
+    pub async fn find_orders(&self, query: &OrderQuery) -> Result<OrderPage, Error> {
+        let url = Url("/orders".to_owned())
+            .with("status", query.status.as_ref())
+            .with("storeId", query.store_id.as_ref())
+            .with("itemId", query.item_id.as_ref())
+            .with("reference", query.reference.as_ref())
+            .with("after", query.after)
+            .with("limit", query.limit);
+        self.get(&url.0).await
+    }
+
+    /// Returns a page of transfers and expected deliveries, in creation order.
+    pub async fn find_transfers(&self, query: &TransferQuery) -> Result<TransferPage, Error> {
+        let url = Url("/transfers".to_owned())
+            .with("storeId", query.store_id.as_ref())
+            .with("fromStoreId", query.from_store_id.as_ref())
+            .with("toStoreId", query.to_store_id.as_ref())
+            .with("itemId", query.item_id.as_ref())
+            .with("status", query.status.as_ref())
+            .with("after", query.after)
+            .with("limit", query.limit);
+        self.get(&url.0).await
+    }
+
+    /// Returns a page of a store's rows, in creation order.
+    pub async fn find_rows(&self, store: &StoreId, query: &RowQuery) -> Result<RowPage, Error> {
+        let url = Url(format!("/inventory/{}/items", path_segment(store.as_str())))
+            .with("prefix", query.prefix.as_ref())
+            .with("lowStock", query.low_stock.then_some(true))
+            .with("oversold", query.oversold.then_some(true))
+            .with("after", query.after)
+            .with("limit", query.limit);
+        self.get(&url.0).await
+    }
+
+    /// Returns by how much a row is oversold, and a page of the open orders that compete for its stock, oldest first.
+    pub async fn orders_at_risk(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        after: Option<u64>,
+    ) -> Result<OrdersAtRisk, Error> {
+        self.get(&Url(row_path(store, item, "/orders-at-risk")).with("after", after).0).await
+    }
+}
