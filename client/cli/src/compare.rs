@@ -52,7 +52,8 @@ impl Compare {
         }
         let mut found = Comparison::default();
         for (store, rows) in &stores {
-            found.compare(store, seq, rows, &view_of(&service, store, seq).await?);
+            let (view, view_seq) = view_of(&service, store, seq).await?;
+            found.compare(store, seq, rows, &view, view_seq);
         }
         let (stores, different) = (stores.len(), found.different.len());
         let value = json!({
@@ -77,8 +78,9 @@ fn id<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, Fai
     text.parse().map_err(|error| Failure::Check(format!("{text:?} is not a valid ID: {error}")))
 }
 
-/// Fetches a store's rows from the view, waiting until the view has reached `seq`.
-async fn view_of(service: &SyncService, store: &StoreId, seq: u64) -> Result<Rows<ViewRow>, Failure> {
+/// Fetches a store's rows from the view, waiting until the view has reached `seq`. Also returns the sequence number of the last
+/// page.
+async fn view_of(service: &SyncService, store: &StoreId, seq: u64) -> Result<(Rows<ViewRow>, u64), Failure> {
     let (mut rows, mut after) = (Rows::new(), None);
     loop {
         let page = page_at(service, store, after.as_ref(), seq).await?;
@@ -87,7 +89,7 @@ async fn view_of(service: &SyncService, store: &StoreId, seq: u64) -> Result<Row
         }
         match page.next {
             Some(next) => after = Some(next),
-            None => return Ok(rows),
+            None => return Ok((rows, page.seq)),
         }
     }
 }
@@ -115,12 +117,14 @@ async fn page_at(
 }
 
 impl Comparison {
-    fn compare(&mut self, store: &StoreId, seq: u64, rows: &Rows<Row>, view: &Rows<ViewRow>) {
+    fn compare(&mut self, store: &StoreId, seq: u64, rows: &Rows<Row>, view: &Rows<ViewRow>, view_seq: u64) {
         let name = |item: &ItemId| row_name(store.as_str(), item.as_str());
         for (item, row) in rows {
             match view.get(item) {
                 Some(seen) if seen.last_seq > seq => self.newer += 1,
-                Some(seen) if is_same(row, seen) => self.same += 1,
+                Some(seen) if is_same(row, seen) && has_same_incoming(row, seen) => self.same += 1,
+                // Shipping changes the destination's `incoming` without a movement on its row.
+                Some(seen) if is_same(row, seen) && view_seq > seq => self.newer += 1,
                 Some(seen) => {
                     self.different
                         .push(format!("{}: the cluster has {row:?}, the view {seen:?}", name(item)));
@@ -142,5 +146,12 @@ fn is_same(row: &Row, seen: &ViewRow) -> bool {
     let of_row = (row.available, row.reserved, row.version, row.last_seq);
     let of_view = (seen.available, seen.reserved, seen.version, seen.last_seq);
     let policy_of_row = (row.safety_stock, row.backorder_limit, row.retired);
-    of_row == of_view && policy_of_row == (seen.safety_stock, seen.backorder_limit, seen.retired)
+    of_row == of_view
+        && policy_of_row == (seen.safety_stock, seen.backorder_limit, seen.retired)
+        && (row.committed, row.blocked, row.low_stock_at) == (seen.committed, seen.blocked, seen.low_stock_at)
+}
+
+/// Below model version 5, neither snapshots nor the feed list what is in transit, so the view cannot know it.
+fn has_same_incoming(row: &Row, seen: &ViewRow) -> bool {
+    row.incoming == seen.incoming || (row.incoming > 0 && row.incoming_transfers.is_empty())
 }

@@ -7,7 +7,7 @@ use holdfast_sdk::Error;
 use holdfast_sdk::api::{ErrorCode, Problem};
 use serde_json::{Value, json};
 
-use crate::row_name::row_name;
+use crate::row_name::{group_item_name, row_name};
 
 /// The exit code when the cluster refused the request or a check failed.
 const REFUSED: u8 = 1;
@@ -18,7 +18,7 @@ const UNAVAILABLE: u8 = 3;
 /// The exit code when the request may or may not have been applied.
 const UNKNOWN: u8 = 4;
 
-/// The maximum number of out-of-stock lines listed for a refusal.
+/// The maximum number of lines, items or commands listed for a refusal.
 const MAX_LISTED_LINES: usize = 20;
 
 /// The reason why a command failed.
@@ -87,26 +87,41 @@ impl Failure {
     }
 }
 
-/// Formats a refusal, followed by the lines that lacked stock.
+/// Formats a refusal, followed by the lines, items or batch commands that caused it.
 fn refused(problem: &Problem) -> String {
     let mut text = format!("{}: {}", problem.code.as_str(), problem.detail);
     if problem.code == ErrorCode::Unauthenticated {
         text.push_str("; pass a valid API key with --api-key-file or HOLDFAST_API_KEY");
     }
-    let lines = problem.more.get("lines").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-    for line in lines.iter().take(MAX_LISTED_LINES) {
-        let name = |field: &str| line[field].as_str().unwrap_or("?").to_owned();
-        text.push_str(&format!(
-            "\n  {}: {} requested, {} available",
-            row_name(&name("storeId"), &name("itemId")),
-            line["requested"],
-            line["available"]
-        ));
+    let mut list = |member: &str, describe: fn(&Value) -> String| {
+        let entries = problem.more.get(member).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+        text.extend(entries.iter().take(MAX_LISTED_LINES).map(|entry| format!("\n  {}", describe(entry))));
+        if entries.len() > MAX_LISTED_LINES {
+            text.push_str(&format!("\n  and {} more {member}", entries.len() - MAX_LISTED_LINES));
+        }
+    };
+    list("lines", short_line);
+    if problem.code == ErrorCode::TotalsChanged {
+        list("items", |total| {
+            format!("{}: {} requested, {} open", text_of(total, "itemId"), total["requested"], total["open"])
+        });
     }
-    if lines.len() > MAX_LISTED_LINES {
-        text.push_str(&format!("\n  and {} more lines", lines.len() - MAX_LISTED_LINES));
-    }
+    list("failures", |failure| {
+        format!("command {}: {}: {}", failure["index"], text_of(failure, "code"), text_of(failure, "detail"))
+    });
     text
+}
+
+fn short_line(line: &Value) -> String {
+    let name = match line["groupId"].as_str() {
+        Some(group) => group_item_name(group, text_of(line, "itemId")),
+        None => row_name(text_of(line, "storeId"), text_of(line, "itemId")),
+    };
+    format!("{name}: {} requested, {} available", line["requested"], line["available"])
+}
+
+fn text_of<'a>(entry: &'a Value, member: &str) -> &'a str {
+    entry[member].as_str().unwrap_or("?")
 }
 
 #[cfg(test)]

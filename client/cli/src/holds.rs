@@ -1,30 +1,38 @@
 //! `holdfast reserve`, `confirm`, `release`, `extend` and `hold`: the commands for the life cycle of a hold.
 
-use clap::{Args, Subcommand};
-use holdfast_sdk::Client;
-use holdfast_sdk::api::{ConfirmHold, Hold, LineBody, NewHold, ReleaseHold};
-use holdfast_sdk::model::{HoldId, Owner, Reason};
+use clap::{Args, Subcommand, ValueEnum};
+use holdfast_sdk::api::{
+    ConfirmHold, Hold, LineBody, NewHoldLines, NewSourcedHold, ReleaseHold, SourcedLineBody,
+};
+use holdfast_sdk::model::{HoldId, ItemId, Owner, Reason, StoreId};
+use holdfast_sdk::{Client, HoldQuery};
 use uuid::Uuid;
 
+use crate::line_args::{line, sourced_line, unless_empty};
 use crate::output::Output;
-use crate::sku::quantity;
-use crate::{CliResult, row_name, tables};
+use crate::{CliResult, paging, tables};
 
 /// Arguments of `holdfast reserve`.
 #[derive(Debug, Args)]
 pub struct Reserve {
-    /// Lines to reserve, each as STORE/ITEM=QTY
+    /// Lines to reserve, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY
     ///
     /// IDs are literal, and the store ends at the first slash: 'Main Street/TEE/RED/M=2'. If the store's ID contains a slash,
     /// start with a slash and percent-encode the store: /North%2FEast/TEE/RED/M=2.
-    #[arg(required = true, value_parser = line)]
-    lines: Vec<LineBody>,
+    ///
+    /// Two leading slashes name a group, from which the cluster chooses a store: //north/TEE/RED/M=2. In a group's ID, write a
+    /// slash as %2F and a percent sign as %25.
+    #[arg(required = true, value_parser = sourced_line)]
+    lines: Vec<SourcedLineBody>,
     /// Seconds until the hold expires. Without it, the hold never expires
     #[arg(long)]
     ttl: Option<u64>,
     /// Reserve as much of each line as is in stock, instead of refusing the whole hold
     #[arg(long)]
     allow_partial: bool,
+    /// Let several stores share a group's line that no single store can supply
+    #[arg(long)]
+    allow_split: bool,
     /// Owner of the hold, such as a customer or a basket
     #[arg(long)]
     owner: Option<Owner>,
@@ -76,39 +84,97 @@ pub enum HoldCommand {
         /// Hold ID
         hold: HoldId,
     },
+    /// List holds. Open holds are ordered by deadline, with those that never expire last
+    ///
+    /// Example: holdfast hold list --store S1 --kind block
+    List(ListArgs),
+    /// Replace the lines of an open hold atomically. It keeps its ID and its deadline
+    ///
+    /// The hold's own units count as available to it.
+    Lines {
+        /// Hold ID
+        hold: HoldId,
+        /// New lines, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY (see reserve --help)
+        #[arg(required = true, value_parser = sourced_line)]
+        lines: Vec<SourcedLineBody>,
+        /// Let several stores share a group's line that no single store can supply
+        #[arg(long)]
+        allow_split: bool,
+    },
 }
 
-/// Parses a `STORE/ITEM=QTY` argument. The quantity follows the last equals sign.
-pub fn line(text: &str) -> Result<LineBody, String> {
-    let expected = || format!("expected STORE/ITEM=QTY, got {text:?}");
-    let (row, qty) = text.rsplit_once('=').ok_or_else(expected)?;
-    let (store_id, item_id) = row_name::parse(row)?;
-    Ok(LineBody { store_id, item_id, qty: quantity(qty)? })
+/// Arguments of `holdfast hold list`.
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    /// List only holds with a line in this store
+    #[arg(long)]
+    store: Option<StoreId>,
+    /// List only holds with a line of this item
+    #[arg(long)]
+    item: Option<ItemId>,
+    /// List the holds with this status
+    #[arg(long, value_enum, default_value = "held")]
+    status: Status,
+    /// List only holds of this kind
+    #[arg(long, value_enum)]
+    kind: Option<Kind>,
+    /// Maximum number of holds to list
+    #[arg(long, default_value_t = 100)]
+    limit: usize,
 }
 
-fn print(out: &Output, hold: &Hold) -> CliResult {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Status {
+    /// Open.
+    Held,
+    /// Ended with a sale.
+    Confirmed,
+    /// Ended without a sale.
+    Released,
+    /// Not confirmed in time.
+    Expired,
+    /// A block that ended with a write-off.
+    WrittenOff,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Kind {
+    /// A cart or an unpaid order.
+    Reservation,
+    /// A paid order with deferred fulfillment.
+    Committed,
+    /// Stock that must not be sold.
+    Block,
+}
+
+/// Prints a hold or a block.
+pub fn print(out: &Output, hold: &Hold) -> CliResult {
     out.print(hold, tables::hold)?;
     let left = match (hold.status.as_str(), hold.expires_in_ms) {
         ("HELD", Some(ms)) => format!(", {ms} ms left"),
         ("HELD", None) => ", no expiry".to_owned(),
         _ => String::new(),
     };
-    out.line(&format!("{} {}{left}", hold.hold_id, hold.status))
+    let kind: String = hold.kind.iter().chain(&hold.reason).map(|text| format!(", {text}")).collect();
+    out.line(&format!("{} {}{left}{kind}", hold.hold_id, hold.status))
 }
 
 impl Reserve {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self { lines, ttl, allow_partial, owner, id } = self;
+        let Self { lines, ttl, allow_partial, allow_split, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
-        let body = NewHold { lines, ttl_seconds: ttl, hold_id: Some(id), owner, allow_partial };
-        let held = client.hold(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?;
+        let mut body = NewSourcedHold::new(lines);
+        (body.ttl_seconds, body.hold_id, body.owner) = (ttl, Some(id), owner);
+        (body.allow_partial, body.allow_split) = (allow_partial, allow_split);
+        let held =
+            client.hold_sourced(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?;
         print(out, &held)
     }
 }
 
 impl Confirm {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let lines = (!self.lines.is_empty()).then_some(self.lines);
+        let lines = unless_empty(self.lines);
         let body = ConfirmHold { lines, reacquire: self.reacquire };
         print(out, &client.confirm(self.hold, &body).await?)
     }
@@ -116,7 +182,7 @@ impl Confirm {
 
 impl Release {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let lines = (!self.lines.is_empty()).then_some(self.lines);
+        let lines = unless_empty(self.lines);
         let body = ReleaseHold { lines, reason: self.reason };
         print(out, &client.release(self.hold, &body).await?)
     }
@@ -130,21 +196,27 @@ impl Extend {
 
 impl HoldCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self::Get { hold } = self;
-        print(out, &client.get_hold(hold).await?)
+        match self {
+            Self::Get { hold } => print(out, &client.get_hold(hold).await?),
+            Self::List(args) => args.run(client, out).await,
+            Self::Lines { hold, lines, allow_split } => {
+                let mut body = NewHoldLines::new(lines);
+                body.allow_split = allow_split;
+                print(out, &client.replace_hold_lines(hold, &body).await?)
+            }
+        }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_line_is_store_item_and_quantity() {
-        let read = line("S1/A=B=3").unwrap();
-        assert_eq!((read.store_id.as_str(), read.item_id.as_str(), read.qty.get()), ("S1", "A=B", 3));
-        for bad in ["", "S1", "S1/A", "S1/A=", "S1/A=0", "S1/A=-1", "/A=1", "S1/=1", "S1/A\tB=1"] {
-            assert!(line(bad).is_err(), "{bad}");
-        }
+impl ListArgs {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let mut query = HoldQuery::default();
+        (query.store_id, query.item_id) = (self.store, self.item);
+        (query.status, query.kind) = (paging::api_name(self.status), self.kind.and_then(paging::api_name));
+        let found = paging::collect(self.limit, async |after, size| {
+            (query.after, query.limit) = (after, Some(size));
+            client.find_holds(&query).await.map(|page| (page.holds, page.next))
+        });
+        out.print(&found.await?[..], tables::holds)
     }
 }

@@ -2,8 +2,11 @@
 //! per subcommand. The client keeps no state, and changes a running cluster only through its HTTP API.
 
 mod audit;
+mod availability;
 mod backup;
+mod batch;
 mod bench;
+mod blocks;
 mod cell_text;
 mod cert;
 mod cluster;
@@ -13,16 +16,20 @@ mod export;
 mod failure;
 #[cfg(test)]
 mod fuzz;
+mod groups;
 mod holds;
 mod import;
 mod input;
 mod key;
 mod lag;
 mod ledger;
+mod line_args;
 mod members;
 mod movements;
+mod order_output;
 mod orders;
 mod output;
+mod paging;
 mod paths;
 mod program;
 mod recover;
@@ -111,6 +118,15 @@ enum Command {
     /// Manage stock rows (one per store and item) and record sales, receipts and counts
     #[command(subcommand)]
     Sku(sku::Sku),
+    /// Show what can be sold of many items in many stores, at one sequence number
+    ///
+    /// Reads up to 10,000 item and store pairs. A pair without a row is reported and is not an error.
+    ///
+    /// Example: holdfast availability MUG TEE --store S1 --store S2
+    Availability(availability::AvailabilityArgs),
+    /// Manage groups of stores, from which holds and orders can be sourced
+    #[command(subcommand)]
+    Group(groups::GroupCommand),
     /// Reserve stock by creating a hold on one or more rows, atomically
     Reserve(holds::Reserve),
     /// Confirm a hold, or part of it, turning reserved stock into a sale
@@ -119,15 +135,27 @@ enum Command {
     Release(holds::Release),
     /// Extend a hold's expiry time
     Extend(holds::Extend),
-    /// Inspect holds
+    /// Show and list holds, and replace their lines
     #[command(subcommand)]
     Hold(holds::HoldCommand),
-    /// Place, change, pay, cancel and refund orders
+    /// Take damaged, quarantined or recalled stock off sale
+    ///
+    /// A block is a hold: hold get shows one, and hold list --kind block lists them.
+    #[command(subcommand)]
+    Block(blocks::BlockCommand),
+    /// Place, change, pay, fulfil, cancel, refund and return orders
     #[command(subcommand)]
     Order(orders::OrderCommand),
-    /// Move stock between stores
+    /// Move stock between stores, and announce deliveries from suppliers
     #[command(subcommand)]
     Transfer(transfers::TransferCommand),
+    /// Apply the commands of a JSON file in one request
+    ///
+    /// Each command succeeds or fails by itself, unless --atomic is given. Commands are numbered from 0. Exits with 1 if any is
+    /// refused. A rerun with the same --idempotency-key applies nothing twice.
+    ///
+    /// Example of a command: {"op": "receive", "storeId": "S1", "itemId": "MUG", "qty": 12, "kind": "DELIVERY"}
+    Batch(batch::Batch),
     /// List ledger records, show a row's history, or show a row at a past sequence number
     ///
     /// Records are listed oldest first. With both --store and --item, and without --after, lists that row's history, newest
@@ -248,27 +276,31 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     let client = Client::new(cli.endpoints, options)?;
     let makes_many_changes =
         matches!(cli.command, Command::Import(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_));
-    let client = match cli.idempotency_key {
+    let client = match &cli.idempotency_key {
         Some(_) if makes_many_changes => {
             return Err(Failure::Usage(
                 "--idempotency-key applies to a single write, but this command makes many; omit it"
                     .to_owned(),
             ));
         }
-        Some(key) => client.with_key(&key)?,
+        Some(key) => client.with_key(key)?,
         None => client,
     };
     match cli.command {
         Command::Status => status::status(&client, out).await,
         Command::Top(command) => command.run(&client, out).await,
         Command::Sku(command) => command.run(&client, out).await,
+        Command::Availability(command) => command.run(&client, out).await,
+        Command::Group(command) => command.run(&client, out).await,
         Command::Reserve(command) => command.run(&client, out).await,
         Command::Confirm(command) => command.run(&client, out).await,
         Command::Release(command) => command.run(&client, out).await,
         Command::Extend(command) => command.run(&client, out).await,
         Command::Hold(command) => command.run(&client, out).await,
+        Command::Block(command) => command.run(&client, out).await,
         Command::Order(command) => command.run(&client, out).await,
         Command::Transfer(command) => command.run(&client, out).await,
+        Command::Batch(command) => command.run(&client, out, cli.idempotency_key).await,
         Command::Movements(command) => command.run(&client, out).await,
         Command::Watch(command) => command.run(&client, out).await,
         Command::Import(command) => command.run(&client, out).await,
@@ -367,6 +399,42 @@ mod tests {
             &["holdfast", "--timeout", "0", "status"],
         ] {
             assert!(Cli::try_parse_from(bad).is_err(), "{bad:?}");
+        }
+    }
+
+    #[test]
+    fn incomplete_or_contradictory_arguments_are_refused() {
+        let parses = |line: &str| {
+            let line = line.replace("ORDER", "O-01a20dc2-446b-724d-bce1-e99c8f060962");
+            let line = line.replace("HOLD", "H-01a20dc2-446b-724d-bce1-e99c8f060962");
+            Cli::try_parse_from(["holdfast"].into_iter().chain(line.split(' '))).is_ok()
+        };
+        for (good, bad) in [
+            ("availability A --store S1", "availability A"),
+            ("availability A --group G", "availability A --group G --store S1"),
+            ("group set G S1", "group set G"),
+            ("block create S1/A=1 --reason damaged", "block create S1/A=1"),
+            ("block write-off HOLD S1/A=1", "block write-off HOLD //G/A=1"),
+            ("order place --from-hold HOLD", "order place S1/A=1 --from-hold HOLD"),
+            ("order refund ORDER --refund-id r1", "order refund ORDER"),
+            ("order refund ORDER p1", "order refund ORDER p1 --refund-id r1"),
+            ("order cancel ORDER --amount-minor 5 --currency EUR", "order cancel ORDER --amount-minor 5"),
+            ("order return ORDER S1/A=1", "order return ORDER"),
+            ("transfer expect A S1 5 --supplier Acme", "transfer expect A S1 5"),
+            (
+                "transfer expect A S1 5 --expected-at 2030-01-01T00:00:00Z",
+                "transfer expect A S1 5 --expected-at soon",
+            ),
+            (
+                "transfer ship A S1 S2 5 --at-once",
+                "transfer ship A S1 S2 5 --at-once --expected-at 2030-01-01T00:00:00Z",
+            ),
+            ("sku policy S1 A --no-low-stock", "sku policy S1 A --no-low-stock --low-stock-at 1"),
+            ("sku list --store S1 --low-stock", "sku list --item A --low-stock"),
+            ("watch --signal low-stock,OUT_OF_STOCK", "watch --signal SOLD"),
+        ] {
+            assert!(parses(good), "{good}");
+            assert!(!parses(bad), "{bad}");
         }
     }
 }

@@ -1,18 +1,37 @@
 //! The `STORE/ITEM` notation for a row, in arguments and in output.
 //!
 //! The store ends at the first slash, and both IDs are literal. A store whose ID contains a slash is written percent-encoded after
-//! a leading slash, as in `/North%2FEast/ITEM`.
+//! a leading slash, as in `/North%2FEast/ITEM`. A group takes the store's place after two slashes, as in `//north/ITEM`, and is
+//! percent-encoded too. No row's name starts like that, whereas any printable character may start a store's ID.
 
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{GroupId, ItemId, StoreId};
 use percent_encoding::percent_decode_str;
+
+/// Starts the name of an item in a group.
+pub const GROUP_PREFIX: &str = "//";
 
 /// Formats a row's name so that [`parse`] reads it back.
 pub fn row_name(store: &str, item: &str) -> String {
-    if store.contains('/') {
-        format!("/{}/{item}", store.replace('%', "%25").replace('/', "%2F"))
-    } else {
-        format!("{store}/{item}")
-    }
+    if store.contains('/') { format!("/{}/{item}", encode(store)) } else { format!("{store}/{item}") }
+}
+
+/// Formats the name of an item in a group so that [`parse_group_item`] reads it back.
+pub fn group_item_name(group: &str, item: &str) -> String {
+    format!("{GROUP_PREFIX}{}/{item}", encode(group))
+}
+
+fn encode(id: &str) -> String {
+    id.replace('%', "%25").replace('/', "%2F")
+}
+
+/// Parses the name of an item in a group.
+pub fn parse_group_item(text: &str) -> Result<(GroupId, ItemId), String> {
+    let parts = text.strip_prefix(GROUP_PREFIX).and_then(|rest| rest.split_once('/'));
+    let (group, item) = parts.ok_or_else(|| format!("expected //GROUP/ITEM, got {text:?}"))?;
+    let decoded = percent_decode_str(group).decode_utf8();
+    let group_id =
+        GroupId::new(decoded.map_err(|_| format!("the group {group:?} is not percent-encoded UTF-8"))?);
+    Ok((group_id.map_err(|error| error.to_string())?, ItemId::new(item).map_err(|error| error.to_string())?))
 }
 
 /// Parses a row's name.
@@ -43,6 +62,9 @@ mod tests {
             for item in ids {
                 let (store_id, item_id) = parse(&row_name(store, item)).unwrap();
                 assert_eq!((store_id.as_str(), item_id.as_str()), (store, item));
+                assert!(!row_name(store, item).starts_with(GROUP_PREFIX));
+                let (group_id, item_id) = parse_group_item(&group_item_name(store, item)).unwrap();
+                assert_eq!((group_id.as_str(), item_id.as_str()), (store, item));
             }
         }
         assert_eq!(row_name("S1", "TEE/RED/M"), "S1/TEE/RED/M");

@@ -2,12 +2,12 @@
 
 use clap::{Args, Subcommand};
 use futures_util::TryStreamExt;
-use holdfast_sdk::Client;
-use holdfast_sdk::api::{Adjust, Count, NewSku, Policy, Receive, Row, Sale};
+use holdfast_sdk::api::{Adjust, Count, NewSku, Receive, Row, RowPolicy, Sale};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId};
+use holdfast_sdk::{Client, RowQuery};
 
 use crate::output::Output;
-use crate::{CliResult, tables};
+use crate::{CliResult, paging, tables};
 
 /// Subcommands of `holdfast sku`.
 #[derive(Debug, Subcommand)]
@@ -29,6 +29,15 @@ pub enum Sku {
         /// List the rows of this item
         #[arg(long)]
         item: Option<ItemId>,
+        /// List only the store's rows whose item ID starts with this text
+        #[arg(long, conflicts_with = "item")]
+        prefix: Option<String>,
+        /// List only the store's rows whose sellable quantity is at or below their low-stock level
+        #[arg(long, conflicts_with = "item")]
+        low_stock: bool,
+        /// List only the store's oversold rows
+        #[arg(long, conflicts_with = "item")]
+        oversold: bool,
     },
     /// Adjust a row's available quantity
     Adjust {
@@ -82,16 +91,22 @@ pub enum Sku {
         #[command(flatten)]
         about: About,
     },
-    /// Set a row's safety stock and backorder limit
+    /// Set a row's safety stock, backorder limit and low-stock level
     Policy {
         #[command(flatten)]
         row: RowArgs,
         /// Units that holds and transfers cannot take. Unchanged if omitted
-        #[arg(long, required_unless_present = "backorder_limit")]
+        #[arg(long, required_unless_present_any = ["backorder_limit", "low_stock_at", "no_low_stock"])]
         safety_stock: Option<u64>,
         /// Units that holds can reserve beyond the stock on hand. Unchanged if omitted
         #[arg(long)]
         backorder_limit: Option<u64>,
+        /// Signal LOW_STOCK when the sellable quantity falls to this level. Unchanged if omitted
+        #[arg(long, value_name = "UNITS")]
+        low_stock_at: Option<u64>,
+        /// Remove the low-stock level
+        #[arg(long, conflicts_with = "low_stock_at")]
+        no_low_stock: bool,
         /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
@@ -143,7 +158,11 @@ pub fn quantity(text: &str) -> Result<Quantity, String> {
 impl Sku {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let row = match self {
-            Self::List { store, item } => return list(client, out, store, item).await,
+            Self::List { store, item, prefix, low_stock, oversold } => {
+                let mut query = RowQuery::default();
+                (query.prefix, query.low_stock, query.oversold) = (prefix, low_stock, oversold);
+                return list(client, out, store, item, query).await;
+            }
             Self::Create { row: RowArgs { store, item }, available } => {
                 client.create_sku(&NewSku { store_id: store, item_id: item, available }).await?
             }
@@ -169,9 +188,19 @@ impl Sku {
                 let body = Receive { qty, kind, reason, reference, event_id, occurred_at };
                 client.receive(&row.store, &row.item, &body).await?
             }
-            Self::Policy { row, safety_stock, backorder_limit, expected_version } => {
-                let body = Policy { safety_stock, backorder_limit, expected_version };
-                client.set_policy(&row.store, &row.item, &body).await?
+            Self::Policy {
+                row,
+                safety_stock,
+                backorder_limit,
+                low_stock_at,
+                no_low_stock,
+                expected_version,
+            } => {
+                let mut body = RowPolicy::new();
+                (body.safety_stock, body.backorder_limit) = (safety_stock, backorder_limit);
+                body.low_stock_at = if no_low_stock { Some(None) } else { low_stock_at.map(Some) };
+                body.expected_version = expected_version;
+                client.set_row_policy(&row.store, &row.item, &body).await?
             }
             Self::Retire { row, remove: false } => client.retire(&row.store, &row.item).await?,
             Self::Retire { row, remove: true } => client.remove_sku(&row.store, &row.item).await?,
@@ -181,9 +210,21 @@ impl Sku {
     }
 }
 
-async fn list(client: &Client, out: &Output, store: Option<StoreId>, item: Option<ItemId>) -> CliResult {
+async fn list(
+    client: &Client,
+    out: &Output,
+    store: Option<StoreId>,
+    item: Option<ItemId>,
+    mut query: RowQuery,
+) -> CliResult {
     let rows = match (store, item) {
-        (Some(store), _) => client.rows_of_store(&store).try_collect().await?,
+        (Some(store), _) => {
+            let rows = paging::collect(usize::MAX, async |after, size| {
+                (query.after, query.limit) = (after, Some(size));
+                client.find_rows(&store, &query).await.map(|page| (page.rows, page.next))
+            });
+            rows.await?
+        }
         (None, Some(item)) => client.rows_of_item(&item).try_collect().await?,
         (None, None) => Vec::new(),
     };

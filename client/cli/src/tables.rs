@@ -5,8 +5,11 @@ use std::time::Duration;
 
 use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
-use holdfast_sdk::api::{Hold, HoldLine, Record, Row, Transfer};
+use holdfast_sdk::api::{Hold, HoldLine, OrderEvent, Record, Row, Transfer};
 use serde_json::{Value, json};
+
+use crate::cell_text::printable;
+use crate::row_name::row_name;
 
 /// The longest duration that a latency histogram records. Longer ones are clamped to it, to bound the histogram's size.
 const LONGEST: Duration = Duration::from_secs(24 * 3600);
@@ -33,24 +36,36 @@ pub fn numbers(mut table: Table, first: usize) -> Table {
     table
 }
 
+/// Creates a table whose `optional` columns appear only if some line has a value in them, which keeps the common case narrow. A
+/// line may omit its last cells.
+pub fn sparse_table(always: &[&str], optional: &[&str], lines: Vec<Vec<String>>) -> Table {
+    let is_used =
+        |column: &usize| lines.iter().any(|line| line.get(*column).is_some_and(|cell| !cell.is_empty()));
+    let names = [always, optional].concat();
+    let shown: Vec<usize> = (0..always.len()).chain((always.len()..names.len()).filter(is_used)).collect();
+    let mut table = table(&shown.iter().map(|&column| names[column]).collect::<Vec<_>>());
+    for line in &lines {
+        let cell = |&column: &usize| printable(line.get(column).map_or("", String::as_str)).into_owned();
+        table.add_row(shown.iter().map(cell).collect::<Vec<_>>());
+    }
+    table
+}
+
+fn or_blank(value: Option<impl ToString>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
+}
+
+fn blank_if_zero(qty: u64) -> String {
+    or_blank((qty > 0).then_some(qty))
+}
+
 /// Formats stock rows.
 pub fn rows(rows: &[Row]) -> Table {
-    let mut table = table(&[
-        "store",
-        "item",
-        "available",
-        "reserved",
-        "on hand",
-        "sellable",
-        "sold",
-        "version",
-        "seq",
-        "flags",
-    ]);
-    for row in rows {
-        let flags = [(row.oversold, "oversold"), (row.retired, "retired")];
+    let line = |row: &Row| {
+        let is_low = row.low_stock_at.is_some_and(|level| i128::from(row.sellable) <= i128::from(level));
+        let flags = [(row.oversold, "oversold"), (row.retired, "retired"), (is_low && !row.retired, "low")];
         let flags: Vec<&str> = flags.iter().filter(|(set, _)| *set).map(|(_, name)| *name).collect();
-        table.add_row(vec![
+        vec![
             row.store_id.clone(),
             row.item_id.clone(),
             row.available.to_string(),
@@ -61,9 +76,16 @@ pub fn rows(rows: &[Row]) -> Table {
             row.version.to_string(),
             row.last_seq.to_string(),
             flags.join(" "),
-        ]);
-    }
-    numbers(table, 2)
+            blank_if_zero(row.committed),
+            blank_if_zero(row.blocked),
+            blank_if_zero(row.incoming),
+            or_blank(row.low_stock_at),
+        ]
+    };
+    let always =
+        ["store", "item", "available", "reserved", "on hand", "sellable", "sold", "version", "seq", "flags"];
+    let optional = ["committed", "blocked", "incoming", "low stock at"];
+    numbers(sparse_table(&always, &optional, rows.iter().map(line).collect()), 2)
 }
 
 /// Formats a hold's lines.
@@ -73,20 +95,59 @@ pub fn hold(hold: &Hold) -> Table {
 
 /// Formats the lines of a hold or an order.
 pub fn hold_lines(lines: &[HoldLine]) -> Table {
-    let mut table =
-        table(&["store", "item", "requested", "granted", "reserved", "confirmed", "released", "expired"]);
-    for line in lines {
+    let line = |line: &HoldLine| {
+        let mut cells = vec![line.store_id.clone(), line.item_id.clone()];
         let counts =
             [line.requested, line.granted, line.reserved, line.confirmed, line.released, line.expired];
-        let names = [line.store_id.clone(), line.item_id.clone()];
-        table.add_row(names.into_iter().chain(counts.iter().map(u64::to_string)).collect::<Vec<_>>());
-    }
-    numbers(table, 2)
+        cells.extend(counts.map(|count| count.to_string()));
+        cells.extend([line.written_off, line.returned].map(or_blank));
+        cells
+    };
+    let always = ["store", "item", "requested", "granted", "reserved", "confirmed", "released", "expired"];
+    numbers(sparse_table(&always, &["written off", "returned"], lines.iter().map(line).collect()), 2)
 }
 
-/// Formats a transfer.
-pub fn transfer(transfer: &Transfer) -> Table {
-    let mut table = table(&[
+/// Formats holds, one per line.
+pub fn holds(holds: &[Hold]) -> Table {
+    let line = |hold: &Hold| {
+        vec![
+            hold.hold_id.clone(),
+            hold.status.clone(),
+            hold.kind.as_deref().unwrap_or("RESERVATION").to_owned(),
+            or_blank(hold.lines.first().map(|line| row_name(&line.store_id, &line.item_id))),
+            hold.lines.len().to_string(),
+            hold.lines.iter().map(|line| u128::from(line.reserved)).sum::<u128>().to_string(),
+            or_blank(hold.expires_at.as_ref()),
+            or_blank(hold.owner.as_ref()),
+            or_blank(hold.order_id.as_ref()),
+            or_blank(hold.reason.as_ref()),
+        ]
+    };
+    let always = ["hold", "status", "kind", "first row", "lines", "reserved"];
+    let optional = ["expires at", "owner", "order", "reason"];
+    numbers(sparse_table(&always, &optional, holds.iter().map(line).collect()), 4)
+}
+
+/// Formats transfers and expected deliveries. A delivery has no source store.
+pub fn transfers(transfers: &[Transfer]) -> Table {
+    let line = |transfer: &Transfer| {
+        vec![
+            transfer.transfer_id.clone(),
+            transfer.status.clone(),
+            transfer.item_id.clone(),
+            transfer.from_store_id.clone(),
+            transfer.to_store_id.clone(),
+            transfer.qty.to_string(),
+            transfer.received.to_string(),
+            transfer.in_transit.to_string(),
+            transfer.shortfall.to_string(),
+            transfer.returned.to_string(),
+            or_blank(transfer.kind.as_ref()),
+            or_blank(transfer.supplier.as_ref()),
+            or_blank(transfer.expected_at.as_ref()),
+        ]
+    };
+    let always = [
         "transfer",
         "status",
         "item",
@@ -97,25 +158,14 @@ pub fn transfer(transfer: &Transfer) -> Table {
         "in transit",
         "shortfall",
         "returned",
-    ]);
-    table.add_row(vec![
-        transfer.transfer_id.clone(),
-        transfer.status.clone(),
-        transfer.item_id.clone(),
-        transfer.from_store_id.clone(),
-        transfer.to_store_id.clone(),
-        transfer.qty.to_string(),
-        transfer.received.to_string(),
-        transfer.in_transit.to_string(),
-        transfer.shortfall.to_string(),
-        transfer.returned.to_string(),
-    ]);
-    numbers(table, 5)
+    ];
+    let optional = ["kind", "supplier", "expected at"];
+    numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 
 /// Formats ledger records.
 pub fn records(records: &[Record]) -> Table {
-    let mut table = table(&[
+    let always = [
         "seq",
         "at",
         "kind",
@@ -129,38 +179,45 @@ pub fn records(records: &[Record]) -> Table {
         "reason",
         "occurred at",
         "receipt",
-    ]);
-    for record in records {
-        table.add_row(match record {
-            Record::Movement(movement) => {
-                let by = movement.order_id.as_ref().or(movement.hold_id.as_ref());
-                let by = by.or(movement.transfer_id.as_ref()).or(movement.event_id.as_ref());
-                vec![
-                    movement.seq.to_string(),
-                    movement.at.clone(),
-                    movement.kind.clone(),
-                    movement.store_id.clone(),
-                    movement.item_id.clone(),
-                    movement.qty.to_string(),
-                    movement.available.to_string(),
-                    movement.reserved.to_string(),
-                    movement.version.to_string(),
-                    by.cloned().unwrap_or_default(),
-                    movement.reason.clone().unwrap_or_default(),
-                    movement.occurred_at.clone().unwrap_or_default(),
-                    movement.receipt_kind.clone().unwrap_or_default(),
-                ]
-            }
-            Record::Order(event) => {
-                let mut row = vec![event.seq.to_string(), event.at.clone(), event.kind.clone()];
-                row.resize(9, String::new());
-                row.extend([event.order_id.clone(), event.reason.clone().unwrap_or_default()]);
-                row.resize(13, String::new());
-                row
-            }
-        });
-    }
-    table
+    ];
+    let line = |record: &Record| match record {
+        Record::Movement(movement) => {
+            let by = movement.order_id.as_ref().or(movement.hold_id.as_ref());
+            let by = by.or(movement.transfer_id.as_ref()).or(movement.event_id.as_ref());
+            vec![
+                movement.seq.to_string(),
+                movement.at.clone(),
+                movement.kind.clone(),
+                movement.store_id.clone(),
+                movement.item_id.clone(),
+                movement.qty.to_string(),
+                movement.available.to_string(),
+                movement.reserved.to_string(),
+                movement.version.to_string(),
+                or_blank(by),
+                or_blank(movement.reason.as_ref()),
+                or_blank(movement.occurred_at.as_ref()),
+                or_blank(movement.receipt_kind.as_ref()),
+                or_blank(movement.committed),
+                or_blank(movement.blocked),
+                movement.signals.join(" "),
+            ]
+        }
+        Record::Order(event) => {
+            let mut cells = vec![event.seq.to_string(), event.at.clone(), event.kind.clone()];
+            cells.resize(9, String::new());
+            cells.extend([event.order_id.clone(), or_blank(event.reason.as_ref())]);
+            cells.resize(16, String::new());
+            cells.push(or_blank(order_part(event)));
+            cells
+        }
+    };
+    sparse_table(&always, &["committed", "blocked", "signals", "part"], records.iter().map(line).collect())
+}
+
+/// The ID of the fulfillment, refund or return that an order event records.
+pub fn order_part(event: &OrderEvent) -> Option<&String> {
+    event.fulfillment_id.as_ref().or(event.refund_id.as_ref()).or(event.return_id.as_ref())
 }
 
 /// Creates an auto-resizing histogram for durations in microseconds, with three significant digits.
@@ -207,6 +264,14 @@ mod tests {
         let near =
             |name: &str, expected: f64| (told[name].as_f64().unwrap() - expected).abs() < expected / 100.0;
         assert!(near("p50", 51.0) && near("p99", 100.0) && near("max", 86_400_000.0), "{told}");
+    }
+
+    #[test]
+    fn optional_columns_appear_only_when_used_and_cells_are_escaped() {
+        let lines = [&["a\u{1b}", "", "", "x"][..], &["b"]];
+        let lines = lines.map(|line| line.iter().map(|cell| (*cell).to_owned()).collect()).to_vec();
+        let text = sparse_table(&["one", "two"], &["three", "four"], lines).to_string();
+        assert_eq!(Vec::from_iter(text.split_whitespace()), ["one", "two", "four", "a\\u{1b}", "x", "b"]);
     }
 
     #[test]

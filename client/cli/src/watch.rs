@@ -3,13 +3,16 @@
 use clap::Args;
 use futures_util::StreamExt;
 use holdfast_sdk::api::{Cursor, FeedLine, Movement, OrderEvent, Record};
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{ItemId, Signal, SignalError, StoreId};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 
 use crate::CliResult;
+use crate::cell_text::printable;
 use crate::failure::Failure;
+use crate::order_output::units;
 use crate::output::Output;
 use crate::row_name::row_name;
+use crate::tables::order_part;
 
 /// Arguments of `holdfast watch`.
 #[derive(Debug, Args)]
@@ -23,6 +26,9 @@ pub struct Watch {
     /// Show only records of this kind, such as SOLD. May be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<String>,
+    /// Show only movements with this signal: LOW_STOCK, OUT_OF_STOCK, BACK_IN_STOCK or LOW_STOCK_CLEARED. May be repeated
+    #[arg(long, value_name = "SIGNAL", value_delimiter = ',', value_parser = signal)]
+    signal: Vec<Signal>,
     /// Start after this cursor or sequence number, or at the oldest retained record with 0 [default: from now on]
     #[arg(long, value_name = "CURSOR")]
     after: Option<Cursor>,
@@ -31,10 +37,15 @@ pub struct Watch {
     count: Option<u64>,
 }
 
+/// Also accepts the spelling of the other options' values, such as `low-stock`.
+fn signal(text: &str) -> Result<Signal, SignalError> {
+    text.replace('-', "_").to_ascii_uppercase().parse()
+}
+
 impl Watch {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let filter = FeedFilter { stores: self.store, items: self.item, kinds: self.kind };
-        let mut feed = client.subscribe(self.after, &filter);
+        let mut feed = client.subscribe_to_signals(self.after, &filter, &self.signal);
         let (mut left, mut has_seen_any) = (self.count.unwrap_or(u64::MAX), false);
         while let Some(next) = feed.next().await {
             match next {
@@ -88,8 +99,22 @@ fn line(cursor: &Cursor, record: &Record) -> String {
         let occurred = occurred_at.as_ref().map(|at| format!("  occurred {at}"));
         line.extend(receipt_kind.as_ref().map(|kind| format!("  {kind}")).into_iter().chain(occurred));
     }
-    line.push('\n');
-    line
+    line.extend(annotations(record).iter().map(|text| format!("  {text}")));
+    format!("{}\n", printable(&line))
+}
+
+/// Returns a movement's committed and blocked balances and its signals, or the part of an order that an event records.
+fn annotations(record: &Record) -> Vec<String> {
+    match record {
+        Record::Movement(movement) => {
+            let balances = [("committed", movement.committed), ("blocked", movement.blocked)];
+            let balances = balances.into_iter().filter_map(|(name, qty)| Some(format!("{name} {}", qty?)));
+            balances.chain(movement.signals.iter().cloned()).collect()
+        }
+        Record::Order(event) => {
+            order_part(event).map(|id| format!("{id}: {}", units(&event.lines))).into_iter().collect()
+        }
+    }
 }
 
 fn movement_summary(movement: &Movement) -> String {

@@ -31,6 +31,7 @@ pub enum Field {
     Quantity,
     SafetyStock,
     BackorderLimit,
+    LowStockAt,
     Retired,
     Basket,
 }
@@ -44,6 +45,7 @@ impl Field {
             Self::Quantity => "quantity",
             Self::SafetyStock => "safetyStock",
             Self::BackorderLimit => "backorderLimit",
+            Self::LowStockAt => "lowStockAt",
             Self::Retired => "retired",
             Self::Basket => "basket",
         }
@@ -69,11 +71,12 @@ impl FromStr for ColumnChoice {
             "quantity" | "qty" | "available" | "onhand" => Field::Quantity,
             "safetystock" => Field::SafetyStock,
             "backorderlimit" => Field::BackorderLimit,
+            "lowstockat" => Field::LowStockAt,
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, retired or basket"
+                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired or basket"
                 ));
             }
         };

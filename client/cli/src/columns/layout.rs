@@ -34,7 +34,32 @@ const SAFETY_STOCK: Names =
     Names { field: Field::SafetyStock, exact: "safetyStock", tiers: &[&["safetystock"]] };
 const BACKORDER_LIMIT: Names =
     Names { field: Field::BackorderLimit, exact: "backorderLimit", tiers: &[&["backorderlimit"]] };
+const LOW_STOCK_AT: Names =
+    Names { field: Field::LowStockAt, exact: "lowStockAt", tiers: &[&["lowstockat"]] };
 const RETIRED: Names = Names { field: Field::Retired, exact: "retired", tiers: &[&["retired"]] };
+
+/// The columns of Holdfast's own export whose units belong to records that an import does not create, each with the consequence.
+const UNCARRIED: [(&str, &str); 3] = [
+    (
+        "blocked",
+        "import creates no blocks, so they go on sale unless this cluster blocks them too (holdfast block create)",
+    ),
+    (
+        "committed",
+        "import creates no orders, so they go on sale again unless this cluster has the paid orders too",
+    ),
+    (
+        "incoming",
+        "import creates no transfers, so announce any that this cluster lacks (holdfast transfer expect)",
+    ),
+];
+
+/// A column of units that an import cannot carry over.
+pub struct Uncarried {
+    pub column: usize,
+    pub state: &'static str,
+    pub consequence: &'static str,
+}
 
 /// The kind of stock file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -140,7 +165,9 @@ pub struct Plan {
     pub slots: Vec<Slot>,
     pub safety_stock: Option<usize>,
     pub backorder_limit: Option<usize>,
+    pub low_stock_at: Option<usize>,
     pub retired: Option<usize>,
+    pub uncarried: Vec<Uncarried>,
     pub skip_rules: Vec<SkipRule>,
     /// The file's own store column, if `--store` replaces it.
     pub replaced_store: Option<usize>,
@@ -153,8 +180,8 @@ pub struct Plan {
 impl Plan {
     /// Plans how to read a table. `store` is the value of `--store`.
     pub fn new(header: &Header, store: Option<&StoreId>) -> Result<Self, String> {
-        use Field::{BackorderLimit, Item, Quantity, Retired, SafetyStock, Store};
-        header.check_choices(&[Store, Item, Quantity, SafetyStock, BackorderLimit, Retired])?;
+        use Field::{BackorderLimit, Item, LowStockAt, Quantity, Retired, SafetyStock, Store};
+        header.check_choices(&[Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired])?;
         let layout = Layout::of(header);
         let mut locations = match layout {
             Layout::Square => square_locations(header),
@@ -185,13 +212,24 @@ impl Plan {
             slots,
             safety_stock: header.find(&SAFETY_STOCK)?,
             backorder_limit: header.find(&BACKORDER_LIMIT)?,
+            low_stock_at: header.find(&LOW_STOCK_AT)?,
             retired: header.find(&RETIRED)?,
+            uncarried: uncarried(header),
             skip_rules: skip_rules(header, layout),
             replaced_store,
             new_counts,
             balance: header.position("available").zip(header.position("reserved")).filter(|_| is_balanced),
         })
     }
+}
+
+/// Other products use the same column names for other things. An export that was cut down to a few columns still counts.
+fn uncarried(header: &Header) -> Vec<Uncarried> {
+    if !(header.has("storeid") && header.has("itemid")) {
+        return Vec::new();
+    }
+    let find = |(state, consequence)| Some(Uncarried { column: header.position(state)?, state, consequence });
+    UNCARRIED.into_iter().filter_map(find).collect()
 }
 
 /// Returns whether a row is the header of a stock file. The store is not required, because `--store` can supply it.

@@ -25,7 +25,7 @@ use crate::input::FormatArgs;
 #[derive(Debug, Args)]
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
-    /// quantity; also safetyStock, backorderLimit and retired for import, and basket for replay
+    /// quantity; also safetyStock, backorderLimit, lowStockAt and retired for import, and basket for replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
     /// Store of every row, for a file that does not name one or that calls its only store something else
@@ -49,9 +49,10 @@ pub struct StockRow {
     pub item: ItemId,
     /// The units on hand. Negative if the row is oversold or backordered.
     pub on_hand: i64,
-    /// `None` if the file has no such column or the cell is empty, as for the two fields below.
+    /// `None` if the file has no such column or the cell is empty, as for the fields below.
     pub safety_stock: Option<u64>,
     pub backorder_limit: Option<u64>,
+    pub low_stock_at: Option<u64>,
     pub retired: Option<bool>,
 }
 

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::header::Field;
 use super::ids::{is_one_of, product_code};
-use super::layout::{Layout, NOT_STOCKED, PARENT, Plan, StoreSource, UNTRACKED, is_header};
+use super::layout::{Layout, NOT_STOCKED, PARENT, Plan, StoreSource, UNTRACKED, Uncarried, is_header};
 use super::source::{Mapping, Source, TOTAL_ROW};
 use super::warnings::quoted;
 use super::{StockArgs, StockLine, StockOutcome, StockRow};
@@ -175,6 +175,9 @@ impl StockReader {
             backorder_limit: filled(source, plan.backorder_limit)
                 .map(|column| source.unsigned(column))
                 .transpose()?,
+            low_stock_at: filled(source, plan.low_stock_at)
+                .map(|column| source.unsigned(column))
+                .transpose()?,
             retired: filled(source, plan.retired).map(|column| source.flag(column)).transpose()?,
         };
         warn_of_row(source, plan, on_hand);
@@ -196,6 +199,13 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
         source.warnings.once("no product code", || {
             format!("line {line}: the product is not written as \"[CODE] name\", so the whole text is its ID")
         });
+    }
+    for &Uncarried { column, state, consequence } in &plan.uncarried {
+        if source.text(column).contains(|c: char| matches!(c, '1'..='9')) {
+            source
+                .warnings
+                .once(state, || format!("line {line} is the first with {state} units; {consequence}"));
+        }
     }
     let number = |column: usize| source.text(column).parse::<i64>().ok();
     let sum =
@@ -219,6 +229,7 @@ fn mapping(plan: &Plan) -> Mapping {
     for (field, column) in [
         (Field::SafetyStock, plan.safety_stock),
         (Field::BackorderLimit, plan.backorder_limit),
+        (Field::LowStockAt, plan.low_stock_at),
         (Field::Retired, plan.retired),
     ] {
         columns.extend(column.map(|column| (field, column, None)));

@@ -76,6 +76,19 @@ fn headers_match_in_any_spelling() {
 }
 
 #[test]
+fn an_export_keeps_its_low_stock_level_and_warns_of_units_that_an_import_cannot_carry() {
+    let header = "storeId,itemId,onHand,committed,blocked,incoming,lowStockAt\n";
+    let (outcomes, reader) = try_read(&format!("{header}S1,A,9,0,0,0,3\n"), &[]).unwrap();
+    assert!(matches!(&outcomes[..], [StockOutcome::Row(row)] if row.low_stock_at == Some(3)), "{outcomes:?}");
+    assert!(reader.warnings().is_empty(), "{:?}", reader.warnings());
+    let warnings = check(&format!("{header}S1,A,9,0,2,0,\nS1,B,9,1,1,4,\n"), &[], &["S1|A|9", "S1|B|9"]);
+    for (line, state) in [(2, "blocked"), (3, "committed"), (3, "incoming")] {
+        assert!(warnings.contains(&format!("line {line} is the first with {state} units")), "{warnings}");
+    }
+    assert_eq!(check("sku,location,quantity,committed\nA,S1,9,2\n", &[], &["S1|A|9"]), "");
+}
+
+#[test]
 fn released_names_win_except_that_on_hand_beats_available() {
     check("sku,location,quantity,Available,storeId,itemId,available\nx,y,1,2,S1,A,3\n", &[], &["S1|A|3"]);
     let export = "storeId,itemId,available,reserved,onHand,lastSeq,safetyStock,backorderLimit,retired\n";

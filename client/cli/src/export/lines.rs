@@ -123,7 +123,8 @@ mod tests {
         let value = json!({
             "seq": 2, "at": "2026-11-24T13:05:00.000Z", "kind": "SOLD", "storeId": "S1", "itemId": "A,\"1\"", "qty": 1,
             "available": 5, "reserved": 0, "onHand": 5, "version": 2, "prevSeq": 1,
-            "occurredAt": "2026-11-24T09:00:00.000Z", "receiptKind": "RETURN",
+            "occurredAt": "2026-11-24T09:00:00.000Z", "receiptKind": "RETURN", "committed": 2, "blocked": 1, "lowStockAt": 5,
+            "signals": ["LOW_STOCK"], "incoming": {"transferId": "T-1", "toStoreId": "S2", "qty": 3},
         });
         serde_json::from_value(value).unwrap()
     }

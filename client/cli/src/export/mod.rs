@@ -32,13 +32,15 @@ enum Kind {
     Number,
     Flag,
     Time,
+    /// A list or an object, written as JSON text.
+    Json,
 }
-use Kind::{Flag, Number, Text, Time};
+use Kind::{Flag, Json, Number, Text, Time};
 
 /// A column's name, which is the API's field name, and its type.
 type Column = (&'static str, Kind);
 
-/// The columns of a stock row, in the same order as in the API.
+/// The columns of a stock row. In every export, new columns go last, because readers may rely on positions.
 const ROW: &[Column] = &[
     ("storeId", Text),
     ("itemId", Text),
@@ -59,9 +61,14 @@ const ROW: &[Column] = &[
     ("transferredIn", Number),
     ("transferredOut", Number),
     ("sold", Number),
+    ("committed", Number),
+    ("blocked", Number),
+    ("incoming", Number),
+    ("lowStockAt", Number),
+    ("incomingTransfers", Json),
 ];
 
-/// The columns of a ledger record. New columns go last, because readers may rely on positions.
+/// The columns of a ledger record.
 const RECORD: &[Column] = &[
     ("seq", Number),
     ("at", Time),
@@ -89,6 +96,15 @@ const RECORD: &[Column] = &[
     ("currency", Text),
     ("occurredAt", Time),
     ("receiptKind", Text),
+    ("committed", Number),
+    ("blocked", Number),
+    ("lowStockAt", Number),
+    ("signals", Json),
+    ("incoming", Json),
+    ("fulfillmentId", Text),
+    ("refundId", Text),
+    ("returnId", Text),
+    ("lines", Json),
 ];
 
 /// The columns of one line of an open hold.
@@ -105,6 +121,9 @@ const HOLD: &[Column] = &[
     ("owner", Text),
     ("orderId", Text),
     ("expiresAt", Time),
+    ("kind", Text),
+    ("reason", Text),
+    ("writtenOff", Number),
 ];
 
 /// The data to export.
@@ -176,8 +195,9 @@ impl Export {
                 while let Some(hold) = holds.try_next().await? {
                     let (hold_id, owner) = (&hold.hold_id, &hold.owner);
                     let (order_id, expires_at) = (&hold.order_id, &hold.expires_at);
+                    let (kind, reason) = (&hold.kind, &hold.reason);
                     for line in &hold.lines {
-                        lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at })?;
+                        lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at, kind, reason })?;
                     }
                 }
             }
@@ -224,4 +244,8 @@ struct OpenLine<'a> {
     order_id: &'a Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     expires_at: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: &'a Option<String>,
 }

@@ -41,7 +41,7 @@ impl ParquetFile {
     /// Starts a file with these columns.
     pub fn new(target: Target, columns: &[Column]) -> std::result::Result<Self, Failure> {
         let fields = columns.iter().map(|(name, kind)| match kind {
-            Kind::Text => format!("OPTIONAL BYTE_ARRAY {name} (STRING);"),
+            Kind::Text | Kind::Json => format!("OPTIONAL BYTE_ARRAY {name} (STRING);"),
             Kind::Number => format!("OPTIONAL INT64 {name};"),
             Kind::Flag => format!("OPTIONAL BOOLEAN {name};"),
             Kind::Time => format!("OPTIONAL INT64 {name} (TIMESTAMP(MILLIS,true));"),
@@ -94,6 +94,7 @@ impl Values {
         }
         match kind {
             Kind::Text => self.texts.push(value.as_str()?.into()),
+            Kind::Json => self.texts.push(value.to_string().as_str().into()),
             Kind::Number => self.numbers.push(value.as_i64()?),
             Kind::Flag => self.flags.push(value.as_bool()?),
             Kind::Time => self.numbers.push(time::parse(value.as_str()?)?.0),
@@ -104,7 +105,9 @@ impl Values {
     fn write(self, kind: Kind, mut column: SerializedColumnWriter<'_>) -> Result<()> {
         let levels = Some(&self.levels[..]);
         match kind {
-            Kind::Text => column.typed::<ByteArrayType>().write_batch(&self.texts, levels, None)?,
+            Kind::Text | Kind::Json => {
+                column.typed::<ByteArrayType>().write_batch(&self.texts, levels, None)?
+            }
             Kind::Number | Kind::Time => {
                 column.typed::<Int64Type>().write_batch(&self.numbers, levels, None)?
             }

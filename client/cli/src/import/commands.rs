@@ -1,6 +1,6 @@
 //! Builds the batch commands of an import.
 
-use holdfast_sdk::api::BatchCommand;
+use holdfast_sdk::api::{BatchCommand, RowPolicy};
 use holdfast_sdk::model::{
     Command, Fact, FactKind, ItemId, Occurred, Outcome, Quantity, Reason, ReceiptKind, Refusal, Reply,
     StoreId, UtcMillis,
@@ -52,14 +52,14 @@ pub fn negative_opening(row: &FileRow) -> Option<BatchCommand> {
 pub fn settings(row: &FileRow, from: RowState) -> Vec<BatchCommand> {
     let to = row.over(from);
     let mut commands = Vec::new();
-    if (to.safety_stock, to.backorder_limit) != (from.safety_stock, from.backorder_limit) {
-        commands.push(without_key(Command::SetPolicy {
-            store: row.store.clone(),
-            item: row.item.clone(),
-            safety_stock: (to.safety_stock != from.safety_stock).then_some(to.safety_stock),
-            backorder_limit: (to.backorder_limit != from.backorder_limit).then_some(to.backorder_limit),
-            expected_version: None,
-        }));
+    let safety_stock = (to.safety_stock != from.safety_stock).then_some(to.safety_stock);
+    let backorder_limit = (to.backorder_limit != from.backorder_limit).then_some(to.backorder_limit);
+    let low_stock_at = (to.low_stock_at != from.low_stock_at).then_some(to.low_stock_at);
+    if safety_stock.is_some() || backorder_limit.is_some() || low_stock_at.is_some() {
+        let mut policy = RowPolicy::new();
+        (policy.safety_stock, policy.backorder_limit, policy.low_stock_at) =
+            (safety_stock, backorder_limit, low_stock_at);
+        commands.push(without_key(policy.into_command(row.store.clone(), row.item.clone())));
     }
     if to.retired != from.retired {
         let (store, item) = (row.store.clone(), row.item.clone());

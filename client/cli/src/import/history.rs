@@ -151,7 +151,7 @@ fn cancels(counted: &Movement, previous: &Movement) -> bool {
 fn change_of(movement: &Movement) -> i64 {
     match movement.kind.as_str() {
         "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" => movement.qty,
-        "SOLD" | "CONFIRMED" | "TRANSFER_OUT" => -movement.qty,
+        "SOLD" | "CONFIRMED" | "TRANSFER_OUT" | "WRITTEN_OFF" => -movement.qty,
         _ => 0,
     }
 }

@@ -222,6 +222,7 @@ fn describe(state: RowState) -> String {
     if state.backorder_limit > 0 {
         parts.push(format!("backorder limit {}", state.backorder_limit));
     }
+    parts.extend(state.low_stock_at.map(|level| format!("low stock at {level}")));
     if state.retired {
         parts.push("retired".to_owned());
     }

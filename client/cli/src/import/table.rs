@@ -19,6 +19,8 @@ pub struct RowState {
     pub on_hand: i64,
     pub safety_stock: u64,
     pub backorder_limit: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub low_stock_at: Option<u64>,
     pub retired: bool,
 }
 
@@ -28,6 +30,7 @@ impl From<&RowView> for RowState {
             on_hand: view.on_hand(),
             safety_stock: view.policy.safety_stock,
             backorder_limit: view.policy.backorder_limit,
+            low_stock_at: view.detail.low_stock_at,
             retired: view.retired,
         }
     }
@@ -39,6 +42,7 @@ impl From<&Row> for RowState {
             on_hand: row.on_hand,
             safety_stock: row.safety_stock,
             backorder_limit: row.backorder_limit,
+            low_stock_at: row.low_stock_at,
             retired: row.retired,
         }
     }
@@ -60,18 +64,25 @@ pub struct FileRow {
 struct Settings {
     safety_stock: Option<u64>,
     backorder_limit: Option<u64>,
+    low_stock_at: Option<u64>,
     retired: Option<bool>,
 }
 
 impl Settings {
     fn of(row: &StockRow) -> Self {
-        Self { safety_stock: row.safety_stock, backorder_limit: row.backorder_limit, retired: row.retired }
+        Self {
+            safety_stock: row.safety_stock,
+            backorder_limit: row.backorder_limit,
+            low_stock_at: row.low_stock_at,
+            retired: row.retired,
+        }
     }
 
     fn or(self, other: Self) -> Self {
         Self {
             safety_stock: self.safety_stock.or(other.safety_stock),
             backorder_limit: self.backorder_limit.or(other.backorder_limit),
+            low_stock_at: self.low_stock_at.or(other.low_stock_at),
             retired: self.retired.or(other.retired),
         }
     }
@@ -89,6 +100,7 @@ impl FileRow {
             on_hand: self.on_hand,
             safety_stock: settings.safety_stock.unwrap_or(base.safety_stock),
             backorder_limit: settings.backorder_limit.unwrap_or(base.backorder_limit),
+            low_stock_at: settings.low_stock_at.or(base.low_stock_at),
             retired: settings.retired.unwrap_or(base.retired),
         }
     }
@@ -162,7 +174,7 @@ impl StockTable {
     fn add(&mut self, line: u64, row: StockRow, sum_duplicates: bool) -> Result<(), String> {
         // The cluster checks this too, but could then refuse only some of the row's commands.
         if row.on_hand.unsigned_abs() > MAX_TOTAL
-            || row.safety_stock.max(row.backorder_limit) > Some(MAX_TOTAL)
+            || row.safety_stock.max(row.backorder_limit).max(row.low_stock_at) > Some(MAX_TOTAL)
         {
             return Err(format!("a quantity must not exceed {MAX_TOTAL}"));
         }
@@ -196,7 +208,15 @@ mod tests {
 
     fn row(on_hand: i64, safety_stock: Option<u64>) -> StockRow {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
-        StockRow { store, item, on_hand, safety_stock, backorder_limit: None, retired: None }
+        StockRow {
+            store,
+            item,
+            on_hand,
+            safety_stock,
+            backorder_limit: None,
+            low_stock_at: None,
+            retired: None,
+        }
     }
 
     #[test]

@@ -232,7 +232,7 @@ fn due(seen: &ClusterSample) -> Vec<Line> {
                 (Style::Dim, hold.hold_id.clone()),
             ]
         };
-        list.holds.iter().map(line).collect()
+        list.holds.iter().filter(|hold| hold.expires_in_ms.is_some()).map(line).collect()
     });
     list("holds about to expire", lines)
 }
