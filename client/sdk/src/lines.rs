@@ -12,8 +12,9 @@ use tokio::time::timeout;
 use crate::attempt::{cause, tls_advice};
 use crate::transport::Transport;
 
-/// The maximum length of one JSON line, in bytes. The limit is generous, since a record holds only a few short strings.
-const MAX_LINE_BYTES: usize = 1 << 20;
+/// The maximum length of one JSON line, in bytes. The longest lines are order events with 10,000 lines, and snapshot rows with
+/// their open transfers, of which this admits about 250,000.
+const MAX_LINE_BYTES: usize = 32 << 20;
 
 /// The result of opening a stream.
 pub enum OpenResult {

@@ -93,8 +93,9 @@ impl Callers {
         Self(Arc::new(Inner { client, table, rate_limiter, known: Mutex::default() }))
     }
 
-    /// Decides whether to allow a request, and returns the caller's rate limit status.
-    async fn authorize(&self, parts: &Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
+    /// Decides whether to allow a request, and returns the caller's rate limit status. It adds the caller's [`WhoAmI`] to the
+    /// request's extensions, for handlers that find stores in the body.
+    async fn authorize(&self, parts: &mut Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(self.0.table, parts.method.as_str(), parts.uri.path());
         if access.need == Need::Nothing {
             return (Ok(()), None);
@@ -118,7 +119,9 @@ impl Callers {
         };
         let pairs = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
         let judged = Judged { name, roles, stores: caller.stores.as_deref() };
-        (judged.may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0)), left)
+        let verdict = judged.may(access, store, &pairs.map_or(Vec::new(), |pairs| pairs.0));
+        parts.extensions.insert(caller);
+        (verdict, left)
     }
 
     /// Identifies the caller from the `Authorization` header.
@@ -191,8 +194,8 @@ pub async fn require_access(
     next: Next,
 ) -> Response {
     let Some(callers) = callers else { return next.run(request).await };
-    let (parts, body) = request.into_parts();
-    let (judged, left) = callers.authorize(&parts).await;
+    let (mut parts, body) = request.into_parts();
+    let (judged, left) = callers.authorize(&mut parts).await;
     let mut response = match judged {
         Ok(()) => next.run(Request::from_parts(parts, body)).await,
         Err(refused) => problem(&refused),

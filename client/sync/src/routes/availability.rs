@@ -39,7 +39,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
         _ => None,
     };
     let (items, stores) = query.resolve(|_| group_stores)?;
-    authorize(&app, &parts, &stores).await?;
+    authorize(&parts, &stores)?;
     let (lag_ms, view) = (app.progress.lag_ms(), app.view()?);
     let reading = tokio::task::spawn_blocking(move || {
         view.availability(items, &stores).map_err(|error| app.unreadable(&view, &error))
@@ -51,16 +51,9 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
 }
 
 /// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.
-async fn authorize(app: &App, parts: &Parts, stores: &[StoreId]) -> Result<(), Problem> {
-    if app.config.api_key.is_none() {
-        return Ok(());
-    }
-    let caller = match parts.extensions.get::<WhoAmI>() {
-        Some(caller) => caller.clone(),
-        None => app.client_for(&parts.headers).who_am_i().await.map_err(of_cluster)?,
-    };
-    // A caller has no name if the cluster has authentication turned off.
-    let Some(name) = &caller.name else { return Ok(()) };
+fn authorize(parts: &Parts, stores: &[StoreId]) -> Result<(), Problem> {
+    // There is no named caller if authentication is turned off.
+    let Some(caller @ WhoAmI { name: Some(name), .. }) = parts.extensions.get::<WhoAmI>() else { return Ok(()) };
     let roles = Roles::of(&caller.roles)
         .ok_or_else(|| Problem::new(ErrorCode::Unauthenticated, "the caller has no role"))?;
     let principal = Judged { name, roles, stores: caller.stores.as_deref() };

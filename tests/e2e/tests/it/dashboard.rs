@@ -187,5 +187,5 @@ async fn a_cluster_without_anything_in_it_says_so() {
     assert!(page.header("content-security-policy").contains("default-src 'none'"), "{page:?}");
     http.get("/dashboard/nothing.js").await.expect_problem(404, "unknown_route");
     http.get("/stores").await.expect_problem(404, "no_sync");
-    http.get("/holds?storeId=S1").await.expect_problem(400, "malformed");
+    http.get("/holds?status=OPEN").await.expect_problem(400, "malformed");
 }
