@@ -106,7 +106,7 @@ impl Applied {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{HoldId, ItemId, LetterBody, Quantity, Reason, Reference, StoreId, codec};
+    use crate::{HoldId, ItemId, LetterBody, Line, Quantity, Reason, Reference, StoreId, codec};
 
     #[test]
     fn a_request_takes_no_more_encoded_than_it_says() {

@@ -340,7 +340,7 @@ impl Command {
                 request.block = request.block.map(|hold| HoldId::from_uuid(or_new(hold.uuid())));
             }
             Self::Transfer { transfer, .. } | Self::Ship { transfer, .. } => {
-                *transfer = TransferId::from_uuid(or_new(transfer.uuid()))
+                *transfer = TransferId::from_uuid(or_new(transfer.uuid()));
             }
             Self::Subscription {
                 subscription,

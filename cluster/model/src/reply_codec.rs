@@ -46,7 +46,7 @@ impl OutcomeDetail {
             (Self::Hold(detail), Outcome::Hold(hold)) => hold.detail = detail,
             (Self::Transfer(detail), Outcome::Transfer(transfer)) => transfer.detail = detail,
             (Self::Order(hold, detail), Outcome::Order(order)) => {
-                (order.hold.detail, order.detail) = (hold, Some(detail))
+                (order.hold.detail, order.detail) = (hold, Some(detail));
             }
             _ => return None,
         }

@@ -120,4 +120,19 @@ mod tests {
             (0..MANY).all(|number| (*live.get(number), *frozen.get(number)) == (written(number), number))
         );
     }
+
+    #[test]
+    fn popping_crosses_pages_and_groups_and_leaves_a_copy_intact() {
+        let mut live: Paged<u32> = Paged::default();
+        (0..MANY).for_each(|number| _ = live.push(number));
+        let frozen = live.clone();
+        for number in (0..MANY).rev() {
+            assert_eq!((live.pop(), live.len()), (Some(number), number as usize));
+            assert_eq!(live.push(MANY), number);
+            assert_eq!((*live.get(number), live.pop()), (MANY, Some(MANY)));
+            assert!(number == 0 || *live.get(number - 1) == number - 1);
+        }
+        assert_eq!(live.pop(), None);
+        assert!(frozen.iter().copied().eq(0..MANY));
+    }
 }

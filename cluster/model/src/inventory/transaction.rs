@@ -69,10 +69,12 @@ impl Inventory {
         }
 
         self.roll_back(step, checkpoint, mutations);
+        // The leader resubmits a batch with a stale count. Its other refusals may only be consequences of that one.
+        let is_final = replies.iter().all(|reply| reply.result != Err(Refusal::StaleLookup));
         for (request, reply) in batch.iter().zip(&mut replies[1..]) {
             if reply.result.is_ok() {
                 *reply = aborted();
-            } else if !reply.replayed {
+            } else if is_final && !reply.replayed {
                 self.remember_refusal(request, reply);
             }
         }

@@ -445,6 +445,7 @@ mod tests {
             OrderEventKind::Expired => OrderEventKind::Paid,
             OrderEventKind::RefundDue => OrderEventKind::Refunded,
             OrderEventKind::Refunded => OrderEventKind::RefundDue,
+            other => unreachable!("the story has no {other:?} event"),
         }
     }
 

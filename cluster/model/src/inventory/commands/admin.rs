@@ -120,7 +120,7 @@ impl Inventory {
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book_with_extra(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
-            extra.low_stock_at = None
+            extra.low_stock_at = None;
         });
         step.ignore_last_crossing();
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));

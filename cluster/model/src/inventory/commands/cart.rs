@@ -38,7 +38,7 @@ impl Inventory {
         self.rebook(step, by, ix, &claims);
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
-            (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq)
+            (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
         });
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
@@ -103,7 +103,7 @@ impl Inventory {
                     }
                 }
                 None if ended > 0 => {
-                    lines.push(HoldLine { requested: ended, granted: ended, reserved: 0, ..past })
+                    lines.push(HoldLine { requested: ended, granted: ended, reserved: 0, ..past });
                 }
                 None => {}
             }

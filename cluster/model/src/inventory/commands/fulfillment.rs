@@ -47,7 +47,7 @@ impl Inventory {
         }
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
-            (hold.kind, hold.deadline, hold.last_seq) = (HoldKind::Committed, None.into(), last_seq)
+            (hold.kind, hold.deadline, hold.last_seq) = (HoldKind::Committed, None.into(), last_seq);
         });
     }
 

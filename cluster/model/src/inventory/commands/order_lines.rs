@@ -173,7 +173,7 @@ impl Inventory {
         if let Some(lines) = carried {
             self.commit(step, by, new);
             self.change_hold(new, |hold| {
-                (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq)
+                (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
             });
         }
         self.change_order(ix, |order| order.hold = hold);

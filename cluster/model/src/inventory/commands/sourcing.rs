@@ -179,6 +179,8 @@ impl<'a> Plan<'a> {
         if pairs > MAX_PAIRS {
             return Err(Refusal::TooManyPairs { got: pairs });
         }
+        // The search is quadratic in the number of demands, so the limit on lines must apply before it.
+        inventory.check_hold_limits(demands.len(), None)?;
         let mut priority: Vec<usize> = (0..demands.len()).collect();
         priority.sort_by_key(|&demand| members[demands[demand].group].len());
         let (stores, groups) = rank_stores(&members);

@@ -6,7 +6,7 @@
 use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::row_extras::RowExtra;
-use crate::inventory::tables::rows::Row;
+use crate::inventory::tables::rows::{Number, Row};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
 use crate::signal::StockLevel;
@@ -26,7 +26,8 @@ pub struct Step {
 
 /// A movement that changed its row's stock level.
 pub(in crate::inventory) struct Crossing {
-    row: u32,
+    /// A slot would not do: an atomic batch can remove a row and create it again, and the two must not be netted.
+    row: Number,
     record: usize,
     before: StockLevel,
     after: StockLevel,
@@ -147,7 +148,7 @@ impl Inventory {
         let level = StockLevel::of(row.offered(), extra.low_stock_at);
         if level != level_before && self.clock.model_version >= FULFILLMENT_VERSION {
             step.crossings.push(Crossing {
-                row: ix,
+                row: row.number,
                 record: step.records.len(),
                 before: level_before,
                 after: level,

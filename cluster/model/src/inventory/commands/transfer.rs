@@ -77,7 +77,7 @@ impl Inventory {
             ),
         };
         self.change_transfer(ix, |transfer| {
-            transfer.detail = Some(Box::new(TransferDetail { is_delivery, supplier, expected_at }))
+            transfer.detail = Some(Box::new(TransferDetail { is_delivery, supplier, expected_at }));
         });
         self.annotate_incoming(step, ix);
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
@@ -106,7 +106,7 @@ impl Inventory {
         if self.clock.model_version >= FULFILLMENT_VERSION {
             let transfer = self.transfers.get(ix);
             step.annotate(|detail| {
-                detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store))
+                detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store));
             });
         }
     }

@@ -227,4 +227,24 @@ mod tests {
         assert_ne!(record(1).digest(DigestKind::Key), record(2).digest(DigestKind::Key));
         assert_ne!(record(1).digest(DigestKind::Key), record(1).digest(DigestKind::Event));
     }
+
+    #[test]
+    fn popping_crosses_pages_and_leaves_a_snapshot_intact() {
+        let page = PAGE as u64;
+        for (evicted, kept) in [(0, 0), (5, 5), (5, page), (page, page), (page + 1, 2 * page - 1)] {
+            let mut table = DedupTable::default();
+            (0..3 * page).for_each(|id| table.push(record(id)));
+            (0..evicted).for_each(|_| table.evict_oldest());
+            let frozen = table.frozen();
+            for id in (kept..3 * page).rev() {
+                table.pop();
+                assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
+            }
+            (9000..9300).for_each(|id| table.push(record(id)));
+            let ids = || (evicted..kept).chain(9000..9300);
+            assert!(table.iter().cloned().eq(ids().map(record)));
+            assert!(ids().all(|id| matches!(table.look_up(key(id, id)), DedupLookup::Same(_))));
+            assert!(frozen.iter().cloned().eq((evicted..3 * page).map(record)));
+        }
+    }
 }

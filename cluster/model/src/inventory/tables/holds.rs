@@ -483,6 +483,7 @@ mod tests {
             ended_by: None,
             ended_at: ClusterTime(0),
             lines: rows.iter().map(line).collect(),
+            kind: HoldKind::Reservation,
         }
     }
 

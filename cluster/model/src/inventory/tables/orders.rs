@@ -300,6 +300,7 @@ mod tests {
             made_seq,
             status_seq: made_seq,
             ended_at: ended_at.map(ClusterTime),
+            detail: None,
         }
     }
 
@@ -320,12 +321,13 @@ mod tests {
             let ended_at = (status != OrderStatus::Placed).then_some(made_seq);
             orders.insert(order(made_seq, status, ended_at));
         }
-        let made = |page: Vec<u32>| page.into_iter().map(|ix| orders.get(ix).made_seq).collect::<Vec<_>>();
-        assert_eq!(made(orders.page(None, 0, 9)), [5, 6, 8, 9]);
-        assert_eq!(made(orders.page(None, 5, 2)), [6, 8]);
-        assert_eq!(made(orders.page(Some(OrderStatus::Placed), 0, 9)), [5, 8]);
-        assert_eq!(made(orders.page(Some(OrderStatus::Placed), 5, 9)), [8]);
-        assert_eq!(made(orders.page(Some(OrderStatus::Paid), 0, 9)), [0_u64; 0]);
+        let made = |(_, ix): (u64, u32)| orders.get(ix).made_seq;
+        assert!(orders.all_after(0).map(made).eq([5, 6, 8, 9]));
+        assert!(orders.all_after(5).map(made).eq([6, 8, 9]));
+        assert!(orders.with_status_after(OrderStatus::Placed, 0).map(made).eq([5, 8]));
+        assert!(orders.with_status_after(OrderStatus::Placed, 5).map(made).eq([8]));
+        assert_eq!(orders.with_status_after(OrderStatus::Paid, 0).next(), None);
+        assert!(orders.open_after(0).map(made).eq([5, 8]));
         assert_eq!((orders.len(), orders.count(OrderStatus::Placed)), (4, 2));
     }
 
@@ -336,8 +338,8 @@ mod tests {
         assert_eq!(orders.first_ended(), Some((ClusterTime(7), ix)));
         orders.change(ix, |order| pay(order, PaymentState::RefundDue));
         assert_eq!((orders.first_ended(), orders.refund_due_count()), (None, 1));
-        assert_eq!(orders.page_of_refunds(0, 9), [ix]);
-        assert_eq!(orders.page_of_refunds(4, 9), [0_u32; 0]);
+        assert!(orders.refund_due_after(0).eq([(4, ix)]));
+        assert_eq!(orders.refund_due_after(4).next(), None);
         orders.change(ix, |order| pay(order, PaymentState::Refunded));
         assert_eq!((orders.first_ended(), orders.refund_due_count()), (Some((ClusterTime(7), ix)), 0));
     }

@@ -303,6 +303,7 @@ mod tests {
             made_seq: id,
             last_seq: id,
             ended_at: None,
+            detail: None,
         };
         let mut transfers = Transfers::default();
         let first = transfers.insert(transfer(1, 10, 11, 5));

@@ -5,10 +5,16 @@
 use std::collections::BTreeSet;
 
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Command, Line, RowKey, SourcedLine, Target};
+use crate::{Command, Line, OrderAction, RowKey, SourcedLine, Target};
 
 /// The rows that a command refers to, directly or through its hold or transfer. A retry gets them in the same order.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
+    if let Command::Order { action: OrderAction::Return(request), .. } = command
+        && let Some(to) = &request.to
+    {
+        let arriving = request.lines.iter().map(|line| Line { store: to.clone(), ..line.clone() });
+        return distinct(&request.lines.iter().cloned().chain(arriving).collect::<Vec<_>>());
+    }
     let properties = command.properties();
     if let Some(lines) = properties.lines {
         return distinct(lines);

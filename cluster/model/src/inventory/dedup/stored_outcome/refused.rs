@@ -344,7 +344,7 @@ impl Refused {
                 omitted: lines.rest.omitted(),
             },
             Self::HoldOfOrder { order } => {
-                Refusal::HoldOfOrder { hold: command.hold()?, order: order.order() }
+                Refusal::HoldOfOrder { hold: command.hold().or(command.cart())?, order: order.order() }
             }
             Self::UnknownOrder { order } => Refusal::UnknownOrder { order: order.order() },
             Self::OrderExists { order, state } => {
