@@ -310,3 +310,36 @@ fn an_open_hold_takes_at_most_250_bytes_also_when_it_is_listed_by_row() {
         assert!(each <= 250, "{each} bytes on {rows} rows");
     }
 }
+
+#[test]
+fn a_plain_row_takes_at_most_150_bytes_also_when_the_last_row_has_a_low_stock_level() {
+    const STORES: u64 = 100;
+    const ITEMS: u64 = 10_000;
+    let mut inventory = Inventory::new();
+    let mut bytes = 0;
+    let mut bytes_per_row_after = |commands: &mut dyn Iterator<Item = Command>| {
+        let taken = allocation_counter::measure(|| {
+            let requests = commands.map(|command| Request { command, key: None, actor: None }).collect();
+            assert_eq!(inventory.apply_unasked(&Entry { requests, ..Entry::default() }).replies, []);
+        });
+        bytes += taken.bytes_current;
+        bytes.unsigned_abs().div_ceil(STORES * ITEMS)
+    };
+    let mut plain = bytes_per_row_after(
+        &mut [Command::RaiseModelVersion { to: holdfast_model::MODEL_VERSION }].into_iter(),
+    );
+    for store in 0..STORES {
+        plain = bytes_per_row_after(&mut (0..ITEMS).map(|item| create(store, item, 5)));
+    }
+    let level = Command::SetLowStock {
+        store: store(STORES - 1),
+        item: item(ITEMS - 1),
+        low_stock_at: Some(1),
+        safety_stock: None,
+        backorder_limit: None,
+        expected_version: None,
+    };
+    let with_level = bytes_per_row_after(&mut [level].into_iter());
+    println!("{plain} bytes per row, {with_level} when the last row has a low-stock level");
+    assert!(plain <= 150 && with_level <= 150, "{plain} and {with_level} bytes per row");
+}

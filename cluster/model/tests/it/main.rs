@@ -2,9 +2,11 @@
 
 mod chain;
 mod chain_driver;
+mod fulfillment_limits;
 mod invariants;
 mod late_counts;
 mod limits;
+mod mixed;
 mod naive;
 mod properties;
 mod sequence;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{
     Applied, DeadLetterId, Entry, Inventory, LetterStatus, OrderStatus, OrderView, Page, Record, Reply,
-    RowKey, StoreId, SubscriptionId, codec,
+    RowKey, StoreId, SubscriptionId, codec, decode_replies, encode_released_replies, encode_replies,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -81,7 +81,9 @@ fn same_bytes(entry: &Entry, applied: &Applied) {
     let bytes = codec::encode(&applied.replies);
     assert_eq!(codec::encode_fast(&applied.replies), bytes);
     let codec::AtMost::<MANY, Reply>(replies) = codec::decode_fast(&bytes).unwrap();
-    assert_eq!(replies, applied.replies);
+    assert_eq!(codec::encode(&replies), bytes);
+    assert_eq!(encode_released_replies(applied.replies.clone()), bytes);
+    assert_eq!(decode_replies::<MANY>(&encode_replies(&applied.replies)).unwrap(), applied.replies);
 }
 
 /// The entry that bytes are, when they are one: members of an older release read it by serde, and must not read another.

@@ -6,8 +6,8 @@ use std::str::FromStr;
 
 use goldenscript::{Argument, Command};
 use holdfast_model::{
-    Amount, DeadLetterId, HoldId, ItemId, Line, OrderId, PaymentId, Quantity, RowKey, Secret, StoreId,
-    SubscriptionId, TransferId,
+    Amount, DeadLetterId, HoldId, ItemId, Line, OrderId, PaymentId, Quantity, RowKey, Secret, Source,
+    SourcedLine, StoreId, SubscriptionId, TransferId,
 };
 use uuid::Uuid;
 
@@ -136,6 +136,39 @@ impl Args {
         let (lines, pairs) = self.pairs.drain(..).partition(|(key, _)| key.contains('/'));
         self.pairs = pairs;
         lines.into_iter().map(|(key, value): (String, String)| line(&key, &value)).collect()
+    }
+
+    /// Whether a line names a group.
+    pub fn has_group_lines(&self) -> bool {
+        self.pairs.iter().any(|(key, _)| key.starts_with("any.") || key.starts_with("split."))
+    }
+
+    /// Like `lines`, where the store may be `any.GROUP`, or `split.GROUP` for a line that may be split.
+    pub fn sourced_lines(&mut self) -> Result<Vec<SourcedLine>, Failure> {
+        let sourced = |Line { store, item, qty }| {
+            let source = match store.as_str().split_once('.') {
+                Some((mode @ ("any" | "split"), group)) => {
+                    Source::Group { group: group.parse()?, allow_split: mode == "split" }
+                }
+                _ => Source::Store(store),
+            };
+            Ok(SourcedLine { source, item, qty })
+        };
+        self.lines()?.into_iter().map(sourced).collect()
+    }
+
+    /// All remaining words, parsed.
+    pub fn rest<T: FromStr<Err: Error + 'static>>(&mut self) -> Result<Vec<T>, Failure> {
+        self.words.drain(..).map(|word| Ok(word.parse()?)).collect()
+    }
+
+    /// The values of every `key=`, parsed.
+    pub fn all<T: FromStr<Err: Error + 'static>>(&mut self, key: &str) -> Result<Vec<T>, Failure> {
+        std::iter::from_fn(|| self.parse(key).transpose()).collect()
+    }
+
+    pub fn ttl(&mut self) -> Result<Option<u64>, Failure> {
+        self.take("ttl").map(|ttl| millis(&ttl)).transpose()
     }
 }
 

@@ -5,6 +5,8 @@
 //! ledger is replayed.
 
 mod args;
+mod fulfillment;
+mod queries;
 mod requests;
 mod show;
 
@@ -116,7 +118,11 @@ impl Shop {
             "utc" => self.utc_offset_ms = Some(args.signed("an offset in milliseconds")?),
             "begin" => self.begun = Some(Vec::new()),
             "end" => {
-                let requests = self.begun.take().ok_or("no entry was begun")?;
+                let mut requests = self.begun.take().ok_or("no entry was begun")?;
+                if args.flag("atomic") {
+                    let command = holdfast_model::Command::Atomic { commands: requests.len().try_into()? };
+                    requests.insert(0, Request { command, key: None, actor: None });
+                }
                 return self.take(requests);
             }
             "restart" => self.live = through_snapshot(&self.live.freeze())?,
@@ -147,7 +153,7 @@ impl Shop {
             "now" => show::time(self.live.now().0),
             "next_deadline" => self.live.next_deadline().map_or_else(nothing, |at| show::time(at.0)),
             "ledger_start" => self.live.ledger_start().show(),
-            _ => return Err(format!("no such command: {name}").into()),
+            _ => queries::query(&self.live, name, args)?,
         })
     }
 
@@ -189,7 +195,7 @@ impl Shop {
             Some("refund_due") => self.live.orders_with_refund_due(after, limit),
             Some(word) => {
                 let is_named = |status: &OrderStatus| format!("{status:?}").eq_ignore_ascii_case(word);
-                let status = OrderStatus::ALL.into_iter().find(is_named).ok_or("no such status")?;
+                let status = OrderStatus::all().find(is_named).ok_or("no such status")?;
                 self.live.orders(Some(status), after, limit)
             }
         };

@@ -2,13 +2,13 @@
 
 use holdfast_model::{
     Command, ConfigChange, CountBasis, Direction, Event, Fact, FactKind, HoldId, LetterAction, LetterBody,
-    Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Request, RowKey, Seq, Setting,
-    SubscriptionAction, UtcMillis, fingerprint,
+    Line, Occurred, OrderAction, OrderId, Origin, PaymentOutcome, ReceiptKind, Request, RowKey, Seq, Setting,
+    Signal, Signals, SubscriptionAction, UtcMillis, fingerprint,
 };
 use uuid::Uuid;
 
 use super::args::{self, Args, Failure, millis, number};
-use super::{Shop, key};
+use super::{Shop, fulfillment, key};
 
 /// What a script does not name: the hold of order 1 is 101, and the next one 201.
 const ORDER_HOLDS: u64 = 100;
@@ -29,7 +29,9 @@ impl Shop {
         let seen = fingerprint(&as_asked(&command));
         self.look_up(&mut command)?;
         match (&mut command, generated) {
-            (Command::Reserve { hold, .. }, Some(id)) => *hold = args::hold(id),
+            (Command::Reserve { hold, .. } | Command::ReserveSourced { hold, .. }, Some(id)) => {
+                *hold = args::hold(id);
+            }
             (Command::Order { order, action: OrderAction::Place { hold, .. } }, Some(id)) => {
                 (*order, *hold) = (args::order(id), args::hold(ORDER_HOLDS + id));
             }
@@ -61,11 +63,11 @@ impl Shop {
             "lines" | "pay" | "cancel_order" | "refund" => order_command(name, args)?,
             "subscribe" | "unsubscribe" => subscription_command(name, args)?,
             "keep" | "requeue" | "drop" => letter_command(name, args)?,
-            "ship" | "arrive" | "close" | "cancel" => transfer_command(name, args)?,
+            "ship" | "expect" | "arrive" | "close" | "cancel" => transfer_command(name, args)?,
             "configure" => Command::Configure { changes: changes(args)? },
             "trim" => Command::TrimLedger { before: Seq(args.number("a sequence")?) },
             "raise" => Command::RaiseModelVersion { to: u32::try_from(args.number("a version")?)? },
-            _ => return Ok(None),
+            _ => return fulfillment::command(name, args),
         }))
     }
 
@@ -107,7 +109,22 @@ impl Shop {
                 let units = |text: Option<String>| text.map(|text| number(&text)).transpose();
                 let safety_stock = units(args.take("safety"))?;
                 let backorder_limit = units(args.take("backorder"))?;
-                Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version }
+                match args.take("low") {
+                    None => {
+                        Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version }
+                    }
+                    Some(level) => {
+                        let low_stock_at = units(Some(level).filter(|level| level != "none"))?;
+                        Command::SetLowStock {
+                            store,
+                            item,
+                            low_stock_at,
+                            safety_stock,
+                            backorder_limit,
+                            expected_version,
+                        }
+                    }
+                }
             }
             "reactivate" => Command::ReactivateSku { store, item },
             _ => Command::RetireSku { store, item, remove: name == "remove" },
@@ -166,9 +183,15 @@ fn place(generated: bool, args: &mut Args) -> Result<Command, Failure> {
         let number = args.number("an order")?;
         (args::order(number), args.hold_or(ORDER_HOLDS + number)?)
     };
-    let ttl_ms = args.take("ttl").map(|ttl| millis(&ttl)).transpose()?;
+    let ttl_ms = args.ttl()?;
     let (owner, reference) = (args.parse("owner")?, args.parse("ref")?);
-    let action = OrderAction::Place { hold, lines: args.lines()?, ttl_ms, owner, reference };
+    let action = match fulfillment::checkout(hold, args)? {
+        Some(mut checkout) => {
+            (checkout.ttl_ms, checkout.owner, checkout.reference) = (ttl_ms, owner, reference);
+            OrderAction::Checkout(Box::new(checkout))
+        }
+        None => OrderAction::Place { hold, lines: args.lines()?, ttl_ms, owner, reference },
+    };
     Ok(Command::Order { order, action })
 }
 
@@ -177,12 +200,20 @@ fn order_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
     let action = match name {
         "lines" => {
             let hold = args.hold_or(REPLACED_HOLDS + number)?;
-            OrderAction::ReplaceLines { hold, lines: args.lines()? }
+            if args.has_group_lines() {
+                OrderAction::ReplaceSourced { hold, lines: args.sourced_lines()? }
+            } else {
+                OrderAction::ReplaceLines { hold, lines: args.lines()? }
+            }
         }
         "pay" => {
             let (is_failed, reacquire) = (args.flag("failed"), args.flag("reacquire"));
             let outcome = if is_failed { PaymentOutcome::Failed } else { PaymentOutcome::Succeeded };
-            OrderAction::Pay { payment: args.payment()?, outcome, amount: args.amount()?, reacquire }
+            let (payment, amount) = (args.payment()?, args.amount()?);
+            match args.parse("hold")?.map(args::hold) {
+                Some(hold) => OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },
+                None => OrderAction::Pay { payment, outcome, amount, reacquire },
+            }
         }
         "cancel_order" => OrderAction::Cancel { reason: args.parse("reason")? },
         _ => OrderAction::Refund { payment: args.payment()? },
@@ -198,7 +229,12 @@ fn subscription_command(name: &str, args: &mut Args) -> Result<Command, Failure>
         let store = args.word("a store")?.parse()?;
         let url = args.take("url").as_deref().unwrap_or("http://store/hook").parse()?;
         let (secret, description) = (args.secret()?, args.parse("description")?);
-        SubscriptionAction::Subscribe { store, url, secret, description }
+        let signals: Signals = args.all::<Signal>("signal")?.into_iter().collect();
+        if signals.is_empty() {
+            SubscriptionAction::Subscribe { store, url, secret, description }
+        } else {
+            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals }
+        }
     };
     Ok(Command::Subscription { subscription, action })
 }
@@ -229,15 +265,24 @@ fn letter_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
 fn reserve(generated: bool, args: &mut Args) -> Result<Command, Failure> {
     let allow_partial = args.flag("partial");
     let hold = if generated { HoldId::from_uuid(Uuid::nil()) } else { args.hold()? };
-    let ttl_ms = args.take("ttl").map(|ttl| millis(&ttl)).transpose()?;
+    let ttl_ms = args.ttl()?;
     let owner = args.parse("owner")?;
+    if args.has_group_lines() {
+        return Ok(Command::ReserveSourced {
+            hold,
+            lines: args.sourced_lines()?,
+            ttl_ms,
+            allow_partial,
+            owner,
+        });
+    }
     Ok(Command::Reserve { hold, lines: args.lines()?, ttl_ms, allow_partial, owner })
 }
 
 /// The same reserve for many holds, in one entry: `crowd FIRST LAST STORE/ITEM=QTY ttl=…`.
 fn crowd(args: &mut Args) -> Result<Vec<Request>, Failure> {
     let (first, last) = (args.number("the first hold")?, args.number("the last hold")?);
-    let ttl_ms = args.take("ttl").map(|ttl| millis(&ttl)).transpose()?;
+    let ttl_ms = args.ttl()?;
     let lines = args.lines()?;
     let reserve = |id: u64| {
         let (hold, lines) = (args::hold(id), lines.clone());
@@ -248,7 +293,7 @@ fn crowd(args: &mut Args) -> Result<Vec<Request>, Failure> {
 }
 
 /// The lines of a part; `nothing` is a part with none, and no lines mean the whole.
-fn part(args: &mut Args) -> Result<Option<Vec<Line>>, Failure> {
+pub(super) fn part(args: &mut Args) -> Result<Option<Vec<Line>>, Failure> {
     let is_empty_part = args.flag("nothing");
     let lines = args.lines()?;
     Ok((is_empty_part || !lines.is_empty()).then_some(lines))
@@ -272,12 +317,29 @@ fn transfer_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
     let transfer = args.transfer()?;
     let at_once = args.flag("at_once");
     Ok(match name {
-        "ship" => {
+        "ship" | "expect" => {
             let (item, qty) = (args.word("an item")?.parse()?, args.quantity()?);
-            let from = args.take("from").ok_or("from= is missing")?.parse()?;
+            let from = match name {
+                "ship" => Origin::Store(args.parse("from")?.ok_or("from= is missing")?),
+                _ => Origin::Supplier(args.parse("supplier")?),
+            };
             let to = args.take("to").ok_or("to= is missing")?.parse()?;
             let (reason, reference) = (args.parse("reason")?, args.parse("ref")?);
-            Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference }
+            match (from, args.parse("expected")?.map(UtcMillis)) {
+                (Origin::Store(from), None) => {
+                    Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference }
+                }
+                (from, expected_at) => Command::Ship {
+                    transfer,
+                    item,
+                    from: Box::new(from),
+                    to,
+                    qty,
+                    expected_at,
+                    reason,
+                    reference,
+                },
+            }
         }
         "arrive" => {
             let qty = args.more().map(|qty| qty.parse::<u64>()).transpose()?;

@@ -136,13 +136,15 @@ fn effect(movement: &Movement) -> (i128, i128) {
         | MovementKind::Counted
         | MovementKind::TransferIn => (qty, 0),
         MovementKind::Sold | MovementKind::TransferOut => (-qty, 0),
-        MovementKind::Reserved => (-qty, qty),
+        MovementKind::Reserved | MovementKind::Blocked => (-qty, qty),
         MovementKind::Released | MovementKind::Expired => (qty, -qty),
-        MovementKind::Confirmed => (0, -qty),
+        MovementKind::Confirmed | MovementKind::WrittenOff => (0, -qty),
         MovementKind::Extended
         | MovementKind::Shortfall
         | MovementKind::Policy
         | MovementKind::Retired
-        | MovementKind::Reactivated => (0, 0),
+        | MovementKind::Reactivated
+        | MovementKind::Committed
+        | MovementKind::Expected => (0, 0),
     }
 }

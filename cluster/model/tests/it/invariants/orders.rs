@@ -53,6 +53,7 @@ impl Orders {
             OrderEventKind::PaymentFailed => (told.status, Some(PaymentState::Failed)),
             OrderEventKind::RefundDue => (told.status, Some(PaymentState::RefundDue)),
             OrderEventKind::Refunded => (told.status, Some(PaymentState::Refunded)),
+            other => unreachable!("the generator draws no command that emits {other:?}"),
         };
         assert_eq!(status, Some(event.status), "sixth invariant: the status of {event:?}");
         assert_eq!(state.is_some(), event.payment.is_some(), "sixth invariant: the payment of {event:?}");
@@ -97,7 +98,7 @@ fn check_hold(order: &OrderView, inventory: &Inventory) {
     assert_eq!(hold.order, Some(order.order), "sixth invariant: the order of {hold:?}");
     let expected = match order.status {
         OrderStatus::Placed => HoldStatus::Held,
-        OrderStatus::Paid => HoldStatus::Confirmed,
+        OrderStatus::Paid | OrderStatus::Fulfilled => HoldStatus::Confirmed,
         OrderStatus::Cancelled => HoldStatus::Released,
         OrderStatus::Expired => HoldStatus::Expired,
     };

@@ -97,11 +97,11 @@ impl Naive {
         if to == self.model_version {
             return Ok((Outcome::ModelVersion(to), Some(Seq(0))));
         }
-        if (self.model_version..=4).contains(&to) {
+        if (self.model_version..=5).contains(&to) {
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }
-        Err(Refusal::ModelVersion { current: self.model_version, supported: 4 })
+        Err(Refusal::ModelVersion { current: self.model_version, supported: 5 })
     }
 }
 

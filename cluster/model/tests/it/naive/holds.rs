@@ -1,8 +1,8 @@
 //! Holds: made, sold, given back, made longer, over, forgotten.
 
 use holdfast_model::{
-    Cause, ClusterTime, Command, HoldId, HoldLineView, HoldStatus, HoldView, Line, MAX_TOTAL, MovementKind,
-    OrderId, Outcome, Owner, Refusal, RowKey, Seq, ShortLine,
+    Cause, ClusterTime, Command, HoldDetail, HoldId, HoldLineView, HoldStatus, HoldView, Line, MAX_TOTAL,
+    MovementKind, OrderId, Outcome, Owner, Refusal, RowKey, Seq, ShortLine,
 };
 
 use super::rows::signed;
@@ -119,6 +119,7 @@ impl Naive {
             owner: hold.asked.owner.clone(),
             order: hold.order,
             lines: hold.lines.clone(),
+            detail: HoldDetail::default(),
         })
     }
 
@@ -136,7 +137,9 @@ impl Naive {
     pub(super) fn sweep(&mut self) {
         let limit = usize::try_from(self.config.expiries_per_entry).unwrap_or(usize::MAX);
         for hold in self.due().into_iter().take(limit) {
+            let before = self.last_seq();
             self.expire(hold.id);
+            self.add_details(before);
         }
     }
 

@@ -1,7 +1,8 @@
 //! What is remembered of keys and events: whole replies, with the little that the packed ones leave out.
 
 use holdfast_model::{
-    ClusterTime, Command, EventId, Fact, Outcome, Policy, Refusal, Reply, Request, RowView, Seq, StoreId,
+    ClusterTime, Command, EventId, Fact, Outcome, Policy, Refusal, Reply, Request, RowDetail, RowView, Seq,
+    StoreId,
 };
 
 use super::Naive;
@@ -179,6 +180,7 @@ impl Naive {
             transferred_in: 0,
             transferred_out: 0,
             sold: 0,
+            detail: RowDetail::default(),
             ..then.clone()
         };
         RowView {

@@ -4,8 +4,12 @@
 //! open holds say. It has no index, shares nothing, packs nothing, and finds things by looking at all of them. A change
 //! that would make a total too large is made, looked at, and taken back. It knows the model's vocabulary and nothing
 //! else of it.
+//!
+//! It has the commands of model versions 1 to 4, and the details that version 5 adds to their movements. `mixed` tests the
+//! commands of version 5.
 
 mod admin;
+mod details;
 mod facts;
 mod holds;
 mod memory;
@@ -13,6 +17,8 @@ mod orders;
 mod registry;
 mod rows;
 mod transfers;
+
+use std::collections::BTreeMap;
 
 use holdfast_model::{
     Actor, ApiKeyAction, Applied, Cause, ClusterTime, Command, Config, DeadLetterView, Entry, ItemId,
@@ -32,6 +38,8 @@ pub struct Naive {
     now: ClusterTime,
     utc_offset_ms: Option<i64>,
     ledger: Vec<Record>,
+    /// For each movement, whether its row was in stock afterwards.
+    in_stock: BTreeMap<Seq, bool>,
     ledger_start: Seq,
     /// What the entry at hand drops of the ledger.
     trimmed: Option<Seq>,
@@ -65,6 +73,7 @@ impl Naive {
             now: ClusterTime(0),
             utc_offset_ms: None,
             ledger: Vec::new(),
+            in_stock: BTreeMap::new(),
             ledger_start: Seq(1),
             trimmed: None,
             model_version: 1,
@@ -114,6 +123,7 @@ impl Naive {
     fn perform_and_reply(&mut self, request: &Request) -> Reply {
         let before = self.last_seq();
         let result = self.perform(request);
+        self.add_details(before);
         let made = if self.last_seq() > before { self.last_seq() } else { Seq(0) };
         match result {
             Ok((outcome, None)) => Reply { result: Ok(outcome), seq: made, replayed: false },
@@ -172,6 +182,7 @@ impl Naive {
             Command::TrimLedger { before } => self.trim(*before),
             Command::RaiseModelVersion { to } => self.raise(*to),
             Command::ApiKey { name, action } => self.act_on_api_key(name, action),
+            other => unreachable!("the generator does not draw {other:?}"),
         }
     }
 
@@ -187,6 +198,7 @@ impl Naive {
         found.movements.push((seq, kind, qty));
         let found = found.clone();
         let reserved = self.reserved(row);
+        self.in_stock.insert(seq, !found.retired && self.sellable(row) > 0);
         self.ledger.push(Record::Movement(Movement {
             seq,
             at: self.now,
@@ -203,6 +215,7 @@ impl Naive {
             actor: who.actor.clone(),
             reason: who.reason.clone(),
             reference: who.reference.clone(),
+            detail: None,
         }));
     }
 

@@ -57,6 +57,7 @@ impl Naive {
             }
             OrderAction::Cancel { .. } => self.cancel_order(id, who),
             OrderAction::Refund { payment } => self.refund(id, payment, who),
+            other => unreachable!("the generator does not draw {other:?}"),
         }
     }
 
@@ -83,6 +84,7 @@ impl Naive {
             reference: order.reference.clone(),
             hold: self.hold_view(order.hold).expect("an order keeps its hold"),
             payments: order.payments.iter().map(|(payment, _)| payment.clone()).collect(),
+            detail: None,
         })
     }
 
@@ -117,6 +119,7 @@ impl Naive {
             actor: who.actor.clone(),
             reason: who.reason.clone(),
             reference: order.reference.clone().filter(|_| kind == OrderEventKind::Placed),
+            detail: None,
         };
         self.ledger.push(Record::Order(event));
         seq
@@ -327,7 +330,7 @@ impl Naive {
                 self.unless_too_large(|naive| naive.sell(hold.id, &open, EndedBy::Confirm, who)).is_ok()
             }
             OrderStatus::Expired => told.reacquire && self.reacquire(&hold, None, who.clone()).is_ok(),
-            OrderStatus::Paid | OrderStatus::Cancelled => false,
+            OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => false,
         }
     }
 
@@ -346,7 +349,7 @@ impl Naive {
         let order = self.meet_order(id)?;
         match order.status {
             OrderStatus::Cancelled | OrderStatus::Expired => self.order_again(id, order.status_seq),
-            OrderStatus::Paid => Err(order.conflict()),
+            OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
             OrderStatus::Placed => {
                 let open = self.open_lines(order.hold);
                 self.give_back(order.hold, &open, who);

@@ -2,8 +2,8 @@
 
 use holdfast_model::{
     Actor, ApiKeyAction, DeadLetterId, DeadLetterView, LetterAction, LetterStatus, MAX_API_KEYS,
-    MAX_KEY_STORES, Outcome, Refusal, Seq, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView,
-    UtcMillis,
+    MAX_KEY_STORES, Outcome, Refusal, Seq, Signals, StoreId, SubscriptionAction, SubscriptionId,
+    SubscriptionView, UtcMillis,
 };
 
 use super::{Decision, Naive};
@@ -64,6 +64,9 @@ impl Naive {
     ) -> Decision {
         let known = self.subscription_view(id);
         match (action, known) {
+            (SubscriptionAction::SubscribeToSignals { .. }, _) => {
+                unreachable!("the generator does not draw {action:?}")
+            }
             (SubscriptionAction::Unsubscribe, None) => Err(Refusal::UnknownSubscription { subscription: id }),
             (SubscriptionAction::Unsubscribe, Some(_)) => {
                 self.subscriptions.retain(|known| known.subscription != id);
@@ -80,6 +83,7 @@ impl Naive {
                     url: url.clone(),
                     secrets: vec![secret.clone()],
                     description: description.clone(),
+                    signals: Signals::default(),
                 });
                 Ok((Outcome::Subscribed(id), None))
             }

@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Cause, Command, CountBasis, CountTime, MAX_TOTAL, MovementKind, Outcome, Policy, Quantity, Record,
-    Refusal, RowKey, RowView, Seq,
+    Refusal, RowDetail, RowKey, RowView, Seq,
 };
 
 use super::{Decision, Naive, Who, fits, key};
@@ -88,6 +88,8 @@ impl Naive {
 
     pub fn row_view(&self, row: &RowKey) -> Option<RowView> {
         let found = self.row(row)?;
+        let mut detail = RowDetail::default();
+        detail.incoming = unsigned(self.incoming(row).min(MAX_TOTAL.into()));
         Some(RowView {
             row: row.clone(),
             available: signed(self.available(row)),
@@ -103,6 +105,7 @@ impl Naive {
             transferred_in: unsigned(found.sum(MovementKind::TransferIn)),
             transferred_out: unsigned(found.sum(MovementKind::TransferOut)),
             sold: unsigned(found.sold()),
+            detail,
         })
     }
 

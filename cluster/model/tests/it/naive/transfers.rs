@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Cause, ClusterTime, Command, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine,
-    TransferId, TransferStatus, TransferView,
+    TransferDetail, TransferId, TransferStatus, TransferView,
 };
 
 use super::rows::signed;
@@ -11,7 +11,7 @@ use super::{Decision, Naive, Who, key};
 #[derive(Clone)]
 pub struct Transfer {
     pub view: TransferView,
-    at_once: bool,
+    pub at_once: bool,
     made_seq: Seq,
     last_seq: Seq,
     pub ended_at: Option<ClusterTime>,
@@ -53,6 +53,12 @@ impl Naive {
         touching.map(|transfer| i128::from(transfer.view.in_transit())).sum()
     }
 
+    /// The quantity in transit to a row.
+    pub(super) fn incoming(&self, row: &RowKey) -> i128 {
+        let arriving = self.transfers.iter().filter(|transfer| transfer.taker() == *row);
+        arriving.map(|transfer| i128::from(transfer.view.in_transit())).sum()
+    }
+
     pub(super) fn ship(&mut self, command: &Command, who: Who) -> Decision {
         let Command::Transfer { transfer: id, item, from, to, qty, at_once, .. } = command else {
             unreachable!("only transfers come here")
@@ -67,6 +73,7 @@ impl Naive {
             received: 0,
             shortfall: 0,
             returned: 0,
+            detail: TransferDetail::default(),
         };
         let (made_seq, last_seq) = (Seq(0), Seq(0));
         let new = Transfer { view, at_once: *at_once, made_seq, last_seq, ended_at: None };

@@ -1,10 +1,13 @@
 //! What the model says, in the words of a script.
 
+mod detail;
+mod refusal;
+
 use holdfast_model::{
-    Amount, Cause, Config, DeadLetterId, DeadLetterView, Direction, HoldId, HoldLineView, HoldStatus,
-    HoldView, LetterStatus, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, OrderStatus,
-    OrderView, Outcome, Payment, PaymentState, Record, Refusal, Reply, RowKey, RowView, Seq, Setting,
-    ShortLine, Stats, SubscriptionId, SubscriptionView, TransferId, TransferStatus, TransferView,
+    Amount, Cause, Config, DeadLetterId, DeadLetterView, Direction, FulfillmentMode, HoldId, HoldLineView,
+    HoldStatus, HoldView, LetterStatus, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId,
+    OrderStatus, OrderView, Outcome, Payment, PaymentState, Record, Reply, RowKey, RowView, Seq, Setting,
+    Stats, SubscriptionId, SubscriptionView, TransferId, TransferStatus, TransferView,
 };
 
 /// A text that a script can be read by.
@@ -78,7 +81,7 @@ impl Show for SubscriptionView {
         let secrets = self.secrets.iter().map(|secret| secret.reveal()["whsec_".len()..][..1].to_owned());
         let head = format!("{} of {} to {}", self.subscription.show(), self.store, self.url);
         let description = if_some("called", self.description.as_ref());
-        joined([head, description, format!("with {}", joined(secrets, ", "))], " ")
+        joined([head, description, format!("with {}", joined(secrets, ", ")), self.signals.show()], " ")
     }
 }
 
@@ -142,6 +145,8 @@ impl Show for Outcome {
             Self::ModelVersion(version) => format!("rules of version {version}"),
             Self::ApiKeyCreated(name) => format!("key {name} made"),
             Self::ApiKeyRevoked(name) => format!("key {name} revoked"),
+            Self::Group(group) => group.show(),
+            Self::GroupDeleted(group) => format!("deleted group {group}"),
         }
     }
 }
@@ -165,7 +170,7 @@ impl Show for RowView {
             self.version,
             self.last_seq.show()
         );
-        joined([start, policy, joined(flags, ", ")], ", ")
+        joined([start, self.detail.show(), policy, joined(flags, ", ")], ", ")
     }
 }
 
@@ -205,7 +210,8 @@ impl Show for HoldView {
             if_some("utc", self.expires_at_utc.filter(|utc| Some(utc.0) != at_epoch(self)).map(|utc| utc.0));
         let owner = if_some("for", self.owner.as_ref());
         let order = self.order.map_or_else(String::new, |order| format!("of {}", order.show()));
-        let head = joined([self.hold.show(), status.to_owned(), left, utc, owner, order], " ");
+        let head =
+            joined([self.hold.show(), status.to_owned(), self.detail.show(), left, utc, owner, order], " ");
         format!("{head}: {}", joined(self.lines.iter().map(Show::show), "; "))
     }
 }
@@ -218,10 +224,18 @@ fn at_epoch(hold: &HoldView) -> Option<i64> {
 impl Show for OrderView {
     fn show(&self) -> String {
         let reference = if_some("ref", self.reference.as_ref());
+        let deferred = if self.fulfillment() == FulfillmentMode::Deferred { "deferred" } else { "" };
         let due = if self.is_refund_due() { "refund due" } else { "" };
-        let head = [self.order.show(), show_order_status(self.status).to_owned(), due.to_owned(), reference];
+        let head = [
+            self.order.show(),
+            show_order_status(self.status).to_owned(),
+            deferred.to_owned(),
+            due.to_owned(),
+            reference,
+        ];
         let payments = self.payments.iter().map(Show::show);
-        joined([joined(head, " "), joined(payments, ", "), self.hold.show()], "; ")
+        let order = joined([joined(head, " "), joined(payments, ", "), self.hold.show()], "; ");
+        joined([order, self.detail.as_ref().map(|detail| detail.show()).unwrap_or_default()], "\n")
     }
 }
 
@@ -239,6 +253,7 @@ fn show_order_status(status: OrderStatus) -> &'static str {
         OrderStatus::Paid => "PAID",
         OrderStatus::Cancelled => "CANCELLED",
         OrderStatus::Expired => "EXPIRED",
+        OrderStatus::Fulfilled => "FULFILLED",
     }
 }
 
@@ -277,8 +292,12 @@ impl Show for TransferView {
             unless_zero("short", self.shortfall),
             unless_zero("returned", self.returned),
         ];
-        let (item, from, to, qty) = (&self.item, &self.from, &self.to, self.qty);
-        format!("{} {status} {qty} {item} {from} to {to}: {}", self.transfer.show(), joined(parts, ", "))
+        let (item, to, qty) = (&self.item, &self.to, self.qty);
+        let from = if self.detail.is_delivery { "supplier" } else { self.from.as_str() };
+        let supplier = self.detail.supplier.as_ref().map(ToString::to_string).unwrap_or_default();
+        let expected = if_some("expected", self.detail.expected_at.map(|at| at.0));
+        let route = joined([from.to_owned(), supplier, format!("to {to}"), expected], " ");
+        format!("{} {status} {qty} {item} {route}: {}", self.transfer.show(), joined(parts, ", "))
     }
 }
 
@@ -341,6 +360,10 @@ impl Show for OrderEvent {
             OrderEventKind::Expired => "ORDER_EXPIRED",
             OrderEventKind::RefundDue => "ORDER_REFUND_DUE",
             OrderEventKind::Refunded => "ORDER_REFUNDED",
+            OrderEventKind::Fulfilled => "ORDER_FULFILLED",
+            OrderEventKind::LinesCancelled => "ORDER_LINES_CANCELLED",
+            OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
+            OrderEventKind::Returned => "ORDER_RETURNED",
         };
         let utc = self.at_utc.0.wrapping_sub_unsigned(self.at.0);
         let status = show_order_status(self.status);
@@ -354,6 +377,7 @@ impl Show for OrderEvent {
             if_some("by", self.actor.as_ref()),
             if_some("reason", self.reason.as_ref()),
             if_some("ref", self.reference.as_ref()),
+            self.detail.as_ref().map(|detail| detail.show()).unwrap_or_default(),
         ];
         joined(parts, " ")
     }
@@ -378,7 +402,8 @@ impl Show for Movement {
             if_some("ref", self.reference.as_ref()),
         ];
         let at = format!("at {}", time(self.at.0));
-        joined([start, after, at, utc, self.cause.show(), joined(who, " ")], " ")
+        let detail = self.detail.as_ref().map(|detail| detail.show()).unwrap_or_default();
+        joined([start, after, at, utc, self.cause.show(), joined(who, " "), detail], " ")
     }
 }
 
@@ -400,6 +425,10 @@ fn show_kind(kind: MovementKind) -> &'static str {
         MovementKind::Policy => "POLICY",
         MovementKind::Retired => "RETIRED",
         MovementKind::Reactivated => "REACTIVATED",
+        MovementKind::Committed => "COMMITTED",
+        MovementKind::Blocked => "BLOCKED",
+        MovementKind::WrittenOff => "WRITTEN_OFF",
+        MovementKind::Expected => "EXPECTED",
     }
 }
 
@@ -422,131 +451,5 @@ impl Show for Cause {
                 format!("safety stock {}, backorder limit {}", policy.safety_stock, policy.backorder_limit)
             }
         }
-    }
-}
-
-impl Show for ShortLine {
-    fn show(&self) -> String {
-        format!("{} wants {}, has {}", self.row.show(), self.requested, self.available)
-    }
-}
-
-/// Rows or lines that a refusal names, and how many it does not.
-fn named<T: Show>(things: &[T], omitted: u32) -> String {
-    let more = if omitted == 0 { String::new() } else { format!("{omitted} more") };
-    joined(things.iter().map(Show::show).chain([more]), "; ")
-}
-
-impl Show for Refusal {
-    fn show(&self) -> String {
-        match self {
-            Self::UnknownItem { rows, omitted } => format!("unknown item {}", named(rows, *omitted)),
-            Self::ItemRetired { rows, omitted } => format!("item retired {}", named(rows, *omitted)),
-            Self::SkuExists { row, current_version } => {
-                format!("sku exists {} at version {current_version}", row.show())
-            }
-            Self::InsufficientStock { lines, omitted } => {
-                format!("insufficient stock {}", named(lines, *omitted))
-            }
-            Self::BelowZero { available, delta } => {
-                format!("below zero: available {available}, delta {delta}")
-            }
-            Self::VersionConflict { current_version } => format!("version conflict: now {current_version}"),
-            Self::NotEmpty { row, on_hand, reserved, in_transit } => format!(
-                "not empty {}: on hand {on_hand}, reserved {reserved}, in transit {in_transit}",
-                row.show()
-            ),
-            Self::QuantityOutOfRange { row } => joined(
-                ["quantity out of range".to_owned(), row.as_ref().map_or_else(String::new, Show::show)],
-                " ",
-            ),
-            Self::CursorCompacted { oldest } => format!("cursor compacted: oldest {}", oldest.show()),
-            Self::SeqAhead { last } => format!("seq ahead: last {}", last.show()),
-            Self::NoLines => "no lines".to_owned(),
-            Self::TooManyLines { got, limit } => format!("too many lines: got {got}, limit {limit}"),
-            Self::TtlOutOfRange { max_ms } => format!("ttl out of range: at most {}", time(*max_ms)),
-            Self::SameStore => "same store".to_owned(),
-            Self::UnknownOrder { .. }
-            | Self::OrderExists { .. }
-            | Self::OrderConflict { .. }
-            | Self::HoldOfOrder { .. }
-            | Self::UnknownPayment { .. }
-            | Self::PaymentExists { .. }
-            | Self::RefundNotDue { .. }
-            | Self::TooManyPayments { .. } => show_about_orders(self),
-            other => show_about_ids(other),
-        }
-    }
-}
-
-/// Refusals about an order.
-fn show_about_orders(refusal: &Refusal) -> String {
-    match refusal {
-        Refusal::UnknownOrder { order } => format!("unknown {}", order.show()),
-        Refusal::OrderExists { order, state } => {
-            format!("{} exists, {}", order.show(), show_order_status(*state))
-        }
-        Refusal::OrderConflict { order, state } => {
-            format!("{} is {}", order.show(), show_order_status(*state))
-        }
-        Refusal::HoldOfOrder { hold, order } => format!("{} is of {}", hold.show(), order.show()),
-        Refusal::UnknownPayment { order, payment } => {
-            format!("unknown payment {payment} of {}", order.show())
-        }
-        Refusal::PaymentExists { payment, state } => {
-            format!("payment {payment} exists, {}", show_payment_state(*state))
-        }
-        Refusal::RefundNotDue { payment, state } => {
-            format!("no refund due for payment {payment}, {}", show_payment_state(*state))
-        }
-        Refusal::TooManyPayments { limit } => format!("too many payments: limit {limit}"),
-        other => format!("{other:?}"),
-    }
-}
-
-/// Refusals about a hold, a transfer, a key, an event or a setting.
-fn show_about_ids(refusal: &Refusal) -> String {
-    match refusal {
-        Refusal::UnknownHold { hold } => format!("unknown {}", hold.show()),
-        Refusal::HoldExists { hold, state } => format!("{} exists, {state:?}", hold.show()),
-        Refusal::HoldExpired { hold } => format!("{} expired", hold.show()),
-        Refusal::HoldReleased { hold } => format!("{} released", hold.show()),
-        Refusal::HoldConfirmed { hold } => format!("{} confirmed", hold.show()),
-        Refusal::ExceedsHold { hold, lines, omitted } => {
-            format!("exceeds {}: {}", hold.show(), named(lines, *omitted))
-        }
-        Refusal::UnknownTransfer { transfer } => format!("unknown {}", transfer.show()),
-        Refusal::TransferExists { transfer, state } => {
-            format!("{} exists, {}", transfer.show(), show_status(*state))
-        }
-        Refusal::OverReceipt { transfer, remaining } => {
-            format!("over receipt of {}: remaining {remaining}", transfer.show())
-        }
-        Refusal::TransferConflict { transfer, state, received } => {
-            format!("{} is {}, received {received}", transfer.show(), show_status(*state))
-        }
-        Refusal::StaleLookup => "stale look-up".to_owned(),
-        Refusal::KeyRequired => "key required".to_owned(),
-        Refusal::KeyReused => "key reused".to_owned(),
-        Refusal::KeyTableFull { cap_bytes } => format!("key table full: cap {cap_bytes} bytes"),
-        Refusal::EventExists => "event exists".to_owned(),
-        Refusal::EventTooOld { window_ms } => format!("event too old: window {}", time(*window_ms)),
-        Refusal::EventTableFull { cap_bytes } => format!("event table full: cap {cap_bytes} bytes"),
-        Refusal::UnknownSubscription { subscription } => format!("unknown {}", subscription.show()),
-        Refusal::SubscriptionExists { subscription } => format!("{} exists", subscription.show()),
-        Refusal::SubscriptionsFull { limit } => format!("subscriptions full: limit {limit}"),
-        Refusal::UnknownDeadLetter { letter } => format!("unknown {}", letter.show()),
-        Refusal::DeadLetterExists { letter } => format!("{} exists", letter.show()),
-        Refusal::DeadLetterTooLarge { limit_bytes } => format!("letter too large: limit {limit_bytes} bytes"),
-        Refusal::DeadLettersFull { limit, cap_bytes } => {
-            format!("dead letters full: limit {limit}, cap {cap_bytes} bytes")
-        }
-        Refusal::SettingOutOfRange { setting, min, max } => {
-            format!("setting {} out of range: {min} to {max}", setting.name())
-        }
-        Refusal::ModelVersion { current, supported } => {
-            format!("model version: now {current}, supported {supported}")
-        }
-        other => format!("{other:?}"),
     }
 }

@@ -1,0 +1,316 @@
+//! Random sequences that mix the commands of every model version, alone and in atomic batches.
+//!
+//! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
+//! is restored from snapshots, and a twin that never sees an atomic batch.
+
+mod generator;
+mod views;
+
+use std::collections::BTreeSet;
+
+use holdfast_model::{
+    Applied, ClusterTime, Command, ConfigChange, Entry, Inventory, MODEL_VERSION, MovementDetail,
+    MovementKind, OrderEventKind, Record, Refusal, Replay, Reply, Request, Seq, Setting, Signal, Signals,
+    codec, decode_replies, encode_released_replies, encode_replies,
+};
+
+use generator::{Generator, ITEMS, STORES, parsed};
+use views::{Consumer, Views};
+
+const SEEDS: u64 = 60;
+const ENTRIES: usize = 250;
+const MAX_REPLIES: usize = 100;
+
+/// The refusals of model version 5 that the sequences must reach. `fulfillment_limits` and the scripts cover the others.
+const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
+    UnknownRefund RefundExceedsPayment BatchAborted";
+
+#[derive(Default)]
+struct Run {
+    live: Inventory,
+    follower: Inventory,
+    restored: Inventory,
+    twin: Inventory,
+    ledger: Vec<Record>,
+    replay: Replay,
+    consumer: Consumer,
+    now: ClusterTime,
+    /// The names of the movement kinds, order event kinds, signals and refusals that have occurred.
+    reached: BTreeSet<String>,
+}
+
+fn keyless(command: Command) -> Request {
+    Request { command, key: None, actor: None }
+}
+
+fn copy(inventory: &Inventory) -> Inventory {
+    let copy = Inventory::restore(inventory.freeze().chunks()).expect("a complete snapshot can be restored");
+    assert_eq!(copy.digest(), inventory.digest());
+    copy
+}
+
+fn variant_of(refusal: &Refusal) -> String {
+    format!("{refusal:?}").chars().take_while(char::is_ascii_alphabetic).collect()
+}
+
+impl Run {
+    fn entry(&self, requests: Vec<Request>) -> Entry {
+        Entry { stamp: self.now, utc_offset_ms: Some(0), requests }
+    }
+
+    /// An entry that only expires and evicts what `entry` does before its commands run.
+    fn ticks_for(&self, entry: &Entry) -> Entry {
+        self.entry(vec![keyless(Command::Tick); entry.requests.len()])
+    }
+
+    /// Applies an entry to every state but the twin, and checks what must hold after any entry.
+    fn apply(&mut self, entry: &Entry) -> Applied {
+        let applied = self.live.apply(entry);
+        assert_eq!(applied.replies.len(), entry.requests.len());
+        assert_eq!(self.restored.apply(entry), applied, "after a restore: {entry:?}");
+        let refusals = applied.replies.iter().filter(|reply| reply.result.is_err()).cloned().collect();
+        assert_eq!(self.follower.apply_unasked(entry), Applied { replies: refusals, ..applied.clone() });
+        assert_eq!([self.restored.digest(), self.follower.digest()], [self.live.digest(); 2], "{entry:?}");
+        check_encodings(entry, &applied);
+
+        for record in &applied.records {
+            self.replay.apply(record).unwrap_or_else(|violation| panic!("{violation:?}: {record:?}"));
+            self.reached.insert(match record {
+                Record::Movement(movement) => format!("{:?}", movement.kind),
+                Record::Order(event) => format!("Order{:?}", event.kind),
+            });
+        }
+        assert_eq!(self.live.freeze().audit_with(&self.replay).violations, [], "{entry:?}");
+        self.ledger.extend_from_slice(&applied.records);
+        self.consumer.follow(&applied.records);
+        self.reached.extend(
+            applied
+                .movements()
+                .flat_map(|movement| movement.signals().iter())
+                .map(|signal| signal.name().to_owned()),
+        );
+        self.reached
+            .extend(applied.replies.iter().filter_map(|reply| reply.result.as_ref().err()).map(variant_of));
+        applied
+    }
+
+    fn apply_single(&mut self, request: Request) {
+        let entry = self.entry(vec![request]);
+        let applied = self.apply(&entry);
+        let mut idle = copy(&self.twin);
+        assert_eq!(self.twin.apply(&entry), applied, "{entry:?}");
+        let (request, reply) = (&entry.requests[0], &applied.replies[0]);
+
+        let swept = idle.apply(&self.ticks_for(&entry)).records.len();
+        let own = &applied.records[swept..];
+        if reply.result.is_err() || reply.replayed {
+            assert!(own.iter().all(is_expiry), "{request:?} got {reply:?} and wrote {own:?}");
+            if own.is_empty() && request.key.is_none() && reply.result.is_err() {
+                assert_eq!(self.live.digest(), idle.digest(), "{request:?} got {reply:?}");
+            } else if own.is_empty() {
+                assert_eq!(
+                    Views::of(&self.live).with_holds_by_id(),
+                    Views::of(&idle).with_holds_by_id(),
+                    "{request:?}"
+                );
+            }
+        }
+        let signalled: Vec<_> = own
+            .iter()
+            .filter_map(Record::movement)
+            .filter(|movement| !movement.signals().is_empty())
+            .collect();
+        let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
+        assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
+
+        if request.key.is_some() {
+            let again = self.apply(&entry);
+            assert_eq!(self.twin.apply(&entry), again);
+            check_retry(request, reply, &again.replies[0]);
+        }
+    }
+
+    fn apply_batch(&mut self, mut requests: Vec<Request>, keeps_keys: bool) {
+        let commands = requests.len() as u32;
+        requests.insert(0, keyless(Command::Atomic { commands }));
+        let mut entry = self.entry(requests);
+        if !keeps_keys {
+            // An aborted batch stores its refusals under their keys. Without those keys it must leave no trace at all.
+            let replies = copy(&self.live).apply(&entry).replies;
+            for (request, reply) in entry.requests.iter_mut().zip(replies) {
+                request.key.take_if(|_| reply.result.is_err_and(|refusal| refusal != Refusal::BatchAborted));
+            }
+        }
+        let applied = self.apply(&entry);
+        if applied.replies[0].result.is_ok() {
+            entry.requests[0].command = Command::Tick;
+            assert_eq!(without_signals(self.twin.apply(&entry)), without_signals(applied), "{entry:?}");
+            self.reached.insert("BatchApplied".to_owned());
+            return;
+        }
+        assert!(applied.replies.iter().all(|reply| reply.result.is_err()), "{applied:?}");
+        assert!(
+            applied.replies.iter().any(|reply| reply.result != Err(Refusal::BatchAborted)),
+            "{applied:?}"
+        );
+        assert_eq!(self.twin.apply(&self.ticks_for(&entry)).records, applied.records, "{entry:?}");
+        if keeps_keys {
+            assert_eq!(
+                Views::of(&self.live).with_holds_by_id(),
+                Views::of(&self.twin).with_holds_by_id(),
+                "{entry:?}"
+            );
+            self.twin = copy(&self.live);
+        }
+    }
+
+    fn check_trimmed_audit(&self, first: Seq) {
+        let mut replay = Replay::starting_at(first);
+        for record in self.ledger.iter().filter(|record| record.seq() >= first) {
+            replay
+                .apply(record)
+                .unwrap_or_else(|violation| panic!("from {first}: {violation:?}: {record:?}"));
+        }
+        assert_eq!(self.live.freeze().audit_from(first, &replay).violations, [], "from {first}");
+    }
+}
+
+fn is_expiry(record: &Record) -> bool {
+    match record {
+        Record::Movement(movement) => movement.kind == MovementKind::Expired,
+        Record::Order(event) => event.kind == OrderEventKind::Expired,
+    }
+}
+
+fn without_signals(mut applied: Applied) -> Applied {
+    for record in &mut applied.records {
+        if let Record::Movement(movement) = record {
+            movement.detail.get_or_insert_default().signals = Signals::default();
+        }
+    }
+    applied
+}
+
+fn check_retry(request: &Request, first: &Reply, again: &Reply) {
+    assert!(again.replayed && again.seq == first.seq, "{request:?} got {first:?}, then {again:?}");
+    match (&first.result, &again.result) {
+        (Ok(first), Ok(again)) => assert_eq!(std::mem::discriminant(first), std::mem::discriminant(again)),
+        // A stored refusal keeps only a few lines, and only rows that the command names.
+        (Err(first), Err(again)) if is_abridged(again) => assert_eq!(variant_of(first), variant_of(again)),
+        (first, again) => assert_eq!(first, again, "{request:?}"),
+    }
+}
+
+fn is_abridged(refusal: &Refusal) -> bool {
+    matches!(
+        refusal,
+        Refusal::InsufficientStock { omitted: 1.., .. }
+            | Refusal::TotalsChanged { omitted: 1.., .. }
+            | Refusal::QuantityOutOfRange { row: None }
+    )
+}
+
+fn check_encodings(entry: &Entry, applied: &Applied) {
+    let bytes = codec::encode(entry);
+    assert_eq!(codec::encode_fast(entry), bytes);
+    assert_eq!(codec::decode::<Entry>(&bytes).unwrap(), *entry);
+    assert_eq!(codec::decode_fast::<Entry>(&bytes).unwrap(), *entry);
+
+    for record in &applied.records {
+        let bytes = codec::encode(record);
+        assert_eq!(codec::encode_fast(record), bytes);
+        assert_eq!(codec::decode::<Record>(&bytes).unwrap(), *record);
+        assert_eq!(codec::decode_fast::<Record>(&bytes).unwrap(), *record);
+        // Earlier releases wrote the variant's number and then its fields.
+        match record {
+            Record::Movement(movement) => match &movement.detail {
+                None => assert_eq!(bytes, codec::encode(&(0_u32, movement))),
+                Some(detail) => {
+                    assert_ne!(**detail, MovementDetail::default(), "an empty detail wastes bytes");
+                }
+            },
+            Record::Order(event) => {
+                assert_eq!(event.detail.is_none(), bytes == codec::encode(&(1_u32, event)));
+            }
+        }
+    }
+
+    let (released, detailed) = (codec::encode(&applied.replies), encode_replies(&applied.replies));
+    assert_eq!(codec::encode_fast(&applied.replies), released);
+    assert_eq!(decode_replies::<MAX_REPLIES>(&detailed).unwrap(), applied.replies);
+    let stripped: Vec<Reply> = codec::decode(&released).unwrap();
+    assert_eq!(decode_replies::<MAX_REPLIES>(&released).unwrap(), stripped);
+    assert!(detailed.starts_with(&released));
+    assert_eq!(detailed == released, stripped == applied.replies);
+    assert_eq!(
+        codec::decode::<Vec<Reply>>(&encode_released_replies(stripped)).unwrap().len(),
+        applied.replies.len()
+    );
+}
+
+fn play(seed: u64) -> BTreeSet<String> {
+    println!("seed {seed}");
+    let (mut run, mut generator) = (Run::default(), Generator::new(seed));
+    let settings =
+        [(Setting::ExpiriesPerEntry, 1), (Setting::KeyWindowMs, 60_000), (Setting::EndedWindowMs, 60_000)];
+    let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
+    let mut setup = vec![Command::RaiseModelVersion { to: MODEL_VERSION }, Command::Configure { changes }];
+    // The last store starts without rows, so that a batch can be the first to name it.
+    for store in &STORES[..STORES.len() - 1] {
+        setup.extend(ITEMS.map(|item| Command::CreateSku {
+            store: parsed(store),
+            item: parsed(item),
+            opening: generator.rng.u64(..25),
+        }));
+    }
+    setup.extend((0..6).map(|_| generator.group_command()));
+    setup.into_iter().for_each(|command| run.apply_single(keyless(command)));
+
+    for _ in 0..ENTRIES {
+        let views = Views::of(&run.live);
+        assert_eq!(run.twin.digest(), run.live.digest());
+        assert_eq!(Views::of(&run.twin), views);
+        views.check_indexes(&run.live);
+        run.consumer.check(&views, &run.live);
+        if generator.chance(8) {
+            run.restored = copy(&run.live);
+            assert_eq!(Views::of(&run.restored), views);
+            let last = run.live.last_seq().0;
+            run.check_trimmed_audit(Seq(last + 1 - generator.rng.u64(..=last.min(60))));
+        }
+
+        if generator.chance(8) {
+            run.now = run.now.plus(generator.rng.u64(1..20) * 1000);
+        }
+        match generator.rng.u8(..30) {
+            0 => run.apply_single(keyless(generator.group_command())),
+            1..8 => {
+                let requests = (0..generator.rng.u8(1..6))
+                    .map(|_| generator.request(&views, &run.live, &run.ledger))
+                    .collect();
+                run.apply_batch(requests, generator.chance(8));
+            }
+            _ => run.apply_single(generator.request(&views, &run.live, &run.ledger)),
+        }
+    }
+    run.reached
+}
+
+#[test]
+fn every_state_agrees_after_every_entry_of_a_random_sequence() {
+    let reached: BTreeSet<String> = (0..SEEDS).flat_map(play).collect();
+
+    let movements = MovementKind::all().map(|kind| format!("{kind:?}"));
+    let events = OrderEventKind::all().map(|kind| format!("Order{kind:?}"));
+    let others = Signal::ALL
+        .iter()
+        .map(|signal| signal.name())
+        .chain(REFUSALS.split_whitespace())
+        .chain(["BatchApplied"]);
+    let missed: Vec<String> = movements
+        .chain(events)
+        .chain(others.map(str::to_owned))
+        .filter(|name| !reached.contains(name))
+        .collect();
+    assert!(missed.is_empty(), "the sequences never reached {missed:?}");
+}

@@ -1,0 +1,140 @@
+//! Everything that a reader can see of a state, and a feed consumer that must arrive at the same from the ledger alone.
+
+use std::collections::BTreeMap;
+
+use holdfast_model::{
+    HoldFilter, HoldKind, HoldStatus, HoldView, Incoming, Inventory, MAX_TOTAL, MovementKind, OrderQuery,
+    OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
+    TransferFilter, TransferId, TransferView,
+};
+
+use super::generator::{ITEMS, STORES, parsed};
+
+#[derive(Debug, PartialEq)]
+pub struct Views {
+    pub rows: Vec<RowView>,
+    pub holds: Vec<HoldView>,
+    pub orders: Vec<OrderView>,
+    pub transfers: Vec<TransferView>,
+    availability: Vec<Option<PairAvailability>>,
+}
+
+/// Reads a list in small pages.
+fn all<T, C: Copy>(page: impl Fn(Option<C>, usize) -> Scan<T, C>) -> Vec<T> {
+    let (mut items, mut after) = (Vec::new(), None);
+    loop {
+        let scan = page(after, 3);
+        items.extend(scan.items.into_iter().map(|(_, item)| item));
+        after = scan.resume;
+        if after.is_none() {
+            return items;
+        }
+    }
+}
+
+impl Views {
+    pub fn of(inventory: &Inventory) -> Self {
+        let stores = STORES.map(parsed);
+        let rows = stores.iter().flat_map(|store| {
+            all(|after, limit| inventory.scan_rows(store, &RowFilter::default(), after, limit))
+        });
+        let statuses = [HoldStatus::Held, HoldStatus::Confirmed, HoldStatus::Released, HoldStatus::Expired];
+        let filters = statuses
+            .map(|status| (status, None))
+            .into_iter()
+            .chain([(HoldStatus::Confirmed, Some(HoldKind::Block))]);
+        let holds = filters.flat_map(|(status, kind)| {
+            let mut filter = HoldFilter::default();
+            (filter.status, filter.kind) = (Some(status), kind);
+            all(|after, limit| inventory.scan_holds(&filter, after, limit))
+        });
+        Self {
+            rows: rows.collect(),
+            holds: holds.collect(),
+            orders: all(|after, limit| inventory.scan_orders(&OrderQuery::default(), after, limit)),
+            transfers: all(|after, limit| inventory.scan_transfers(&TransferFilter::default(), after, limit)),
+            availability: inventory.availability(&ITEMS.map(parsed), &stores),
+        }
+    }
+
+    /// Storing an idempotency key restarts the retention of an ended hold, which moves it in its list.
+    pub fn with_holds_by_id(mut self) -> Self {
+        self.holds.sort_by_key(|hold| hold.hold);
+        self
+    }
+
+    /// Checks that the lists are complete, and that each index selects what a filter over the whole list selects.
+    pub fn check_indexes(&self, inventory: &Inventory) {
+        let stats = inventory.stats();
+        assert_eq!(
+            (self.rows.len() as u64, self.holds.len() as u64),
+            (stats.rows, stats.holds_open + stats.holds_ended)
+        );
+        let reference = parsed("ref0");
+        let is_open = |order: &OrderView| order.hold.status == HoldStatus::Held;
+        let check = |selection, reference, is_selected: &dyn Fn(&OrderView) -> bool| {
+            let mut query = OrderQuery::default();
+            (query.selection, query.reference) = (selection, reference);
+            let listed = all(|after, limit| inventory.scan_orders(&query, after, limit));
+            assert!(listed.iter().eq(self.orders.iter().filter(|order| is_selected(order))), "{query:?}");
+        };
+        check(OrderSelection::Open, None, &is_open);
+        check(OrderSelection::AwaitingFulfillment, None, &|order| {
+            is_open(order) && order.hold.detail.kind == HoldKind::Committed
+        });
+        check(OrderSelection::RefundDue, None, &OrderView::is_refund_due);
+        check(OrderSelection::All, Some(&reference), &|order| order.reference.as_ref() == Some(&reference));
+    }
+}
+
+/// Follows the feed, and knows a row's stock level only from its opening stock and its signals.
+#[derive(Default)]
+pub struct Consumer {
+    /// Whether each row is out of stock, and whether it is low on stock.
+    levels: BTreeMap<RowKey, [bool; 2]>,
+    incoming: BTreeMap<(RowKey, TransferId), Incoming>,
+}
+
+impl Consumer {
+    pub fn follow(&mut self, records: &[Record]) {
+        for movement in records.iter().filter_map(Record::movement) {
+            let row = RowKey { store: movement.store.clone(), item: movement.item.clone() };
+            if movement.kind == MovementKind::Created {
+                self.levels.insert(row.clone(), [movement.qty == 0, false]);
+            }
+            for signal in movement.signals().iter() {
+                let threshold = usize::from(matches!(signal, Signal::LowStock | Signal::LowStockCleared));
+                let is_below = matches!(signal, Signal::LowStock | Signal::OutOfStock);
+                let level = &mut self.levels.get_mut(&row).expect("the row was created")[threshold];
+                assert_ne!(
+                    std::mem::replace(level, is_below),
+                    is_below,
+                    "a signal without a change: {movement:?}"
+                );
+            }
+            if let Some(incoming) = movement.detail.as_ref().and_then(|detail| detail.incoming.clone()) {
+                self.incoming
+                    .insert((RowKey { store: incoming.to.clone(), ..row }, incoming.transfer), incoming);
+            }
+        }
+        self.incoming.retain(|_, incoming| incoming.qty > 0);
+    }
+
+    pub fn check(&self, views: &Views, inventory: &Inventory) {
+        for row in &views.rows {
+            let is_low = row.detail.low_stock_at.is_some_and(|level| row.sellable() <= level.cast_signed());
+            assert_eq!(self.levels[&row.row], [row.sellable() <= 0, is_low], "the signals of {row:?}");
+            let incoming =
+                || self.incoming.iter().filter(|((to, _), _)| *to == row.row).map(|(_, incoming)| incoming);
+            assert_eq!(
+                incoming().map(|incoming| incoming.qty).sum::<u64>().min(MAX_TOTAL),
+                row.detail.incoming,
+                "{row:?}"
+            );
+            let dated = incoming().map(|incoming| (incoming.expected_at, incoming.qty));
+            let read = inventory
+                .availability(std::slice::from_ref(&row.row.item), std::slice::from_ref(&row.row.store));
+            assert_eq!(read, [Some(PairAvailability::new(row.sellable(), row.on_hand(), dated))]);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! The script commands that read availability, groups and filtered lists.
+
+use std::fmt::{Debug, Display};
+
+use holdfast_model::{
+    HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection, OrderStatus, RowFilter,
+    Scan, StoreId, TransferFilter, TransferStatus,
+};
+
+use super::args::{Args, Failure};
+use super::nothing;
+use super::show::Show;
+
+pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<String, Failure> {
+    let lines = match name {
+        "availability" => availability(inventory, args)?,
+        "groups" => inventory.groups(args.parse("after")?.as_ref()).map(|group| group.show()).collect(),
+        "incoming" => {
+            let key = args.row()?;
+            inventory
+                .row(&key.store, &key.item)
+                .iter()
+                .map(|row| format!("{} incoming {}", key.show(), row.detail.incoming))
+                .collect()
+        }
+        "find_rows" | "find_holds" | "find_orders" | "find_transfers" => find(inventory, name, args)?,
+        _ => return Err(format!("no such command: {name}").into()),
+    };
+    Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
+}
+
+/// `availability ITEM... store=STORE...` or `availability ITEM... group=GROUP`.
+fn availability(inventory: &Inventory, args: &mut Args) -> Result<Vec<String>, Failure> {
+    let items: Vec<ItemId> = args.rest()?;
+    let stores: Vec<StoreId> = match args.parse("group")? {
+        Some(group) => inventory.group(&group).ok_or("no such group")?.to_vec(),
+        None => args.all("store")?,
+    };
+    let names = items.iter().flat_map(|item| stores.iter().map(move |store| format!("{store}/{item}")));
+    let pairs = inventory
+        .availability(&items, &stores)
+        .into_iter()
+        .map(|pair| pair.map_or_else(nothing, |pair| pair.show()));
+    Ok(names.zip(pairs).map(|(name, pair)| format!("{name} {pair}")).collect())
+}
+
+fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String>, Failure> {
+    let limit = args.parse("limit")?.unwrap_or(100);
+    let (stores, item): (Vec<StoreId>, Option<ItemId>) = (args.all("store")?, args.parse("item")?);
+    let (stores, item) = ((!stores.is_empty()).then_some(&stores[..]), item.as_ref());
+    Ok(match name {
+        "find_rows" => {
+            let prefix = args.take("prefix").unwrap_or_default();
+            let mut filter = RowFilter::default();
+            (filter.prefix, filter.low_stock, filter.oversold) =
+                (&prefix, args.flag("low_stock"), args.flag("oversold"));
+            page(inventory.scan_rows(
+                &stores.ok_or("store= is missing")?[0],
+                &filter,
+                args.parse("after")?,
+                limit,
+            ))
+        }
+        "find_holds" => {
+            let mut filter = HoldFilter::default();
+            let statuses =
+                [HoldStatus::Held, HoldStatus::Confirmed, HoldStatus::Released, HoldStatus::Expired];
+            filter.status = variant(args, statuses);
+            filter.kind = variant(args, [HoldKind::Reservation, HoldKind::Committed, HoldKind::Block]);
+            (filter.stores, filter.item) = (stores, item);
+            let after = args.take("after").map(|after| after.parse()).transpose()?;
+            let mut lines = page(inventory.scan_holds(&filter, after, limit));
+            lines.push(format!("total {}", inventory.count_holds(&filter, None).0));
+            lines
+        }
+        "find_orders" => {
+            let reference = args.parse("ref")?;
+            let mut query = OrderQuery::default();
+            let others =
+                [OrderSelection::RefundDue, OrderSelection::Open, OrderSelection::AwaitingFulfillment];
+            let status = variant(args, OrderStatus::all()).map(OrderSelection::Status);
+            query.selection = status.or_else(|| variant(args, others)).unwrap_or_default();
+            (query.reference, query.stores, query.item) = (reference.as_ref(), stores, item);
+            page(inventory.scan_orders(&query, args.parse("after")?, limit))
+        }
+        _ => {
+            let (from, to) = (args.parse("from")?, args.parse("to")?);
+            let mut filter = TransferFilter::default();
+            filter.status =
+                variant(args, [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled]);
+            (filter.stores, filter.item, filter.from, filter.to) = (stores, item, from.as_ref(), to.as_ref());
+            page(inventory.scan_transfers(&filter, args.parse("after")?, limit))
+        }
+    })
+}
+
+/// The variant whose name is among the arguments.
+fn variant<T: Debug>(args: &mut Args, variants: impl IntoIterator<Item = T>) -> Option<T> {
+    variants.into_iter().find(|variant| args.flag(&format!("{variant:?}")))
+}
+
+fn page<T: Show, C: Display>(scan: Scan<T, C>) -> Vec<String> {
+    let items = scan.items.iter().map(|(_, item)| item.show());
+    items.chain(scan.resume.map(|cursor| format!("resume after {cursor}"))).collect()
+}

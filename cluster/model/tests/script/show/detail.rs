@@ -1,0 +1,128 @@
+//! Formats the types that model version 5 adds. A field that has its default value is omitted.
+
+use holdfast_model::{
+    GroupView, HoldDetail, HoldKind, Line, MovementDetail, OrderDetail, OrderEventDetail, OrderPart,
+    PairAvailability, RowDetail, Signal, Signals,
+};
+
+use super::{Show, if_some, joined, unless_zero};
+
+impl Show for [Line] {
+    fn show(&self) -> String {
+        joined(self.iter().map(|line| format!("{}/{}={}", line.store, line.item, line.qty.get())), " ")
+    }
+}
+
+impl Show for Signals {
+    fn show(&self) -> String {
+        if_some("signals", (!self.is_empty()).then(|| joined(self.iter().map(Signal::name), " ")))
+    }
+}
+
+impl Show for GroupView {
+    fn show(&self) -> String {
+        format!("group {}: {}", self.group, joined(&self.stores, " "))
+    }
+}
+
+/// The incoming quantity is omitted, because rows have one under every model version. The `incoming` command shows it.
+impl Show for RowDetail {
+    fn show(&self) -> String {
+        let low = if_some("low at", self.low_stock_at);
+        joined([unless_zero("committed", self.committed), unless_zero("blocked", self.blocked), low], ", ")
+    }
+}
+
+impl Show for HoldDetail {
+    fn show(&self) -> String {
+        let kind = if self.kind == HoldKind::Reservation {
+            String::new()
+        } else {
+            format!("{:?}", self.kind).to_lowercase()
+        };
+        joined([kind, if_some("reason", self.reason.as_ref())], " ")
+    }
+}
+
+impl Show for MovementDetail {
+    fn show(&self) -> String {
+        let incoming = self.incoming.as_ref().map(|incoming| {
+            let expected = if_some("expected", incoming.expected_at.map(|at| at.0));
+            joined(
+                [format!("{} to {} by {}", incoming.qty, incoming.to, incoming.transfer.show()), expected],
+                " ",
+            )
+        });
+        let parts = [
+            unless_zero("committed", self.committed),
+            unless_zero("blocked", self.blocked),
+            if_some("low at", self.low_stock_at),
+            if_some("incoming", incoming),
+            if_some("from", self.returned_from.map(|order| order.show())),
+            self.signals.show(),
+        ];
+        format!("[{}]", joined(parts, ", "))
+    }
+}
+
+impl Show for OrderPart {
+    fn show(&self) -> String {
+        match self {
+            Self::Fulfillment(id) => format!("fulfillment {id}"),
+            Self::Refund(id) => format!("refund {id}"),
+            Self::Return(id) => format!("return {id}"),
+        }
+    }
+}
+
+impl Show for OrderEventDetail {
+    fn show(&self) -> String {
+        format!("[{}: {}]", self.part.show(), self.lines.show())
+    }
+}
+
+impl Show for OrderDetail {
+    fn show(&self) -> String {
+        let fulfillments = self
+            .fulfillments
+            .iter()
+            .map(|part| format!("fulfillment {} {} {}", part.id, part.seq.show(), part.lines.show()));
+        let refunds = self.refunds.iter().map(|part| {
+            let head = format!(
+                "refund {} {} {} of payment {}",
+                part.id,
+                part.seq.show(),
+                part.lines.show(),
+                part.payment
+            );
+            let state =
+                part.refunded_seq.map_or_else(|| "due".to_owned(), |seq| format!("refunded {}", seq.show()));
+            joined([head, part.amount.map(|amount| amount.show()).unwrap_or_default(), state], " ")
+        });
+        let returns = self.returns.iter().map(|part| {
+            let head = format!("return {} {} {}", part.id, part.seq.show(), part.lines.show());
+            joined(
+                [
+                    head,
+                    if_some("to", part.to.as_ref()),
+                    if_some("blocked by", part.block.map(|hold| hold.show())),
+                ],
+                " ",
+            )
+        });
+        joined(fulfillments.chain(refunds).chain(returns).map(|line| format!("    {line}")), "\n")
+    }
+}
+
+impl Show for PairAvailability {
+    fn show(&self) -> String {
+        let incoming = self
+            .incoming
+            .iter()
+            .map(|(at, qty)| joined([format!("incoming {qty}"), if_some("at", at.map(|at| at.0))], " "));
+        joined(
+            [format!("sellable {}, on hand {}", self.sellable, self.on_hand), joined(incoming, ", ")],
+            ", ",
+        )
+    }
+}
