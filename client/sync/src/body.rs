@@ -56,7 +56,6 @@ pub struct RowBody {
 impl RowBody {
     /// Builds the body of a row, including its derived quantities.
     pub fn new(store: &StoreId, item: &str, row: &Row) -> Self {
-        let backed = row.available.saturating_add_unsigned(row.backorder_limit);
         Self {
             store_id: store.to_string(),
             item_id: item.to_owned(),
@@ -68,7 +67,7 @@ impl RowBody {
             last_seq: row.last_seq,
             safety_stock: row.safety_stock,
             backorder_limit: row.backorder_limit,
-            oversold: backed < 0,
+            oversold: row.is_oversold(),
             retired: row.retired,
             committed: row.detail.committed,
             blocked: row.detail.blocked,

@@ -27,6 +27,8 @@ const FIRST_BACKOFF: Duration = Duration::from_millis(50);
 const MAX_BACKOFF: Duration = Duration::from_secs(2);
 /// How often the cluster is asked for its sequence number. A current view reports a lag of up to this much.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_millis(250);
+/// The shortest time between two checkpoints. Each costs the cluster a read barrier.
+const MIN_CHECKPOINT_INTERVAL: Duration = Duration::from_millis(10);
 /// How long records wait for a later one to show that their log entry is whole, before the cluster is asked. A busy feed needs
 /// no extra requests.
 const ENTRY_LINGER: Duration = Duration::from_millis(1);
@@ -251,7 +253,7 @@ impl Follower {
             }
             tokio::select! {
                 () = tokio::time::sleep_until((at + CHECKPOINT_INTERVAL).into()) => {}
-                () = checkpoints.wanted.notified() => {}
+                () = checkpoints.wanted.notified() => tokio::time::sleep_until((at + MIN_CHECKPOINT_INTERVAL).into()).await,
             }
         }
     }

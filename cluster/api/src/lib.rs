@@ -17,6 +17,7 @@ mod idempotency;
 mod json_error;
 mod keys;
 mod macros;
+mod movement;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod order;
@@ -46,9 +47,8 @@ pub use batch::{
     MAX_COMMAND_BYTES, WireBatch, WireReplies, aborted_batch,
 };
 pub use body::{
-    Audit, Digest, Hold, HoldLine, MemberState, Movement, MovementPage, Row, RowPage, Settings, Status,
-    Transfer, Violation, hold_json, hold_kind_name, kind_name, settings, signal_names, status_name,
-    transfer_status_name,
+    Audit, Digest, Hold, HoldLine, MemberState, Row, RowPage, Settings, Status, Transfer, Violation,
+    hold_json, hold_kind_name, settings, status_name, transfer_status_name,
 };
 pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
 pub use cart::*;
@@ -59,6 +59,7 @@ pub use fulfillment::*;
 pub use idempotency::{quote_idempotency_key, unquote_idempotency_key};
 pub use json_error::json_error_code;
 pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
+pub use movement::{Movement, MovementPage, kind_name, signal_names};
 pub use order::*;
 pub use overview::{HoldList, NodeState, Nodes, Refusals, RefusedCode, RefusedRow};
 pub use path_segment::path_segment;

@@ -1,4 +1,4 @@
-//! Macros that declare JSON bodies. The types are non-exhaustive, so that later releases can add fields.
+//! Macros that declare JSON bodies. New types are non-exhaustive, so that later releases can add fields.
 
 /// Declares request bodies, each with a constructor. The fields before `;` are the constructor's parameters, and the others
 /// start with their default. Unknown JSON members are rejected, so that a misspelt one is never ignored.
@@ -48,4 +48,19 @@ macro_rules! open_responses {
     };
 }
 
-pub(crate) use {open_requests, open_responses};
+/// Declares response bodies of the released API, which programs may construct.
+macro_rules! bodies {
+    ($($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
+        $(
+            $(#[$doc])*
+            #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+            #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+            #[serde(rename_all = "camelCase")]
+            pub struct $name {
+                $($(#[$field_doc])* pub $field: $type,)*
+            }
+        )*
+    };
+}
+
+pub(crate) use {bodies, open_requests, open_responses};

@@ -3,8 +3,8 @@
 use holdfast_model as model;
 use serde::{Deserialize, Serialize};
 
-use crate::body::{Movement, kind_name};
 use crate::fulfillment::{OrderUnits, units_of};
+use crate::movement::{Movement, kind_name};
 use crate::order::{order_event_name, order_status_name};
 use crate::time::rfc3339;
 

@@ -197,9 +197,13 @@ impl OrderView {
         self.detail.as_ref().map(|detail| detail.fulfillment).unwrap_or_default()
     }
 
-    /// Removes the lines of other stores than `stores`, and the fulfillments, refunds and returns that concern none of `stores`.
+    /// Removes the lines of other stores than `stores`, and the fulfillments, refunds and returns that concern none of `stores`. A
+    /// store that only took back units of the order does not learn who bought them or how they paid.
     pub fn restrict_to(&mut self, stores: &[StoreId]) {
         self.hold.restrict_to(stores);
+        if self.hold.lines.is_empty() {
+            (self.hold.owner, self.reference, self.payments) = (None, None, Vec::new());
+        }
         let Some(detail) = &mut self.detail else { return };
         let has_own_lines = |lines: &mut Vec<Line>| {
             lines.retain(|line| stores.contains(&line.store));

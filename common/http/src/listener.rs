@@ -10,8 +10,8 @@ use std::sync::Arc;
 use axum::extract::Request;
 use axum::response::Response;
 use holdfast_api::IDLE_LIMIT;
-use holdfast_tls::Tls;
 use holdfast_api::routes::AvailabilityRoute;
+use holdfast_tls::Tls;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{sleep, timeout};
@@ -83,7 +83,8 @@ pub async fn serve<S>(
         let (service, answers, stops) = (service.clone(), answers.clone(), stops.clone());
         let pauses = pauses.clone();
         let answer = move |mut request: Request| {
-            let is_read_only = request.method().is_safe() || request.uri().path() == AvailabilityRoute::Read.access().path;
+            let is_read_only =
+                request.method().is_safe() || request.uri().path() == AvailabilityRoute::Read.access().path;
             if !is_read_only && let Some(delay) = pauses.delay(&peer_closed) {
                 request.extensions_mut().insert(delay);
             }

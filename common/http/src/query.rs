@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use std::borrow::Cow;
+
 use axum::extract::Query;
 use axum::http::Uri;
 use holdfast_api::Problem;
+use icu_normalizer::ComposingNormalizerBorrowed;
 
 use crate::response::malformed;
 
@@ -83,6 +86,21 @@ impl Params {
             Some("" | "true") => Ok(true),
             Some(other) => Err(malformed(format!("{name} takes no value but true, got {other:?}"))),
         }
+    }
+
+    /// Like [`Self::flag`], but also accepts `false`.
+    ///
+    /// # Errors
+    /// If it has another value than `true`, `false` or none.
+    pub fn boolean(&self, name: &str) -> Result<bool, Problem> {
+        if self.text(name) == Some("false") { Ok(false) } else { self.flag(name) }
+    }
+
+    /// The `prefix` parameter in NFC, in which item ids are stored. It cannot be parsed as an id, because it may be empty or end in a
+    /// space.
+    #[must_use]
+    pub fn prefix(&self) -> Cow<'_, str> {
+        ComposingNormalizerBorrowed::new_nfc().normalize(self.text("prefix").unwrap_or_default())
     }
 
     /// Parses an optional parameter as a whole number.

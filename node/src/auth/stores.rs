@@ -137,14 +137,16 @@ impl<'a> StoreCheck<'a> {
                 Some(to) => self.caller.needs_store(to),
                 None => self.lines(&request.lines),
             },
-            OrderAction::Fulfil { .. } | OrderAction::Cancel { .. } | OrderAction::CancelLines { .. } => {
-                self.open_units(order, lines)
-            }
+            // An amount draws on the whole order's payment, so stating one needs all of its stores.
+            OrderAction::Fulfil { .. }
+            | OrderAction::Cancel { .. }
+            | OrderAction::CancelLines { amount: None, .. } => self.open_units(order, lines),
             OrderAction::Place { .. }
             | OrderAction::Checkout(_)
             | OrderAction::ReplaceLines { .. }
             | OrderAction::ReplaceSourced { .. }
             | OrderAction::Extend { .. }
+            | OrderAction::CancelLines { amount: Some(_), .. }
             | OrderAction::Pay { .. }
             | OrderAction::PayForHold { .. }
             | OrderAction::Refund { .. }

@@ -40,14 +40,6 @@ pub fn choice<T>(
     Err(malformed(format!("{name} must be one of {}, got {text:?}", known.join(", "))))
 }
 
-/// Parses an optional flag. Generated clients spell out `false`, which means the same as leaving the flag out.
-///
-/// # Errors
-/// If it has another value than `true`, `false` or none.
-pub fn boolean(params: &Params, name: &str) -> Result<bool, Problem> {
-    if params.text(name) == Some("false") { Ok(false) } else { params.flag(name) }
-}
-
 /// Waits until this node may serve the read. A `local` read proceeds at once. A `linearizable` read, the default, waits until the
 /// state includes everything that was acknowledged before the request.
 ///

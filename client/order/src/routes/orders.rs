@@ -9,7 +9,7 @@ use holdfast_api::{
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{OrderId, RefundId};
+use holdfast_sdk::model::OrderId;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
@@ -85,16 +85,10 @@ async fn pay(State(app): State<App>, Path(order): Path<String>, request: Request
     on_order(&app, (Method::POST, &order, "payment"), request, complete).await
 }
 
-/// Cancels an order or some of its units. A partial cancellation gets a refund id, so that a retry towards the cluster does not
-/// cancel further units. Cancelling everything is idempotent without one.
+/// Cancels an order or some of its units. A partial cancellation must bring its own refund id or idempotency key: a generated one
+/// would let the caller's retry cancel and refund further units.
 async fn cancel(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let complete = |whole: &mut BufferedRequest, mut body: CancelOrder| {
-        if body.lines.is_some() && !whole.has_key() {
-            body.refund_id.get_or_insert_with(new_refund_id);
-        }
-        body
-    };
-    on_order(&app, (Method::POST, &order, "cancel"), request, complete).await
+    on_order(&app, (Method::POST, &order, "cancel"), request, |_, body: CancelOrder| body).await
 }
 
 async fn refund(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
@@ -111,10 +105,6 @@ async fn fulfil(State(app): State<App>, Path(order): Path<String>, request: Requ
 
 async fn take_back(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     on_order(&app, (Method::POST, &order, "returns"), request, |_, body: NewReturn| body).await
-}
-
-fn new_refund_id() -> RefundId {
-    RefundId::new(format!("R-{}", Uuid::now_v7())).expect("a prefixed UUID is a valid id")
 }
 
 async fn on_order<B: DeserializeOwned + Serialize>(

@@ -53,7 +53,9 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
 /// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.
 fn authorize(parts: &Parts, stores: &[StoreId]) -> Result<(), Problem> {
     // There is no named caller if authentication is turned off.
-    let Some(caller @ WhoAmI { name: Some(name), .. }) = parts.extensions.get::<WhoAmI>() else { return Ok(()) };
+    let Some(caller @ WhoAmI { name: Some(name), .. }) = parts.extensions.get::<WhoAmI>() else {
+        return Ok(());
+    };
     let roles = Roles::of(&caller.roles)
         .ok_or_else(|| Problem::new(ErrorCode::Unauthenticated, "the caller has no role"))?;
     let principal = Judged { name, roles, stores: caller.stores.as_deref() };

@@ -69,6 +69,9 @@ fn describe_state(document: &mut Document) {
                 .refuses(&[Code::ViewRebuilding]),
             ViewRoute::Rows => document
                 .operation(route, "rows", "List a store's rows, each page from one consistent state")
+.query::<String>("prefix", "Only items whose id starts with this text.")
+.query::<bool>("lowStock", "Only rows at or below their `lowStockAt`.")
+.query::<bool>("oversold", "Only rows that have promised more than they can supply.")
                 .query::<ItemId>("after", "The `next` value of the previous page.")
                 .pages()
                 .answers::<StatePage>(200, "A page of rows.")

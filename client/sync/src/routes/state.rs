@@ -7,7 +7,7 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{ItemId, RowFilter, StoreId};
 
 use super::feed::feed;
 use super::stores::stores;
@@ -47,11 +47,17 @@ async fn row(State(app): State<App>, Path(path): Path<(String, String)>, uri: Ur
 
 async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
     let store: StoreId = id(&store)?;
-    let params = Params::of(&uri, &["after", "limit"])?;
+    let params = Params::of(&uri, &["prefix", "lowStock", "oversold", "after", "limit"])?;
+    let prefix = params.prefix();
+    let mut filter = RowFilter::default();
+    (filter.prefix, filter.low_stock, filter.oversold) =
+        (&prefix, params.boolean("lowStock")?, params.boolean("oversold")?);
     let (after, limit) = (params.id::<ItemId>("after")?, params.limit()?);
     let view = app.view()?;
     let lag_ms = app.progress.lag_ms();
-    let page = view.rows(&store, after.as_ref(), limit).map_err(|error| app.unreadable(&view, &error))?;
+    let page = view
+        .find_rows(&store, &filter, after.as_ref(), limit)
+        .map_err(|error| app.unreadable(&view, &error))?;
     let rows = page.rows.iter().map(|(item, row)| RowBody::new(&store, item, row)).collect();
     Ok(json(
         200,

@@ -10,12 +10,14 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId};
+use holdfast_sdk::model::{ItemId, RowFilter, StoreId, SubscriptionId};
 use parking_lot::{Mutex, RwLock};
 
 use super::error::{OpenError, ViewError};
 use super::record::{self, Entry, Head, MARK, Mark, Position, Row};
 
+/// The number of rows that a filtered page examines. The writer waits while a page is read.
+const MAX_EXAMINED_ROWS: usize = 20_000;
 /// The size of sled's page cache, in bytes.
 const CACHE_BYTES: u64 = 64 << 20;
 /// The interval at which sled flushes to disk. Writes lost in a crash are replayed from the feed.
@@ -158,37 +160,40 @@ impl Generation {
     /// # Errors
     /// Fails if the database cannot be read or is corrupt.
     pub fn rows(&self, store: &StoreId, after: Option<&ItemId>, limit: usize) -> Result<Page, ViewError> {
+        self.find_rows(store, &RowFilter::default(), after, limit)
+    }
+
+    /// Like [`Self::rows`], for the rows that match `filter`. The page is short if few of the examined rows match.
+    ///
+    /// # Errors
+    /// Fails if the database cannot be read or is corrupt.
+    pub fn find_rows(
+        &self,
+        store: &StoreId,
+        filter: &RowFilter<'_>,
+        after: Option<&ItemId>,
+        limit: usize,
+    ) -> Result<Page, ViewError> {
         let _gate = self.gate.read();
-        let prefix = record::rows_of(store);
-        let mut start = after.map_or_else(|| prefix.clone(), |item| record::row_key(store, item));
-        if after.is_some() {
-            // Appending a zero byte gives the smallest key after that item's key.
-            start.push(0);
-        }
-        let mut rows = Vec::new();
-        let mut has_more = false;
-        catch_sled_panic(|| {
-            for pair in self.tree().range(start..) {
-                let (key, value) = pair?;
-                if !key.starts_with(&prefix) {
-                    break;
-                }
-                if rows.len() == limit {
-                    has_more = true;
-                    break;
-                }
-                rows.push((key, value));
+        let prefix = [&record::rows_of(store), filter.prefix.as_bytes()].concat();
+        // Appending a zero byte gives the smallest key after that item's key.
+        let resume = after.map(|item| [&record::row_key(store, item)[..], &[0]].concat()).unwrap_or_default();
+        let mut stored = self.tree().range(resume.max(prefix.clone())..);
+        let (mut rows, mut last, mut next) = (Vec::new(), None, None);
+        for examined in 0.. {
+            let found = catch_sled_panic(|| stored.next().transpose())?;
+            let Some((key, value)) = found.filter(|(key, _)| key.starts_with(&prefix)) else { break };
+            if rows.len() == limit || examined == MAX_EXAMINED_ROWS.max(limit) {
+                next = last;
+                break;
             }
-            Ok(())
-        })?;
-        let rows: Vec<(String, Row)> = rows
-            .iter()
-            .map(|(key, value)| {
-                let item = record::item_of(key).ok_or_else(|| ViewError::damaged("a row key is invalid"))?;
-                Ok((item.to_owned(), Row::decode(value)?))
-            })
-            .collect::<Result<_, ViewError>>()?;
-        let next = rows.last().filter(|_| has_more).map(|(item, _)| item.clone());
+            let item = record::item_of(&key).ok_or_else(|| ViewError::damaged("a row key is invalid"))?;
+            let row = Row::decode(&value)?;
+            if (!filter.low_stock || row.is_low()) && (!filter.oversold || row.is_oversold()) {
+                rows.push((item.to_owned(), row));
+            }
+            last = Some(item.to_owned());
+        }
         Ok(Page { rows, next, mark: self.mark() })
     }
 

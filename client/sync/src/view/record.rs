@@ -119,6 +119,17 @@ impl Row {
             .saturating_sub_unsigned(self.safety_stock)
     }
 
+    /// Whether the row is not retired, and its sellable quantity is at or below its low-stock level.
+    pub fn is_low(&self) -> bool {
+        !self.retired
+            && self.detail.low_stock_at.is_some_and(|level| i128::from(self.sellable()) <= i128::from(level))
+    }
+
+    /// Whether more is reserved or sold than the stock and the backorder limit cover.
+    pub const fn is_oversold(&self) -> bool {
+        self.available.saturating_add_unsigned(self.backorder_limit) < 0
+    }
+
     /// Whether any field of the detail is set.
     pub fn has_detail(&self) -> bool {
         self.detail != RowDetail::default()

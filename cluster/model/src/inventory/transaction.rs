@@ -69,15 +69,13 @@ impl Inventory {
         }
 
         self.roll_back(step, checkpoint, mutations);
-        // The leader resubmits a batch with a stale count. Its other refusals may only be consequences of that one.
-        let is_final = replies.iter().all(|reply| reply.result != Err(Refusal::StaleLookup));
-        for (request, reply) in batch.iter().zip(&mut replies[1..]) {
-            if reply.result.is_ok() {
-                *reply = aborted();
-            } else if is_final && !reply.replayed {
-                self.remember_refusal(request, reply);
-            }
+        // Later refusals may only be consequences of the first, so they must not outlive its correction.
+        if let Some((request, reply)) =
+            batch.iter().zip(&replies[1..]).find(|(_, reply)| reply.result.is_err())
+        {
+            self.remember_refusal(request, reply);
         }
+        replies.iter_mut().filter(|reply| reply.result.is_ok()).for_each(|reply| *reply = aborted());
         replies
     }
 

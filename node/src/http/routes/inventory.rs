@@ -14,7 +14,7 @@ use holdfast_model::{
     Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, Line, OrderQuery, OrderSelection, Quantity,
     RowFilter, Seq, StoreId,
 };
-use icu_normalizer::ComposingNormalizerBorrowed;
+
 use serde::de::DeserializeOwned;
 
 use super::orders::order_page;
@@ -22,7 +22,7 @@ use crate::auth::Principal;
 use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::paging::read_page;
-use crate::http::read_path::{await_consistency, boolean, parse_query};
+use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes for stock rows and for holds on a single row.
@@ -88,11 +88,10 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
 async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &["prefix", "lowStock", "oversold", "after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
-    // Item IDs are stored in NFC. A prefix cannot be parsed as one, because it may be empty or end in a space.
-    let prefix = ComposingNormalizerBorrowed::new_nfc().normalize(params.text("prefix").unwrap_or_default());
+    let prefix = params.prefix();
     let mut filter = RowFilter::default();
     filter.prefix = &prefix;
-    (filter.low_stock, filter.oversold) = (boolean(&params, "lowStock")?, boolean(&params, "oversold")?);
+    (filter.low_stock, filter.oversold) = (params.boolean("lowStock")?, params.boolean("oversold")?);
     let store: StoreId = id(&store)?;
     await_consistency(&app, &params).await?;
     let page = read_page(&app, after, limit, |inventory, after, limit| {

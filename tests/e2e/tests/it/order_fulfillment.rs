@@ -102,7 +102,8 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
     for _ in 0..2 {
         shop.post_with_key(&cancel, "short-pick", json!({"lines": lines(1)})).await.expect(200);
     }
-    shop.post(&cancel, json!({"lines": lines(1)})).await.expect(200);
+    shop.post(&cancel, json!({"lines": lines(1)})).await.expect_problem(400, "idempotency_key_required");
+    shop.post_with_key(&cancel, "second-short-pick", json!({"lines": lines(1)})).await.expect(200);
     let state = settled(&shop, &order).await;
     assert_eq!((&state["status"], &state["payments"][0]["status"]), (&json!("PAID"), &json!("ACCEPTED")));
     assert_eq!(stock(&node).await, [5, 1, 1, 0]);

@@ -232,6 +232,8 @@ async fn each_store_works_on_its_own_part_of_a_deferred_order() {
     forbidden(s1.post(&fulfil, json!({"fulfillmentId": "all"})).await);
     forbidden(s1.post(&fulfil, json!({"fulfillmentId": "theirs", "lines": [line("S2", 1)]})).await);
     forbidden(s1.post(&cancel, json!({})).await);
+    let priced = json!({"refundId": "all", "lines": [line("S1", 1)], "amountMinor": 900, "currency": "EUR"});
+    forbidden(s1.post(&cancel, priced).await);
     forbidden(s1.post(&cancel, json!({"refundId": "theirs", "lines": [line("S2", 1)]})).await);
     forbidden(put(s1, &format!("{order}/lines"), json!({"lines": [line("S1", 6)]})).await);
     forbidden(s1.post(&format!("{order}/payment"), json!({"paymentId": "p2", "outcome": "FAILED"})).await);
@@ -261,6 +263,7 @@ async fn a_store_takes_a_return_only_into_its_own_stock() {
     forbidden(chain.s2.post(&returns, with(of_s2.clone(), "toStoreId", "S3")).await);
     let elsewhere = chain.s3.post(&returns, with(of_s2, "toStoreId", "S3")).await.expect(200).body;
     assert_eq!((&elsewhere["lines"], each(&elsewhere["returns"], "returnId")), (&json!([]), vec!["r1"]));
+    assert_eq!(elsewhere["payments"], json!([]));
     let own = chain.s1.post(&returns, json!({"returnId": "r2", "lines": [line("S1", 1)]})).await;
     let own = own.expect(200).body;
     assert_eq!((stores(&own), each(&own["returns"], "returnId")), (vec!["S1"], vec!["r2"]));

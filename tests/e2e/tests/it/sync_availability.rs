@@ -285,3 +285,44 @@ async fn a_transfer_from_before_model_version_5_is_backfilled_without_a_reset() 
     assert_eq!(types, ["stock.reset", "stock.movements"]);
     assert_eq!(view_rebuilds(&http).await, 1);
 }
+
+#[tokio::test]
+async fn the_views_rows_are_filtered_like_a_nodes() {
+    let cluster = Cluster::start(1).await;
+    let sync = Sync::start(&cluster, &[]).await;
+    let (node, http) = (cluster.http(0), sync.http());
+    for item in ["A1", "B1", "B2", "B3", "C1", "\u{e9}clair"] {
+        create(&node, "S1", item, 5).await;
+    }
+    for item in ["A1", "B2"] {
+        put(&node, &format!("/inventory/S1/items/{item}/policy"), json!({"lowStockAt": 5})).await;
+    }
+    node.post("/inventory/S1/items/B3/sale", json!({"qty": 6})).await.expect(200);
+    assert_same(&node, &http, &json!({"itemIds": ["B3"], "storeIds": ["S1"]})).await;
+
+    let items = |page: &Value| {
+        Value::from_iter(page["rows"].as_array().unwrap().iter().map(|row| row["itemId"].clone()))
+    };
+    for (query, expected) in [
+        ("prefix=B", json!(["B1", "B2", "B3"])),
+        ("prefix=e%CC%81", json!(["\u{e9}clair"])),
+        ("lowStock=true", json!(["A1", "B2"])),
+        ("lowStock=true&prefix=B", json!(["B2"])),
+        ("oversold=true&lowStock=false", json!(["B3"])),
+    ] {
+        assert_eq!(
+            items(&http.get(&format!("/state/S1?{query}")).await.expect(200).body),
+            expected,
+            "{query}"
+        );
+        assert_eq!(
+            items(&node.get(&format!("/inventory/S1/items?{query}")).await.expect(200).body),
+            expected,
+            "{query}"
+        );
+    }
+    let first = http.get("/state/S1?prefix=B&limit=2&after=A1").await.expect(200).body;
+    assert_eq!((items(&first), &first["next"]), (json!(["B1", "B2"]), &json!("B2")));
+    let last = http.get("/state/S1?prefix=B&limit=2&after=B2").await.expect(200).body;
+    assert_eq!((items(&last), &last["next"]), (json!(["B3"]), &Value::Null));
+}
