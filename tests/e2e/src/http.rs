@@ -41,6 +41,16 @@ impl Answer {
         self
     }
 
+    /// Checks the response to a retried write that creates something: 201, or the replay of an attempt whose outcome was unknown.
+    ///
+    /// # Panics
+    /// If the response is neither.
+    #[track_caller]
+    pub fn expect_created(self) -> Self {
+        let is_replay = self.headers.contains_key("idempotency-replayed");
+        self.expect(if is_replay { 200 } else { 201 })
+    }
+
     /// Checks status and code of a problem.
     ///
     /// # Panics

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 async fn create_row(cluster: &Cluster, node: usize) {
     let row = json!({"storeId": "S1", "itemId": "A", "available": 10});
-    cluster.write(node, "/admin/newSKU", "create", &row).await.expect(201);
+    cluster.write(node, "/admin/newSKU", "create", &row).await.expect_created();
 }
 
 fn one_unit() -> Value {
@@ -55,7 +55,7 @@ async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
     let mut feed = eventually("a feed", || Stream::try_open(address, "/feed")).await;
     links.iter().filter(|(ends, _)| ends.contains(&isolated)).for_each(|(_, link)| link.cut(true));
 
-    cluster.write((isolated + 1) % 3, "/holds", "first", &one_unit()).await.expect(201);
+    cluster.write((isolated + 1) % 3, "/holds", "first", &one_unit()).await.expect_created();
     let acknowledged = Instant::now();
     eventually("sync has moved to another node", || async {
         let age = acknowledged.elapsed().as_millis();

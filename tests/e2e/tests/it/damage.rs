@@ -32,7 +32,7 @@ async fn a_leader_comes_back_damaged(damage: fn(&Path)) {
     let leader = cluster.leader().await;
     for number in 0..20 {
         let body = json!({"storeId": "S1", "itemId": format!("I{number}"), "available": number});
-        cluster.write(leader, "/admin/newSKU", &format!("before-{number}"), &body).await.expect(201);
+        cluster.write(leader, "/admin/newSKU", &format!("before-{number}"), &body).await.expect_created();
     }
     cluster.equal_digests().await;
     cluster.nodes[leader].kill().await;
@@ -43,7 +43,7 @@ async fn a_leader_comes_back_damaged(damage: fn(&Path)) {
         .await;
     for number in 0..20 {
         let body = json!({"storeId": "S2", "itemId": format!("I{number}"), "available": number});
-        cluster.write(leader, "/admin/newSKU", &format!("after-{number}"), &body).await.expect(201);
+        cluster.write(leader, "/admin/newSKU", &format!("after-{number}"), &body).await.expect_created();
     }
     cluster.equal_digests().await;
     for index in 0..3 {

@@ -136,7 +136,7 @@ async fn a_hold_expires_while_nobody_leads() {
     create(&cluster, 0, "A", 5).await;
     let hold = hold_id();
     let body = json!({"qty": 5, "holdId": hold, "ttlSeconds": 2});
-    cluster.write(0, "/inventory/S1/items/A/reserve", &hold, &body).await.expect(201);
+    cluster.write(0, "/inventory/S1/items/A/reserve", &hold, &body).await.expect_created();
     let survivor = cluster.follower().await;
     // It may be the one that the majority did without.
     cluster.equal_digests().await;

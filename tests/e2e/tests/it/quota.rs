@@ -97,5 +97,5 @@ async fn a_node_that_ran_out_of_room_before_it_led_leaves_the_lead_to_one_that_h
     .await;
     assert_ne!(cluster.leader().await, full);
     let row = json!({"storeId": "S1", "itemId": "new", "available": 1});
-    cluster.write(full, "/admin/newSKU", "new", &row).await.expect(201);
+    cluster.write(full, "/admin/newSKU", "new", &row).await.expect_created();
 }

@@ -12,7 +12,7 @@ use tempfile::TempDir;
 async fn write_and_read(cluster: &mut Cluster, item: &str) -> usize {
     let follower = cluster.follower().await;
     let row = json!({"storeId": "S1", "itemId": item, "available": 5});
-    cluster.write(follower, "/admin/newSKU", item, &row).await.expect(201);
+    cluster.write(follower, "/admin/newSKU", item, &row).await.expect_created();
     let (http, path) = (cluster.http(follower), format!("/inventory/S1/items/{item}"));
     eventually("a linearizable read", || async { (http.get(&path).await.status == 200).then_some(()) }).await;
     cluster.leader().await
