@@ -12,6 +12,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::lines::{MergedLine, merge};
@@ -20,6 +21,15 @@ use crate::inventory::tables::rows::signed;
 use crate::{
     ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine,
 };
+
+/// How many of the first stores are examined one at a time, in the hope that one has everything. The rest are examined together,
+/// which is cheaper per store.
+const STORES_TRIED_SINGLY: usize = 2;
+/// The number of offers for which a store's list is allocated in advance.
+const USUAL_OFFERS: usize = 16;
+/// An item's rows are scanned, instead of looked up by key, if it has at most this many rows per wanted store. A look-up has
+/// dependent cache misses, and costs about as much as scanning this many rows.
+const SCANNED_ROWS_PER_STORE: usize = 3;
 
 /// All of a command's lines for one item from one group, merged.
 struct Demand<'a> {
@@ -128,6 +138,26 @@ impl Inventory {
         Ok(short)
     }
 
+    /// Fills the empty list `found` with the candidate position and the row slot for each of `stores` that has a row for `item`.
+    /// `stores` has interned numbers and candidate positions, and is sorted.
+    fn find_item_rows(&self, item: u32, stores: &[(u32, usize)], found: &mut Vec<(usize, u32)>) {
+        let rows = self.rows.of_item(item);
+        if rows.len() > SCANNED_ROWS_PER_STORE * stores.len() {
+            found.extend(
+                stores
+                    .iter()
+                    .filter_map(|&(store, position)| Some((position, self.find_interned_row(store, item)?))),
+            );
+            return;
+        }
+        // A loop of its own lets the cache misses overlap.
+        found.extend(rows.iter().map(|&row| (self.rows.get(row).store as usize, row)));
+        found.retain_mut(|(store, _)| {
+            let wanted = stores.binary_search_by_key(store, |&(number, _)| number as usize);
+            wanted.map(|index| *store = stores[index].1).is_ok()
+        });
+    }
+
     /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
     /// that sourcing again after a short pick leaves the store.
     fn free_for_sourcing(&mut self, ix: u32, own: u64) -> u64 {
@@ -194,14 +224,18 @@ impl<'a> Plan<'a> {
         let mut unbound = self.demands.len();
         for candidate in 0..self.candidates.len() {
             if self.candidates[candidate].is_used {
-                self.load_offers(inventory, candidate);
+                self.load_offers(inventory, candidate..candidate + 1);
                 unbound -= self.bind_whole(candidate);
             }
         }
         while unbound > 0 {
             let (mut best, mut most) = (0, 0);
             for candidate in 0..self.candidates.len() {
-                self.load_offers(inventory, candidate);
+                if self.candidates[candidate].offers.is_none() {
+                    let end =
+                        if candidate < STORES_TRIED_SINGLY { candidate + 1 } else { self.candidates.len() };
+                    self.load_offers(inventory, candidate..end);
+                }
                 let covered = self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer)).count();
                 if covered > most {
                     (best, most) = (candidate, covered);
@@ -217,33 +251,45 @@ impl<'a> Plan<'a> {
         }
     }
 
-    fn load_offers(&mut self, inventory: &mut Inventory, candidate: usize) {
-        if self.candidates[candidate].offers.is_some() {
-            return;
+    /// Computes the offers of those of `candidates` that have none yet.
+    fn load_offers(&mut self, inventory: &mut Inventory, candidates: Range<usize>) {
+        let mut stores = Vec::with_capacity(candidates.len());
+        for position in candidates {
+            let candidate = &mut self.candidates[position];
+            if candidate.offers.is_none() {
+                candidate.offers = Some(Vec::with_capacity(self.demands.len().min(USUAL_OFFERS)));
+                stores.extend(inventory.stores.find(candidate.store.as_str()).map(|store| (store, position)));
+            }
         }
-        let store = inventory.stores.find(self.candidates[candidate].store.as_str());
-        let is_member: Vec<bool> =
-            self.groups.iter().map(|members| members.binary_search(&candidate).is_ok()).collect();
-        let mut offers = Vec::with_capacity(self.priority.len());
+        stores.sort_unstable();
+        let mut rows = Vec::new();
         for &demand in &self.priority {
             let Demand { item_number, group, bound, .. } = &self.demands[demand];
-            if is_member[*group]
-                && bound.is_empty()
-                && let Some(row) =
-                    store.zip(*item_number).and_then(|(store, item)| inventory.find_interned_row(store, item))
-            {
+            let Some(item) = item_number.filter(|_| bound.is_empty()) else { continue };
+            let members = &self.groups[*group];
+            if self.groups.len() == 1 {
+                inventory.find_item_rows(item, &stores, &mut rows);
+            } else {
+                let is_member = |(_, position): &&(u32, usize)| members.binary_search(position).is_ok();
+                inventory.find_item_rows(
+                    item,
+                    &stores.iter().filter(is_member).copied().collect::<Vec<_>>(),
+                    &mut rows,
+                );
+            }
+            for (candidate, row) in rows.drain(..) {
                 let [own, taken] =
                     [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
                 if own > 0 || !inventory.rows.get(row).retired {
-                    offers.push(Offer {
+                    let free = inventory.free_for_sourcing(row, own).saturating_sub(taken);
+                    self.candidates[candidate].offers.get_or_insert_default().push(Offer {
                         demand,
                         row,
-                        free: inventory.free_for_sourcing(row, own).saturating_sub(taken),
+                        free,
                     });
                 }
             }
         }
-        self.candidates[candidate].offers = Some(offers);
     }
 
     fn offers(&self, candidate: usize) -> &[Offer] {
