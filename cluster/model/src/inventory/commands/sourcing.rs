@@ -12,6 +12,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::hint::black_box;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -150,8 +151,12 @@ impl Inventory {
             );
             return;
         }
-        // A loop of its own lets the cache misses overlap.
-        found.extend(rows.iter().map(|&row| (self.rows.get(row).store as usize, row)));
+        // A loop of its own lets the cache misses overlap. A row spans several cache lines, so read a field in each.
+        found.extend(rows.iter().map(|&ix| {
+            let row = self.rows.get(ix);
+            black_box((row.available, row.backorder_limit, row.retired));
+            (row.store as usize, ix)
+        }));
         found.retain_mut(|(store, _)| {
             let wanted = stores.binary_search_by_key(store, |&(number, _)| number as usize);
             wanted.map(|index| *store = stores[index].1).is_ok()
