@@ -1,28 +1,14 @@
-//! Response bodies for stock, holds, transfers, the ledger and cluster status, and their conversion from the model's views.
+//! Response bodies for stock, holds, transfers, the audit and cluster status, and their conversion from the model's views.
 
-use holdfast_model::{
-    self as model, Cause, Config, HoldStatus, HoldView, MovementKind, ReceiptKind, RowView, Setting,
-    TransferStatus, TransferView,
-};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-use crate::record::Record;
-use crate::time::rfc3339;
+use holdfast_model::{
+    self as model, Config, HoldKind, HoldStatus, HoldView, RowView, Setting, TransferStatus, TransferView,
+};
 
-macro_rules! bodies {
-    ($($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
-        $(
-            $(#[$doc])*
-            #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-            #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-            #[serde(rename_all = "camelCase")]
-            pub struct $name {
-                $($(#[$field_doc])* pub $field: $type,)*
-            }
-        )*
-    };
-}
+use crate::IncomingTransfer;
+use crate::macros::bodies;
+use crate::time::rfc3339;
 
 bodies! {
     /// The stock of one item in one store.
@@ -65,6 +51,21 @@ bodies! {
         transferred_out: u64,
         /// The total units sold since the row was created.
         sold: u64,
+        /// The part of `reserved` that paid orders have yet to fulfil.
+        #[serde(default)]
+        committed: u64,
+        /// The part of `reserved` that is blocked.
+        #[serde(default)]
+        blocked: u64,
+        /// The quantity in transit to the row, from other stores and from suppliers.
+        #[serde(default)]
+        incoming: u64,
+        /// The sellable quantity at or below which the row is low on stock, if one is set.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_stock_at: Option<u64>,
+        /// In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        incoming_transfers: Vec<IncomingTransfer>,
     }
     /// A page of stock rows.
     RowPage {
@@ -91,12 +92,18 @@ bodies! {
         released: u64,
         /// The quantity freed when the hold expired.
         expired: u64,
+        /// For a block, the quantity that was written off.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        written_off: Option<u64>,
+        /// For an order, the part of `confirmed` that has come back. Absent if none has.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        returned: Option<u64>,
     }
     /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
     Hold {
         /// The id that identifies this hold when it is confirmed, released or extended.
         hold_id: String,
-        /// `HELD`, `CONFIRMED`, `RELEASED` or `EXPIRED`.
+        /// `HELD`, `CONFIRMED`, `RELEASED`, `EXPIRED` or, for a block, `WRITTEN_OFF`.
         status: String,
         /// The deadline in RFC 3339, or null if the hold never expires.
         expires_at: Option<String>,
@@ -109,8 +116,14 @@ bodies! {
         order_id: Option<String>,
         /// The hold's quantities, one line per stock row.
         lines: Vec<HoldLine>,
+        /// `COMMITTED` for a paid order with deferred fulfillment, or `BLOCK`. Absent for an ordinary reservation.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        kind: Option<String>,
+        /// Why a block's units must not be sold.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
     }
-    /// A shipment of one item between two stores. received + shortfall + returned + inTransit = qty.
+    /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty.
     Transfer {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
@@ -118,7 +131,7 @@ bodies! {
         status: String,
         /// The item being transferred.
         item_id: String,
-        /// The source store.
+        /// The source store. It is empty for a supplier's delivery.
         from_store_id: String,
         /// The destination store.
         to_store_id: String,
@@ -132,74 +145,15 @@ bodies! {
         shortfall: u64,
         /// The quantity returned to the source store.
         returned: u64,
-    }
-    /// A ledger record of one change to one stock row.
-    Movement {
-        /// The record's sequence number in the ledger.
-        seq: u64,
-        /// When it was committed, in RFC 3339. `seq` gives the order.
-        at: String,
-        /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
-        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED` or `REACTIVATED`.
-        kind: String,
-        /// The store of the row that changed.
-        store_id: String,
-        /// The item of the row that changed.
-        item_id: String,
-        /// The number of units that the movement concerns. Its meaning depends on `kind`.
-        qty: i64,
-        /// The row's available quantity after the movement.
-        available: i64,
-        /// The row's reserved quantity after the movement.
-        reserved: u64,
-        /// The row's quantity on hand after the movement.
-        on_hand: i64,
-        /// The row's version after the movement.
-        version: u64,
-        /// The sequence number of the row's previous movement, or 0 if this is the first.
-        prev_seq: u64,
-        /// The hold that caused the movement.
+        /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold_id: Option<String>,
-        /// The order that the hold belongs to.
+        kind: Option<String>,
+        /// The name of a delivery's supplier.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        order_id: Option<String>,
-        /// The transfer that caused the movement.
+        supplier: Option<String>,
+        /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        transfer_id: Option<String>,
-        /// The id that the store assigned to the sale, receipt or count that caused the movement.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        event_id: Option<String>,
-        /// The safety stock that a policy change set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        safety_stock: Option<u64>,
-        /// The backorder limit that a policy change set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        backorder_limit: Option<u64>,
-        /// The actor that sent the command.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        actor: Option<String>,
-        /// A free-text reason.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reason: Option<String>,
-        /// An external reference, such as a document number.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<String>,
-        /// When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
-        /// `at` applies.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        occurred_at: Option<String>,
-        /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        receipt_kind: Option<String>,
-    }
-    /// A page of ledger records.
-    MovementPage {
-        /// The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
-        /// and an item's history newest first.
-        movements: Vec<Record>,
-        /// The `after` value for the next page (`before` for an item's history), or null if there are no more records yet.
-        next: Option<u64>,
+        expected_at: Option<String>,
     }
     /// A digest of the replicated state. Members at the same applied index have equal digests.
     Digest {
@@ -345,6 +299,11 @@ impl From<&RowView> for Row {
             transferred_in: row.transferred_in,
             transferred_out: row.transferred_out,
             sold: row.sold,
+            committed: row.detail.committed,
+            blocked: row.detail.blocked,
+            incoming: row.detail.incoming,
+            low_stock_at: row.detail.low_stock_at,
+            incoming_transfers: Vec::new(),
         }
     }
 }
@@ -360,19 +319,26 @@ pub fn hold_json(hold: &HoldView) -> Vec<u8> {
 
 impl From<&HoldView> for Hold {
     fn from(hold: &HoldView) -> Self {
+        let is_block = hold.detail.kind == HoldKind::Block;
+        let is_written_off = is_block && hold.status == HoldStatus::Confirmed;
         let lines = hold.lines.iter().map(|line| HoldLine {
             store_id: line.row.store.to_string(),
             item_id: line.row.item.to_string(),
             requested: line.requested,
             granted: line.granted,
             reserved: line.reserved,
-            confirmed: line.confirmed,
+            confirmed: if is_block { 0 } else { line.confirmed },
+            written_off: is_block.then_some(line.confirmed),
+            returned: None,
             released: line.released,
             expired: line.expired,
         });
         Self {
             hold_id: hold.hold.to_string(),
-            status: status_name(hold.status).to_owned(),
+            status: if is_written_off { "WRITTEN_OFF" } else { status_name(hold.status) }.to_owned(),
+            kind: (hold.detail.kind != HoldKind::Reservation)
+                .then(|| hold_kind_name(hold.detail.kind).to_owned()),
+            reason: hold.detail.reason.as_ref().map(ToString::to_string),
             expires_at: hold.expires_at_utc.map(rfc3339),
             expires_in_ms: hold.expires_in_ms,
             owner: hold.owner.as_ref().map(ToString::to_string),
@@ -388,62 +354,21 @@ impl From<&TransferView> for Transfer {
             transfer_id: transfer.transfer.to_string(),
             status: transfer_status_name(transfer.status).to_owned(),
             item_id: transfer.item.to_string(),
-            from_store_id: transfer.from.to_string(),
+            from_store_id: if transfer.detail.is_delivery {
+                String::new()
+            } else {
+                transfer.from.to_string()
+            },
             to_store_id: transfer.to.to_string(),
             qty: transfer.qty,
             received: transfer.received,
             in_transit: transfer.in_transit(),
             shortfall: transfer.shortfall,
             returned: transfer.returned,
+            kind: transfer.detail.is_delivery.then(|| "DELIVERY".to_owned()),
+            supplier: transfer.detail.supplier.as_ref().map(ToString::to_string),
+            expected_at: transfer.detail.expected_at.map(rfc3339),
         }
-    }
-}
-
-impl From<&model::Movement> for Movement {
-    fn from(movement: &model::Movement) -> Self {
-        let mut body = Self {
-            seq: movement.seq.0,
-            at: rfc3339(movement.at_utc),
-            kind: kind_name(movement.kind).to_owned(),
-            store_id: movement.store.to_string(),
-            item_id: movement.item.to_string(),
-            qty: movement.qty,
-            available: movement.available,
-            reserved: movement.reserved,
-            on_hand: movement.on_hand(),
-            version: movement.version,
-            prev_seq: movement.prev_seq.0,
-            hold_id: None,
-            order_id: None,
-            transfer_id: None,
-            event_id: None,
-            safety_stock: None,
-            backorder_limit: None,
-            actor: movement.actor.as_ref().map(ToString::to_string),
-            reason: movement.reason.as_ref().map(ToString::to_string),
-            reference: movement.reference.as_ref().map(ToString::to_string),
-            occurred_at: None,
-            receipt_kind: None,
-        };
-        match &movement.cause {
-            Cause::Row => {}
-            Cause::Hold { hold, order, .. } => {
-                body.hold_id = Some(hold.to_string());
-                body.order_id = order.as_ref().map(ToString::to_string);
-            }
-            Cause::Transfer { transfer } => body.transfer_id = Some(transfer.to_string()),
-            Cause::Event { event } => body.event_id = Some(event.to_string()),
-            Cause::Fact(fact) => {
-                body.event_id = fact.event.as_ref().map(ToString::to_string);
-                body.occurred_at = fact.occurred_at.map(rfc3339);
-                body.receipt_kind = fact.receipt_kind.map(|kind| receipt_kind_name(kind).to_owned());
-            }
-            Cause::Policy(policy) => {
-                body.safety_stock = Some(policy.safety_stock);
-                body.backorder_limit = Some(policy.backorder_limit);
-            }
-        }
-        body
     }
 }
 
@@ -490,32 +415,12 @@ pub const fn transfer_status_name(status: TransferStatus) -> &'static str {
     }
 }
 
-const fn receipt_kind_name(kind: ReceiptKind) -> &'static str {
-    match kind {
-        ReceiptKind::Delivery => "DELIVERY",
-        ReceiptKind::Return => "RETURN",
-    }
-}
-
-/// The API name of a movement's kind.
+/// The name of a hold's kind in JSON.
 #[must_use]
-pub const fn kind_name(kind: MovementKind) -> &'static str {
+pub const fn hold_kind_name(kind: HoldKind) -> &'static str {
     match kind {
-        MovementKind::Created => "CREATED",
-        MovementKind::Reserved => "RESERVED",
-        MovementKind::Confirmed => "CONFIRMED",
-        MovementKind::Released => "RELEASED",
-        MovementKind::Expired => "EXPIRED",
-        MovementKind::Extended => "EXTENDED",
-        MovementKind::Sold => "SOLD",
-        MovementKind::Received => "RECEIVED",
-        MovementKind::Adjusted => "ADJUSTED",
-        MovementKind::Counted => "COUNTED",
-        MovementKind::TransferOut => "TRANSFER_OUT",
-        MovementKind::TransferIn => "TRANSFER_IN",
-        MovementKind::Shortfall => "SHORTFALL",
-        MovementKind::Policy => "POLICY",
-        MovementKind::Retired => "RETIRED",
-        MovementKind::Reactivated => "REACTIVATED",
+        HoldKind::Committed => "COMMITTED",
+        HoldKind::Block => "BLOCK",
+        _ => "RESERVATION",
     }
 }

@@ -123,6 +123,16 @@ impl DedupTable {
         self.index.insert(spread(id), low(number));
     }
 
+    /// Removes the newest record, to roll back a transaction.
+    pub fn pop(&mut self) {
+        let Some(record) = self.pages.back_mut().and_then(|page| Arc::make_mut(page).pop()) else { return };
+        self.next -= 1;
+        self.index.remove(spread(record.id), low(self.next));
+        if self.pages.back().is_some_and(|page| page.is_empty()) {
+            self.pages.pop_back();
+        }
+    }
+
     pub fn oldest(&self) -> Option<&DedupRecord> {
         (self.head < self.next).then(|| self.at(self.head))
     }
@@ -216,5 +226,25 @@ mod tests {
     fn a_record_hashes_by_all_that_it_says() {
         assert_ne!(record(1).digest(DigestKind::Key), record(2).digest(DigestKind::Key));
         assert_ne!(record(1).digest(DigestKind::Key), record(1).digest(DigestKind::Event));
+    }
+
+    #[test]
+    fn popping_crosses_pages_and_leaves_a_snapshot_intact() {
+        let page = PAGE as u64;
+        for (evicted, kept) in [(0, 0), (5, 5), (5, page), (page, page), (page + 1, 2 * page - 1)] {
+            let mut table = DedupTable::default();
+            (0..3 * page).for_each(|id| table.push(record(id)));
+            (0..evicted).for_each(|_| table.evict_oldest());
+            let frozen = table.frozen();
+            for id in (kept..3 * page).rev() {
+                table.pop();
+                assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
+            }
+            (9000..9300).for_each(|id| table.push(record(id)));
+            let ids = || (evicted..kept).chain(9000..9300);
+            assert!(table.iter().cloned().eq(ids().map(record)));
+            assert!(ids().all(|id| matches!(table.look_up(key(id, id)), DedupLookup::Same(_))));
+            assert!(frozen.iter().cloned().eq((evicted..3 * page).map(record)));
+        }
     }
 }
