@@ -1,4 +1,4 @@
-//! What an API key that is restricted to specific stores may do and see, and which roles the fulfillment routes need.
+//! Authorization of the fulfillment routes by role, and the read and write permissions of store-scoped API keys.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM};
 use holdfast_e2e::{Answer, Cluster, Http};
