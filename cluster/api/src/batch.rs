@@ -272,7 +272,7 @@ operations! {
         | Command::TrimLedger { .. }
         | Command::RaiseModelVersion { .. }
         | Command::ApiKey { .. }
-        | Command::Atomic { .. },
+        | Command::Atomic { .. } | Command::ArchiveLookup(_) | Command::TrimArchive { .. },
 
     Command::CreateSku { .. } =>
         "createSku" [] (body: NewSku) => body.into_command();

@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Amount, ApiKeyAction, Checkout, ConfigChange, DeadLetterId, EventId, Fact, FulfillmentId, GroupId,
-    HoldId, ItemId, LetterAction, OrderId, Origin, Owner, PaymentId, PaymentOutcome, Quantity, Reason,
-    Reference, RefundId, ReturnRequest, Seq, SourcedLine, StoreId, SubscriptionAction, SubscriptionId,
-    TransferId, UtcMillis,
+    Actor, Amount, ApiKeyAction, ArchiveLookup, Checkout, ConfigChange, DeadLetterId, EventId, Fact,
+    FulfillmentId, GroupId, HoldId, ItemId, LetterAction, OrderId, Origin, Owner, PaymentId, PaymentOutcome,
+    Quantity, Reason, Reference, RefundId, ReturnRequest, Seq, SourcedLine, StoreId, SubscriptionAction,
+    SubscriptionId, TransferId, UtcMillis,
 };
 
 /// One line of a hold: a quantity of an item in a store.
@@ -357,6 +357,14 @@ pub enum Command {
     Atomic {
         /// The number of requests in the transaction.
         commands: u32,
+    },
+    /// Carries the leader's archive look-up for the other requests of its entry. The leader adds it as the last request, and
+    /// clients cannot send it. If it is outdated, every request of the entry gets [`crate::Refusal::StaleLookup`].
+    ArchiveLookup(ArchiveLookup),
+    /// Forgets the oldest archived records. The leader proposes it once they are past their retention.
+    TrimArchive {
+        /// The oldest position to keep.
+        before: Seq,
     },
 }
 

@@ -152,6 +152,8 @@ impl Command {
             | Self::Order { action: OrderAction::Cancel { .. } | OrderAction::Extend { .. }, .. }
             | Self::Unblock { lines: None, .. }
             | Self::Atomic { .. }
+            | Self::ArchiveLookup(_)
+            | Self::TrimArchive { .. }
             | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
             | Self::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
             | Self::Configure { .. }

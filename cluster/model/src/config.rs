@@ -13,13 +13,16 @@ const MIB: u64 = 1 << 20;
 pub enum Setting {
     /// How long an idempotency key is retained, in milliseconds of cluster time.
     KeyWindowMs,
-    /// The maximum size of the idempotency key table in bytes, at 64 bytes per key.
+    /// The most memory for idempotency keys in bytes, at 64 bytes per key. Older keys move to the archive. Before model version 6,
+    /// new keys are refused instead.
     KeyTableCapBytes,
-    /// How long the id of a store event is retained to detect retries, in milliseconds of cluster time.
+    /// How late a new store event may arrive, and the least time for which its id is retained, in milliseconds of cluster time.
     EventWindowMs,
-    /// The maximum size of the event table in bytes, at 64 bytes per event.
+    /// The most memory for event ids in bytes, at 64 bytes per event. Older ids move to the archive. Before model version 6, new
+    /// events are refused instead.
     EventTableCapBytes,
-    /// How long an ended hold, transfer or order is retained, in milliseconds of cluster time.
+    /// The longest that an ended hold, transfer or order stays in memory, and the least time for which it is retained, in
+    /// milliseconds of cluster time. Before model version 6 it is then forgotten.
     EndedWindowMs,
     /// The maximum number of overdue holds that are expired at the start of each log entry, before its commands run.
     ExpiriesPerEntry,
@@ -37,6 +40,14 @@ pub enum Setting {
     DeadLetterCapBytes,
     /// The maximum size of a dead letter's body, in bytes.
     MaxDeadLetterBytes,
+    /// The most memory for ended holds, orders and transfers, event ids and idempotency keys together, in bytes. The oldest move to
+    /// the archive. Needs model version 6.
+    RecentHistoryBytes,
+    /// The age at which ledger records are trimmed, in milliseconds of cluster time, or 0 to keep them for ever. Needs model
+    /// version 6.
+    LedgerRetentionMs,
+    /// The size on disk above which the oldest ledger records are trimmed, in bytes, or 0 for no limit. Needs model version 6.
+    LedgerRetentionBytes,
 }
 
 /// A new value for one setting.
@@ -77,6 +88,39 @@ pub struct Config {
     pub dead_letter_cap_bytes: u64,
     /// The maximum size of one dead letter's body. See [`Setting::MaxDeadLetterBytes`].
     pub max_dead_letter_bytes: u64,
+    /// The settings of model version 6. A snapshot stores them apart from the others, whose encoding predates them.
+    #[serde(skip)]
+    pub retention: Retention,
+}
+
+/// How much history is kept in memory and on disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Retention {
+    /// See [`Setting::RecentHistoryBytes`].
+    pub recent_history_bytes: u64,
+    /// See [`Setting::LedgerRetentionMs`].
+    pub ledger_ms: u64,
+    /// See [`Setting::LedgerRetentionBytes`].
+    pub ledger_bytes: u64,
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        Self { recent_history_bytes: 64 * MIB, ledger_ms: 0, ledger_bytes: 0 }
+    }
+}
+
+/// The model version that a command with these changes needs.
+pub(crate) const fn model_version_of(mut changes: &[ConfigChange]) -> u32 {
+    let mut needed = 1;
+    while let [change, rest @ ..] = changes {
+        if change.setting.model_version() > needed {
+            needed = change.setting.model_version();
+        }
+        changes = rest;
+    }
+    needed
 }
 
 impl Default for Config {
@@ -95,12 +139,13 @@ impl Default for Config {
             max_dead_letters: 100_000,
             dead_letter_cap_bytes: 64 * MIB,
             max_dead_letter_bytes: 256 << 10,
+            retention: Retention::default(),
         }
     }
 }
 
 impl Setting {
-    /// All settings, in declaration order.
+    /// The settings that every model version has, in declaration order. [`Self::all`] includes the newer ones.
     pub const ALL: [Self; 13] = [
         Self::KeyWindowMs,
         Self::KeyTableCapBytes,
@@ -116,6 +161,25 @@ impl Setting {
         Self::DeadLetterCapBytes,
         Self::MaxDeadLetterBytes,
     ];
+
+    /// All settings, in declaration order.
+    pub fn all() -> impl Iterator<Item = Self> + Clone {
+        Self::ALL.into_iter().chain([
+            Self::RecentHistoryBytes,
+            Self::LedgerRetentionMs,
+            Self::LedgerRetentionBytes,
+        ])
+    }
+
+    /// The first model version that has this setting.
+    #[must_use]
+    pub const fn model_version(self) -> u32 {
+        if matches!(self, Self::RecentHistoryBytes | Self::LedgerRetentionMs | Self::LedgerRetentionBytes) {
+            6
+        } else {
+            1
+        }
+    }
 
     /// The setting's name in the API and the CLI.
     #[must_use]
@@ -134,6 +198,9 @@ impl Setting {
             Self::MaxDeadLetters => "maxDeadLetters",
             Self::DeadLetterCapBytes => "deadLetterCapBytes",
             Self::MaxDeadLetterBytes => "maxDeadLetterBytes",
+            Self::RecentHistoryBytes => "recentHistoryBytes",
+            Self::LedgerRetentionMs => "ledgerRetentionMs",
+            Self::LedgerRetentionBytes => "ledgerRetentionBytes",
         }
     }
 
@@ -151,6 +218,9 @@ impl Setting {
             Self::MaxSubscriptions | Self::MaxDeadLetters => (1, 1_000_000),
             Self::DeadLetterCapBytes => (1024, 64 * 1024 * MIB),
             Self::MaxDeadLetterBytes => (1, MIB),
+            Self::RecentHistoryBytes => (0, 64 * 1024 * MIB),
+            Self::LedgerRetentionMs => (0, 36_500 * DAY_MS),
+            Self::LedgerRetentionBytes => (0, 1024 * 1024 * 1024 * MIB),
         }
     }
 }
@@ -173,7 +243,16 @@ impl Config {
             Setting::MaxDeadLetters => self.max_dead_letters,
             Setting::DeadLetterCapBytes => self.dead_letter_cap_bytes,
             Setting::MaxDeadLetterBytes => self.max_dead_letter_bytes,
+            Setting::RecentHistoryBytes => self.retention.recent_history_bytes,
+            Setting::LedgerRetentionMs => self.retention.ledger_ms,
+            Setting::LedgerRetentionBytes => self.retention.ledger_bytes,
         }
+    }
+
+    /// The least time for which an archived record is retained, even if the ledger is trimmed sooner: the longest of the windows.
+    #[must_use]
+    pub fn min_archive_retention_ms(&self) -> u64 {
+        self.key_window_ms.max(self.event_window_ms).max(self.ended_window_ms)
     }
 
     pub(crate) const fn set(&mut self, ConfigChange { setting, value }: ConfigChange) {
@@ -191,6 +270,9 @@ impl Config {
             Setting::MaxDeadLetters => &mut self.max_dead_letters,
             Setting::DeadLetterCapBytes => &mut self.dead_letter_cap_bytes,
             Setting::MaxDeadLetterBytes => &mut self.max_dead_letter_bytes,
+            Setting::RecentHistoryBytes => &mut self.retention.recent_history_bytes,
+            Setting::LedgerRetentionMs => &mut self.retention.ledger_ms,
+            Setting::LedgerRetentionBytes => &mut self.retention.ledger_bytes,
         };
         *place = value;
     }

@@ -28,6 +28,11 @@ impl Key {
     }
 }
 
+/// The key under which a store's event id is remembered.
+pub(crate) fn event_key(store: &crate::StoreId, event: &crate::Event, fingerprint: u64) -> Key {
+    Key::new("event", Some(store.as_str()), event.id.as_str(), fingerprint)
+}
+
 /// The fingerprint of a command. Ids that the leader will generate must still be nil, so that they do not affect it.
 #[must_use]
 pub fn fingerprint(command: &Command) -> u64 {

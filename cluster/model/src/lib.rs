@@ -11,6 +11,7 @@
 #![deny(clippy::float_arithmetic)]
 
 mod api_key;
+mod archive;
 pub mod codec;
 mod collections;
 mod command;
@@ -47,8 +48,9 @@ pub use api_key::{
     ApiKeyAction, ApiKeyView, MAX_API_KEYS, MAX_KEY_STORES, Role, RoleError, Roles, SecretHash,
     SecretHashError,
 };
+pub use archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
-pub use config::{Config, ConfigChange, Setting};
+pub use config::{Config, ConfigChange, Retention, Setting};
 pub use detail::{HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail};
 pub use entry::{Applied, Entry, Request};
 pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
@@ -62,9 +64,10 @@ pub use ids::{
     Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId, TransferId,
 };
 pub use inventory::{
-    Audit, CountQuery, FULFILLMENT_VERSION, Frozen, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS,
-    MODEL_VERSION, OrderQuery, OrderSelection, Page, PairAvailability, Piece, Replay, RestoreError,
-    RowFilter, Scan, Stats, TransferFilter, UNICODE_IDS_VERSION, Violation,
+    ARCHIVE_VERSION, Audit, CountQuery, FULFILLMENT_VERSION, Fetched, Frozen, History, HoldCursor,
+    HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page,
+    PairAvailability, Piece, Replay, RestoreError, RowFilter, Scan, Stats, TransferFilter,
+    UNICODE_IDS_VERSION, Violation,
 };
 pub use key::{Key, fingerprint};
 pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};

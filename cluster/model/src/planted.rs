@@ -45,11 +45,15 @@ pub enum Bug {
     DeferredSoldAtPayment,
     /// Planted bug: a return ignores the order's earlier returns.
     ReturnedTwice,
+    /// Planted bug: `apply` ignores what the leader found in the archive, so an archived id is taken for new.
+    ArchivedIdTakenForNew,
+    /// Planted bug: a leader whose archive is incomplete treats an id that it cannot find as new.
+    ArchiveGapIgnored,
 }
 
 impl Bug {
     /// Every planted bug.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 21] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
         Self::ConfirmedAfterExpiry,
@@ -69,6 +73,8 @@ impl Bug {
         Self::LateSaleSubtractedAfterCount,
         Self::DeferredSoldAtPayment,
         Self::ReturnedTwice,
+        Self::ArchivedIdTakenForNew,
+        Self::ArchiveGapIgnored,
     ];
 }
 

@@ -4,9 +4,10 @@
 
 use uuid::Uuid;
 
+use crate::config::model_version_of;
 use crate::{
-    Actor, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction,
-    OrderId, Origin, Role, SourcedLine, StoreId, SubscriptionAction, SubscriptionId, TransferId,
+    Actor, ArchiveId, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred,
+    OrderAction, OrderId, Origin, Role, SourcedLine, StoreId, SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -266,8 +267,12 @@ impl Command {
                 batchable: false,
                 ..Properties::new(Role::Read, Target::Batch, Updates, true, 5)
             },
-            Self::Tick | Self::Configure { .. } | Self::TrimLedger { .. } => {
-                Properties::administrative(Target::Cluster, 1)
+            Self::Tick | Self::TrimLedger { .. } => Properties::administrative(Target::Cluster, 1),
+            Self::Configure { changes } => {
+                Properties::administrative(Target::Cluster, model_version_of(changes.as_slice()))
+            }
+            Self::ArchiveLookup(_) | Self::TrimArchive { .. } => {
+                Properties::administrative(Target::Cluster, 6)
             }
             Self::RaiseModelVersion { to } => Properties::administrative(Target::Cluster, *to),
             Self::ApiKey { name, .. } => Properties::administrative(Target::ApiKey(name), 2),
@@ -390,8 +395,30 @@ impl Command {
             | Self::SetLowStock { .. }
             | Self::SetGroup { .. }
             | Self::DeleteGroup { .. }
-            | Self::Atomic { .. } => {}
+            | Self::Atomic { .. }
+            | Self::ArchiveLookup(_)
+            | Self::TrimArchive { .. } => {}
         }
+    }
+
+    /// The holds, orders and transfers that this command names, any of which may be archived.
+    #[inline]
+    pub(crate) fn named_records(&self) -> impl Iterator<Item = ArchiveId> + use<> {
+        let target = match self.properties().target {
+            Target::NewHold(hold) | Target::Hold(hold) => Some(ArchiveId::Hold(hold)),
+            Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) => {
+                Some(ArchiveId::Transfer(transfer))
+            }
+            Target::Order(order) => Some(ArchiveId::Order(order)),
+            Target::Row(..)
+            | Target::Store(_)
+            | Target::Subscription(_)
+            | Target::ApiKey(_)
+            | Target::Cluster
+            | Target::Batch => None,
+        };
+        let hold = if let Self::Order { action, .. } = self { action.named_hold() } else { None };
+        target.into_iter().chain(hold.map(ArchiveId::Hold))
     }
 
     /// The hold that this command names.
@@ -420,6 +447,30 @@ impl Command {
     /// The order that this command names.
     pub(crate) const fn order(&self) -> Option<OrderId> {
         if let Target::Order(order) = self.properties().target { Some(order) } else { None }
+    }
+}
+
+impl OrderAction {
+    /// The hold that this action creates or adopts.
+    fn named_hold(&self) -> Option<HoldId> {
+        match self {
+            Self::Place { hold, .. }
+            | Self::ReplaceLines { hold, .. }
+            | Self::ReplaceSourced { hold, .. } => Some(*hold),
+            Self::Checkout(checkout) => {
+                let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = checkout.goods;
+                Some(hold)
+            }
+            Self::Return(request) => request.block,
+            Self::Pay { .. }
+            | Self::PayForHold { .. }
+            | Self::Cancel { .. }
+            | Self::Refund { .. }
+            | Self::Extend { .. }
+            | Self::Fulfil { .. }
+            | Self::CancelLines { .. }
+            | Self::RefundLines { .. } => None,
+        }
     }
 }
 

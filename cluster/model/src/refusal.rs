@@ -318,7 +318,7 @@ pub enum Refusal {
         /// The maximum number of stores that one API key can list.
         limit: u64,
     },
-    /// The result of the leader's ledger look-up, which a stock count taken in the past must carry, is missing or outdated. This
+    /// A look-up by the leader is missing or outdated: in the ledger for a stock count taken in the past, or in the archive. This
     /// refusal is never stored in the dedup table. The leader repeats the look-up, so a client never receives the refusal.
     StaleLookup,
     /// The group does not exist.

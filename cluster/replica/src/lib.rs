@@ -5,6 +5,7 @@
 //! `backup`, `membership`, `raft`, `transport`, `storage`, `types`, `host`.
 
 pub mod backup;
+mod history;
 pub mod host;
 mod membership;
 mod open;
@@ -29,8 +30,8 @@ pub use start::Parts;
 pub use storage::applied_state::ApplyObserver;
 pub use storage::meters::Meters;
 pub use types::{
-    AdminError, LedgerError, Member, MemberStatus, NodeId, Options, ReadError, Role, StartError, Status,
-    SubmitError, Submitted, Timing,
+    AdminError, ArchiveError, ArchiveStatus, LedgerError, Member, MemberStatus, NodeId, Options, ReadError,
+    Role, StartError, Status, SubmitError, Submitted, Timing,
 };
 
 /// Log filter directives that quieten openraft and sled. This crate logs whatever an operator needs to act on.

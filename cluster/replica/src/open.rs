@@ -11,10 +11,11 @@ use crate::host::{ProductionHost, on_one_thread, wall_clock};
 use crate::membership::discovery::automatic_id;
 use crate::replica::Replica;
 use crate::start::Parts;
-use crate::storage::LEDGER_DIR;
+use crate::storage::archive::LsmIndex;
+use crate::storage::block_log::DirLocation;
 use crate::storage::identity::{DirLock, stored_node_id};
-use crate::storage::ledger::SledLocation;
 use crate::storage::log::Limits;
+use crate::storage::{ARCHIVE_DIR, ARCHIVE_INDEX_DIR, LEDGER_DIR};
 use crate::types::{Member, NodeId, Options, StartError};
 
 /// The maximum number of snapshot bytes that one peer message carries.
@@ -45,9 +46,13 @@ impl Replica<ProductionHost> {
         let listener = TcpListener::bind(&options.listen)
             .await
             .map_err(|error| StartError(format!("cannot listen for peers on {}: {error}", options.listen)))?;
+        let index = LsmIndex::open(&options.dir.join(ARCHIVE_INDEX_DIR))
+            .map_err(|error| StartError(format!("cannot open the archive index: {error}")))?;
         let parts = Parts {
             disk: FileDisk::open(&options.dir).map_err(|error| StartError(error.to_string()))?,
-            ledger: Arc::new(SledLocation::new(&options.dir.join(LEDGER_DIR))),
+            ledger: Arc::new(DirLocation::new(&options.dir.join(LEDGER_DIR))),
+            archive: Arc::new(DirLocation::new(&options.dir.join(ARCHIVE_DIR))),
+            archive_index: Arc::new(index),
             log_limits: Limits::default(),
             snapshot_part_bytes: SNAPSHOT_PART_BYTES,
             network: TcpNetwork::new(address_overrides, tls.clone()),
@@ -97,7 +102,7 @@ pub fn force_new_cluster(dir: &std::path::Path, me: &Member) -> Result<String, S
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
     crate::membership::force_new_cluster::force_single_member::<ProductionHost>(
         &disk,
-        &dir.join(LEDGER_DIR),
+        dir,
         me,
         uuid::Uuid::new_v4().as_u128(),
     )

@@ -305,7 +305,7 @@ impl<H: Host> Replica<H> {
         Backup::begin(&self.0, since)
     }
 
-    /// Transfers leadership if this member has it, stops Raft and flushes the ledger.
+    /// Transfers leadership if this member has it, stops Raft and flushes the ledger and the archive.
     pub async fn shutdown(&self, timeout: Duration) {
         if self.0.raft.is_leader() {
             // If the transfer fails or times out, the other members elect a leader after their election timeout.
@@ -314,8 +314,8 @@ impl<H: Host> Replica<H> {
         // This only waits for openraft's tasks to exit, so there is no failure to handle.
         let _ = self.0.raft.shutdown().await;
         self.0.stop.halt("it was shut down".to_owned());
-        let ledger = self.0.state.ledger.clone();
-        if let Err(error) = self.0.files.disk.run(move || ledger.flush()).await {
+        let state = self.0.state.clone();
+        if let Err(error) = self.0.files.disk.run(move || state.flush()).await {
             tracing::error!(%error, "cannot flush the ledger; the next start replays it from the log");
         }
     }

@@ -12,25 +12,31 @@ use parking_lot::Mutex;
 
 use crate::host::disk::Disk;
 use crate::host::{Host, Moment, Random, WallClock, detach};
-use crate::membership::bootstrap;
+use crate::membership::{archive_handover, bootstrap};
+use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::peer_service::{self, Service};
 use crate::raft::proposal_queue::{MAX_ENTRY_BYTES, Queue};
 use crate::raft::proposer::Proposer;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::Machine;
-use crate::raft::{RaftNode, clock_sync, compaction, consistency_check, ledger_repair};
+use crate::raft::{
+    RaftNode, archive_indexer, clock_sync, compaction, consistency_check, gap_repair, retention,
+};
 use crate::replica::Replica;
 use crate::storage::Files;
 use crate::storage::applied_state::{ApplyObserver, At, State};
+use crate::storage::archive::{Archive, Index};
+use crate::storage::block_log::StoreLocation;
 use crate::storage::identity::Identity;
-use crate::storage::ledger::{Ledger, StoreLocation};
+use crate::storage::ledger::Ledger;
 use crate::storage::log::{Limits, Log};
 use crate::storage::snapshot::Snapshots;
 use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::inflight_limiter::InflightLimiter;
+use crate::transport::message::BlockLogKind;
 use crate::transport::peer_client::{self, Peers};
-use crate::types::{Options, Peer, StartError, Stop};
+use crate::types::{ArchiveError, Options, Peer, StartError, Stop};
 
 /// The resources that a host supplies to a replica.
 pub struct Parts<H: Host> {
@@ -38,6 +44,10 @@ pub struct Parts<H: Host> {
     pub disk: H::Disk,
     /// The location of the ledger's database.
     pub ledger: Arc<dyn StoreLocation>,
+    /// The location of the archive's blocks.
+    pub archive: Arc<dyn StoreLocation>,
+    /// The archive's index.
+    pub archive_index: Arc<dyn Index>,
     /// The segment and entry cache sizes of the Raft log.
     pub log_limits: Limits,
     /// The maximum number of snapshot bytes that one peer message carries.
@@ -64,7 +74,7 @@ impl<H: Host> Replica<H> {
         let identity = Identity::open_or_create(disk.clone(), options.me.id, (parts.random)())
             .map_err(|error| StartError(error.to_string()))?;
         let me = Peer { member: options.me.clone(), incarnation: identity.incarnation() };
-        let recovered = recover::<H>(&disk, &*parts.ledger, parts.log_limits, parts.observer)?;
+        let recovered = recover(&parts)?;
         if identity.cluster().is_some() {
             outlive_lease(began, options.timing.lease()).await;
         }
@@ -132,6 +142,7 @@ impl<H: Host> Replica<H> {
             state: state.clone(),
             clock: clock.clone(),
             wall: parts.wall,
+            lookups: ArchiveLookups::new(state.clone(), disk.clone()),
             max_entry_commands: options.max_entry_commands,
             inflight: InflightLimiter::new(options.max_entries_in_flight, MAX_ENTRY_BYTES),
         };
@@ -153,7 +164,12 @@ impl<H: Host> Replica<H> {
         detach::<H>(node.reads.clone().run(node.raft.clone()));
         detach::<H>(watch_raft_exit(node.clone()));
         detach::<H>(compaction::compaction_loop(node.clone(), options.snapshot_min_log_bytes));
-        detach::<H>(ledger_repair::run(node.clone()));
+        detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Ledger));
+        detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Archive));
+        detach::<H>(archive_indexer::run(node.clone()));
+        detach::<H>(archive_handover::run(node.clone()));
+        detach::<H>(retention::run(node.clone()));
+        detach::<H>(compaction::migrate_ledger(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));
         detach::<H>(compaction::drop_trimmed(node.clone()));
         if let Some(every) = options.compare_every {
@@ -184,17 +200,13 @@ struct Recovered<H: Host> {
     suspect: bool,
 }
 
-/// Loads the newest intact snapshot, then opens the log and the ledger.
-fn recover<H: Host>(
-    disk: &H::Disk,
-    ledger: &dyn StoreLocation,
-    limits: Limits,
-    observer: Option<Arc<dyn ApplyObserver>>,
-) -> Result<Recovered<H>, StartError> {
+/// Loads the newest intact snapshot, then opens the log, the ledger and the archive.
+fn recover<H: Host>(parts: &Parts<H>) -> Result<Recovered<H>, StartError> {
+    let disk = &parts.disk;
     let fail = |error: std::io::Error| StartError(error.to_string());
     let snapshots = Snapshots::open(disk.clone()).map_err(fail)?;
     let loaded = snapshots.load_newest().map_err(fail)?;
-    let log = Log::<H>::open_with(disk.clone(), limits).map_err(fail)?;
+    let log = Log::<H>::open_with(disk.clone(), parts.log_limits).map_err(fail)?;
     let (inventory, last, membership) = match loaded {
         Some((head, inventory)) => (inventory, head.last, head.membership),
         None => (Inventory::new(), None, crate::types::MembershipRecord::default()),
@@ -207,12 +219,18 @@ fn recover<H: Host>(
             purged.map_or(0, |id| id.index)
         )));
     }
-    let (seq, start) = (inventory.last_seq(), inventory.ledger_start());
-    let (ledger, set_aside) = Ledger::open_at(ledger).map_err(|error| StartError(error.to_string()))?;
+
+    let (ledger, set_aside) =
+        Ledger::open_at(&*parts.ledger).map_err(|error| StartError(error.to_string()))?;
     if let Some(aside) = set_aside {
         tracing::warn!(%aside, "cannot open the ledger; moving it aside and rebuilding it from the other members");
     }
-    ledger.note_snapshot(seq, start).map_err(|error| StartError(error.to_string()))?;
+    let (archive, set_aside) = Archive::open_at(&*parts.archive, parts.archive_index.clone())
+        .map_err(|error| StartError(ArchiveError::from(error).to_string()))?;
+    if let Some(aside) = set_aside {
+        tracing::warn!(%aside, "cannot open the archive; moving it aside and rebuilding it from the other members");
+    }
+    State::note_snapshot(&ledger, &archive, &inventory).map_err(|error| StartError(error.to_string()))?;
     let now = inventory.now();
     let suspect = log.is_suspect().map_err(fail)?;
     if suspect {
@@ -220,7 +238,8 @@ fn recover<H: Host>(
             "a part of the log is damaged and may have been acknowledged: this member does not vote until it has caught up"
         );
     }
-    let state = Arc::new(State::new(At::new(inventory, last, membership), ledger, observer));
+    let state =
+        Arc::new(State::new(At::new(inventory, last, membership), ledger, archive, parts.observer.clone()));
     Ok(Recovered { state, snapshots: Arc::new(snapshots), log, now, suspect })
 }
 

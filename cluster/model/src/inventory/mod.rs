@@ -26,16 +26,17 @@ mod transaction;
 pub use audit::{Audit, Replay, Violation};
 pub use snapshot::{Frozen, Piece, RestoreError};
 pub use state::{
-    CountQuery, FULFILLMENT_VERSION, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION,
-    OrderQuery, OrderSelection, Page, PairAvailability, RowFilter, Scan, Stats, TransferFilter,
-    UNICODE_IDS_VERSION,
+    ARCHIVE_VERSION, CountQuery, FULFILLMENT_VERSION, Fetched, History, HoldCursor, HoldFilter, Inventory,
+    MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page, PairAvailability, RowFilter, Scan,
+    Stats, TransferFilter, UNICODE_IDS_VERSION,
 };
 
 use self::commands::{Step, Success};
-use self::dedup::{DedupLookup, DedupRecord, StoredOutcome, event_fingerprint};
+use self::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use self::tables::undo::Undo;
+use crate::key::event_key;
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
 /// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still
@@ -46,7 +47,7 @@ impl Inventory {
     /// Applies one committed entry.
     ///
     /// First the clock advances to the entry's timestamp, unless that is earlier. Then overdue holds expire, oldest first, up to
-    /// [`Config::expiries_per_entry`](crate::Config::expiries_per_entry), and records past their retention window are evicted.
+    /// [`Config::expiries_per_entry`](crate::Config::expiries_per_entry), and old records move to the archive.
     /// Finally the commands run in order, and each gets one reply.
     ///
     /// - **Idempotency keys.** A known key with the same fingerprint gets the stored reply, and with a different one it gets
@@ -54,9 +55,11 @@ impl Inventory {
     ///   to is never evicted before the key.
     /// - **Caller-chosen ids.** A command that reuses the id of a hold, transfer, order or store event is treated as a retry if its
     ///   content is the same, and is refused otherwise. A refused event may be corrected and sent again under the same id.
+    /// - **Archived records count like those in memory.** Once a [`Command::ArchiveLookup`] has dropped records from the archive tail,
+    ///   every entry with requests must end with one that covers at least as much. Without look-ups, nothing is ever dropped.
     /// - **Stock in overdue holds counts as free.** A command that lacks stock first expires the overdue holds on its rows, oldest
     ///   first. A command on an overdue hold expires that hold first.
-    /// - **A refusal changes nothing** except the clock, overdue holds and the idempotency key table.
+    /// - **A refusal changes nothing** except the clock, overdue holds, the idempotency key table, and which records are in memory.
     /// - **Unicode ids need [`UNICODE_IDS_VERSION`].** Before it, a command with one gets [`Refusal::ModelVersion`]. That refusal is
     ///   not stored under its key, so the command can be retried after the version has been raised.
     /// - **Atomic batches.** The requests that [`Command::Atomic`] groups take effect together or not at all. If any is refused, it
@@ -106,8 +109,13 @@ impl Inventory {
         let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
-        self.evict(entry.requests.len());
         let mut rest = &entry.requests[..];
+        if !self.archives() {
+            self.evict(rest.len());
+        } else if !self.exchange_with_archive(&mut step, rest) {
+            replies.resize(rest.len(), refused(Refusal::StaleLookup));
+            rest = &[];
+        }
         while let Some((first, others)) = rest.split_first() {
             if let Command::Atomic { commands } = first.command {
                 let batch;
@@ -136,19 +144,35 @@ impl Inventory {
         Applied { replies, records: step.records, trim_before: step.trim_before }
     }
 
+    /// Archives old records, and brings back those that `requests` need. Returns false if their look-up is missing or outdated.
+    fn exchange_with_archive(&mut self, step: &mut Step, requests: &[Request]) -> bool {
+        let lookup = match requests.last().map(|last| &last.command) {
+            Some(Command::ArchiveLookup(lookup)) => Some(lookup),
+            _ => None,
+        };
+        let is_current = self.accept_lookup(step, lookup);
+        self.archive_oldest(requests.len(), step.records.len());
+        if is_current {
+            self.bring_back(step, requests);
+        }
+        is_current
+    }
+
     /// The refusal for a command that the model version in force does not have. It is never stored under the request's key.
     #[inline]
     fn version_refusal(&self, command: &Command) -> Option<Refusal> {
         let current = self.clock.model_version;
-        if current >= FULFILLMENT_VERSION {
+        if current >= ARCHIVE_VERSION {
             return None;
         }
         if current < UNICODE_IDS_VERSION && command.has_unicode_id() {
             return Some(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION });
         }
-        let is_newer = command.model_version() == FULFILLMENT_VERSION
+        let supported = command.model_version();
+        let is_newer = supported >= FULFILLMENT_VERSION
+            && supported > current
             && !matches!(command, Command::RaiseModelVersion { .. });
-        is_newer.then_some(Refusal::ModelVersion { current, supported: FULFILLMENT_VERSION })
+        is_newer.then_some(Refusal::ModelVersion { current, supported })
     }
 
     /// Applies one request, and returns a reply only if it is refused.
@@ -168,13 +192,11 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::DuplicateKeyApplied) {
             return self.decide_once(step, request);
         }
-        match self.keys.look_up(key) {
-            DedupLookup::Same(record) => return self.replay(record, command, Refusal::KeyReused),
-            DedupLookup::Other => return refused(Refusal::KeyReused),
-            DedupLookup::New => {}
+        if let Some(record) = self.keys.find(key.id).cloned().or_else(|| self.archived_key(step, key.id)) {
+            return self.replay(&record, key, command, Refusal::KeyReused);
         }
         let cap_bytes = self.config.key_table_cap_bytes;
-        if self.keys.is_full(cap_bytes) {
+        if !self.archives() && self.keys.is_full(cap_bytes) {
             return refused(Refusal::KeyTableFull { cap_bytes });
         }
         let reply = self.decide_once(step, request);
@@ -197,11 +219,10 @@ impl Inventory {
     fn decide_once(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
-        let key = Key::new("event", Some(store.as_str()), event.id.as_str(), event_fingerprint(command));
-        match self.events.look_up(key) {
-            DedupLookup::Same(record) => return self.replay(record, command, Refusal::EventExists),
-            DedupLookup::Other => return refused(Refusal::EventExists),
-            DedupLookup::New => {}
+        let key = event_key(store, event, event_fingerprint(command));
+        if let Some(record) = self.events.find(key.id).cloned().or_else(|| self.archived_event(step, key.id))
+        {
+            return self.replay(&record, key, command, Refusal::EventExists);
         }
         if let Some(refusal) = self.event_refusal(event) {
             return refused(refusal);
@@ -218,10 +239,11 @@ impl Inventory {
         reply
     }
 
-    /// Rebuilds the reply stored in `record`. Fingerprints can collide: if the record cannot belong to `command`, the reply is
-    /// `otherwise`.
-    fn replay(&self, record: &DedupRecord, command: &Command, otherwise: Refusal) -> Reply {
-        record.outcome.reply(command, self).unwrap_or_else(|| refused(otherwise))
+    /// Rebuilds the reply stored in `record`. The reply is `otherwise` if the key was reused for another request: the fingerprints
+    /// differ, or they collide and the record cannot belong to `command`.
+    fn replay(&self, record: &DedupRecord, key: Key, command: &Command, otherwise: Refusal) -> Reply {
+        let stored = (record.fingerprint == key.fingerprint).then(|| record.outcome.reply(command, self));
+        stored.flatten().unwrap_or_else(|| refused(otherwise))
     }
 
     fn event_refusal(&self, event: &Event) -> Option<Refusal> {
@@ -233,7 +255,7 @@ impl Inventory {
             }
         }
         let cap_bytes = self.config.event_table_cap_bytes;
-        self.events.is_full(cap_bytes).then_some(Refusal::EventTableFull { cap_bytes })
+        (!self.archives() && self.events.is_full(cap_bytes)).then_some(Refusal::EventTableFull { cap_bytes })
     }
 
     fn record(&self, key: Key, reply: &Reply, command: &Command) -> Option<DedupRecord> {

@@ -1,7 +1,7 @@
 //! Atomic batches. The commands run as usual while the undo log records their mutations, which are reverted if one is refused.
 
 use super::commands::Step;
-use super::dedup::DedupLookup;
+
 use super::refused;
 use super::state::Inventory;
 use super::tables::clock::Clock;
@@ -73,17 +73,18 @@ impl Inventory {
         if let Some((request, reply)) =
             batch.iter().zip(&replies[1..]).find(|(_, reply)| reply.result.is_err())
         {
-            self.remember_refusal(request, reply);
+            self.remember_refusal(step, request, reply);
         }
         replies.iter_mut().filter(|reply| reply.result.is_ok()).for_each(|reply| *reply = aborted());
         replies
     }
 
     /// Stores a refusal that the rollback removed from the key table. A delayed copy of the batch then fails as this one did.
-    fn remember_refusal(&mut self, request: &Request, reply: &Reply) {
+    fn remember_refusal(&mut self, step: &Step, request: &Request, reply: &Reply) {
         if let Some(key) = request.key
-            && matches!(self.keys.look_up(key), DedupLookup::New)
-            && !self.keys.is_full(self.config.key_table_cap_bytes)
+            && self.keys.find(key.id).is_none()
+            && self.archived_key(step, key.id).is_none()
+            && self.free_key_slots() > 0
         {
             self.store_under_key(key, reply, &request.command);
         }
@@ -118,15 +119,15 @@ impl Inventory {
             Undo::RowAdded => self.rows.pop(&self.items),
             Undo::RowExtra(ix, old) => self.extras.set(ix, old),
             Undo::Hold(ix, old) => self.holds.change(ix, |hold| *hold = old),
-            Undo::HoldAdded(ix) => self.holds.evict(ix),
+            Undo::HoldAdded(ix) => _ = self.holds.evict(ix),
             Undo::BlockAdded(hold) => {
                 let ix = self.blocks.find(hold.uuid()).expect("the transaction added the block");
                 self.blocks.remove(ix);
             }
             Undo::Order(ix, old) => self.orders.change(ix, |order| *order = old),
-            Undo::OrderAdded(ix) => self.orders.evict(ix),
+            Undo::OrderAdded(ix) => _ = self.orders.evict(ix),
             Undo::Transfer(ix, old) => self.transfers.change(ix, |transfer| *transfer = old),
-            Undo::TransferAdded(ix) => self.transfers.evict(ix),
+            Undo::TransferAdded(ix) => _ = self.transfers.evict(ix),
             Undo::ItemSums(item, old) => self.transfers.set_sums(item, old),
             Undo::Timeline(mark) => self.timeline.roll_back(&mark),
             Undo::KeyAdded => self.keys.pop(),

@@ -95,8 +95,8 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
     change(node, ChangeMembers::RemoveNodes(BTreeSet::from([id]))).await
 }
 
-/// Checks that the member `leaving` can be removed without losing ledger records. Fails if another member is missing records that
-/// `leaving` might be needed to supply. An unreachable member cannot supply any, so it may always be removed.
+/// Checks that the member `leaving` can be removed without losing ledger or archive records. Fails if another member is missing
+/// records that `leaving` might be needed to supply. An unreachable member cannot supply any, so it may always be removed.
 async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(), AdminError> {
     let (peers, ledger) = (&node.peers, &node.state.ledger);
     let me = peers.me().member.id;
@@ -106,11 +106,16 @@ async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(
         return Ok(());
     }
     let mut lacking = Vec::new();
-    if leaving != me && ledger.gap().is_some() {
+    if leaving != me && ledger.gap().or(node.state.archive.gap()).is_some() {
         lacking.push(me.to_string());
     }
     for peer in peers.others().iter().filter(|peer| peer.member.id != leaving) {
-        if let Ok(Some(_)) = peers.ledger_gap(peer, PROBE_TIMEOUT).await {
+        let Ok(gap) = peers.ledger_gap(peer, PROBE_TIMEOUT).await else { continue };
+        let has_archive = node.state.archive_bounds().last.0 > 0;
+        if gap.is_some()
+            || (has_archive
+                && peers.archive_health(peer, PROBE_TIMEOUT).await.is_ok_and(|health| health.has_gap))
+        {
             lacking.push(peer.member.id.to_string());
         }
     }
@@ -118,7 +123,7 @@ async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(
         return Ok(());
     }
     Err(AdminError::LedgerNeeded(format!(
-        "member {leaving} may be the only one with movements that are still being fetched by member {}: retry when they \
+        "member {leaving} may be the only one with movements or archived records that are still being fetched by member {}: retry when they \
          have been fetched, or stop it first",
         lacking.join(" and ")
     )))
@@ -239,7 +244,7 @@ pub async fn raise_model_version<H: Host>(node: &RaftNode<H>, to: Option<u32>) -
         match node.submit(&mut vec![request], PROBE_TIMEOUT).await {
             Ok(_) => continue,
             // Retry. The next iteration returns early if the command was applied after all.
-            Err(SubmitError::Overloaded { .. } | SubmitError::OutcomeUnknown) => {}
+            Err(SubmitError::Overloaded { .. } | SubmitError::OutcomeUnknown | SubmitError::Archive(_)) => {}
             Err(SubmitError::NotLeader { leader }) => return Err(AdminError::NotLeader { leader }),
             Err(SubmitError::NoLeader) => return Err(AdminError::NoLeader),
             Err(SubmitError::Stopped(reason)) => return Err(AdminError::Stopped(reason)),
@@ -287,7 +292,7 @@ fn matched_index<H: Host>(node: &RaftNode<H>, id: NodeId) -> Option<u64> {
     metrics.replication.as_ref()?.get(&id)?.as_ref().map(openraft::LogId::index)
 }
 
-fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {
+pub(super) fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {
     node.state.look(|at| at.membership.voters.iter().any(|set| set.contains(&id)))
 }
 

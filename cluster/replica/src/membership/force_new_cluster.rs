@@ -10,6 +10,9 @@ use holdfast_model::{Inventory, codec};
 use openraft::EntryPayload;
 
 use crate::host::Host;
+use crate::storage::LEDGER_DIR;
+use crate::storage::applied_state::State;
+use crate::storage::archive::Archive;
 use crate::storage::identity::Identity;
 use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
@@ -23,7 +26,7 @@ use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer, Start
 /// Fails if the files cannot be read or written, or hold nothing to recover.
 pub fn force_single_member<H: Host>(
     disk: &H::Disk,
-    ledger_dir: &std::path::Path,
+    data_dir: &std::path::Path,
     me: &Member,
     new_id: u128,
 ) -> Result<String, StartError> {
@@ -44,17 +47,26 @@ pub fn force_single_member<H: Host>(
             purged.map_or(0, |id| id.index)
         )));
     }
-    let (ledger, aside) = Ledger::open(ledger_dir).map_err(|error| StartError(error.to_string()))?;
-    ledger
-        .note_snapshot(inventory.last_seq(), inventory.ledger_start())
-        .map_err(|error| StartError(error.to_string()))?;
-    let replayed = replay(&log, &ledger, &mut inventory, &mut last)?;
+    let (ledger, aside) =
+        Ledger::open(&data_dir.join(LEDGER_DIR)).map_err(|error| StartError(error.to_string()))?;
+    let (archive, _) = Archive::open(data_dir).map_err(|error| StartError(error.to_string()))?;
+    State::note_snapshot(&ledger, &archive, &inventory).map_err(|error| StartError(error.to_string()))?;
+    let replayed = replay(&log, (&ledger, &archive), &mut inventory, &mut last)?;
     let Some(last) = last else {
         return Err(StartError("this member has applied nothing: there is nothing to recover".to_owned()));
     };
     // The ledger may hold movements from entries that the log has lost. New movements will reuse their sequence numbers.
     ledger.drop_after(inventory.last_seq()).map_err(|error| StartError(error.to_string()))?;
     ledger.flush().map_err(|error| StartError(error.to_string()))?;
+    // The new cluster gives the positions of discarded entries to other records.
+    let archived = inventory.archive_bounds().last;
+    if archive.indexed() > archived {
+        archive.clear_index().map_err(|error| StartError(error.to_string()))?;
+    }
+    archive
+        .drop_after(archived)
+        .and_then(|()| archive.flush())
+        .map_err(|error| StartError(error.to_string()))?;
     let peer = Peer { member: me.clone(), incarnation: identity.incarnation() };
     let membership = MembershipRecord {
         log_id: Some(last),
@@ -78,6 +90,10 @@ pub fn force_single_member<H: Host>(
             format!("; the ledger was {aside}: movements after {after} and up to {upto} are lost")
         }
     };
+    let lost = match archive.gap() {
+        None => lost,
+        Some((after, upto)) => format!("{lost}; archived records after {after} and up to {upto} are lost"),
+    };
     Ok(format!(
         "member {} is now the only member of cluster {} (it was in {old}): {replayed} log entries were taken as \
          committed, up to entry {} and movement {}; start it, and add members with --join{lost}",
@@ -91,7 +107,7 @@ pub fn force_single_member<H: Host>(
 /// Applies the log entries after the snapshot and returns how many there were.
 fn replay<H: Host>(
     log: &Log<H>,
-    ledger: &Ledger,
+    (ledger, archive): (&Ledger, &Archive),
     inventory: &mut Inventory,
     last: &mut Option<LogIdRecord>,
 ) -> Result<u64, StartError> {
@@ -106,7 +122,9 @@ fn replay<H: Host>(
             if let EntryPayload::Normal(proposal) = &entry.payload {
                 let entry =
                     codec::decode_fast(&proposal.bytes).map_err(|error| StartError(error.to_string()))?;
+                let archived = inventory.archive_bounds().last;
                 let applied = inventory.apply_unasked(&entry);
+                archive.append(inventory, archived).map_err(|error| StartError(error.to_string()))?;
                 if !applied.records.is_empty() {
                     ledger.append(&applied.records).map_err(|error| StartError(error.to_string()))?;
                 }

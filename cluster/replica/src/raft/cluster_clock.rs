@@ -49,6 +49,13 @@ impl<I: Instant> Clock<I> {
         reading(&state)
     }
 
+    /// Whether this member's first timestamp as leader would equal its predecessor's last. It must then wait, because
+    /// [`Self::catch_up`] would take a peer that has missed the newer entry for one that has applied it.
+    pub fn would_repeat_stamp(&self) -> bool {
+        let state = self.state.lock();
+        !state.has_stamped && reading(&state) == state.latest_stamp
+    }
+
     /// Returns the current time and the latest applied timestamp, which a peer passes to [`Self::catch_up`].
     pub fn reading(&self) -> ClockReading {
         let state = self.state.lock();
@@ -151,7 +158,17 @@ mod tests {
         assert_eq!(restarted.now(), ClusterTime(600), "it still follows a leader that is behind");
     }
 
-    /// A leader that was started again gives the last stamp that it found once more, when no millisecond has passed since.
+    #[tokio::test(start_paused = true)]
+    async fn a_new_leader_waits_until_its_first_stamp_differs_from_the_last_one() {
+        let restarted = TestClock::starting_at(ClusterTime(500));
+        assert!(restarted.would_repeat_stamp());
+        advance(ms(1)).await;
+        assert!(!restarted.would_repeat_stamp());
+        restarted.observe(restarted.stamp(), true);
+        assert!(!restarted.would_repeat_stamp(), "it may repeat its own stamps");
+    }
+
+    /// An older release repeats its predecessor's last stamp if it becomes leader within the same millisecond.
     #[tokio::test(start_paused = true)]
     async fn the_same_stamp_of_another_sets_the_clock_too() {
         let clock = TestClock::starting_at(ClusterTime(0));

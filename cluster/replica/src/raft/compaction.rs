@@ -1,16 +1,21 @@
-//! Background tasks that reclaim disk space: log compaction, and deletion of trimmed ledger blocks.
+//! Background tasks that reclaim disk space: log compaction, deletion of trimmed blocks, and the migration of the ledger out of sled.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use holdfast_model::{ARCHIVE_VERSION, Inventory};
 use openraft::AsyncRuntime;
 
 use super::RaftNode;
 use crate::host::Host;
 use crate::host::disk::Disk as _;
+use crate::types::LedgerError;
 
 /// How often an idle task checks for work.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// The pause after a failed migration, which most likely lacked disk space.
+const MIGRATION_RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Runs log compaction. Takes a snapshot when the log written since the last one is larger than both that snapshot and
 /// `min_log_bytes`, and purges the log up to the older of the two retained snapshots.
@@ -32,16 +37,36 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
     }
 }
 
-/// Deletes trimmed ledger blocks from disk. Gives up at the first error.
+/// Deletes trimmed ledger and archive blocks from disk. Gives up at the first error.
 pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
     while node.stop.reason().is_none() {
-        let ledger = node.state.ledger.clone();
-        match node.files.disk.run(move || ledger.drop_trimmed()).await {
+        let state = node.state.clone();
+        let step = move || Ok::<_, LedgerError>(state.ledger.drop_trimmed()? | state.archive.drop_trimmed()?);
+        match node.files.disk.run(step).await {
             Ok(true) => {}
             Ok(false) => H::Runtime::sleep(POLL_INTERVAL).await,
             Err(error) => {
                 tracing::warn!(%error, "cannot delete trimmed ledger blocks; they stay on disk until the next start");
                 return;
+            }
+        }
+    }
+}
+
+/// Moves a ledger that an earlier release wrote into segment files, once the model version rules out a downgrade.
+pub async fn migrate_ledger<H: Host>(node: Arc<RaftNode<H>>) {
+    while node.stop.reason().is_none() {
+        if node.read(Inventory::model_version) < ARCHIVE_VERSION {
+            H::Runtime::sleep(POLL_INTERVAL).await;
+            continue;
+        }
+        let ledger = node.state.ledger.clone();
+        match node.files.disk.run(move || ledger.migrate()).await {
+            Ok(true) => {}
+            Ok(false) => return,
+            Err(error) => {
+                tracing::warn!(%error, "cannot move the ledger into segment files; retrying later");
+                H::Runtime::sleep(MIGRATION_RETRY_INTERVAL).await;
             }
         }
     }

@@ -1,16 +1,19 @@
 //! Consensus: drives openraft with proposals and linearizable reads, applies committed entries, and serves peers' RPCs.
 
+pub mod archive_indexer;
+pub mod archive_lookup;
 pub mod clock_sync;
 pub mod cluster_clock;
 pub mod compaction;
 pub mod consistency_check;
+pub mod gap_repair;
 mod heartbeat;
-pub mod ledger_repair;
 mod node;
 pub mod peer_service;
 pub mod proposal_queue;
 pub mod proposer;
 pub mod read_index;
+pub mod retention;
 pub mod state_machine;
 
 pub use self::node::{LEADER_POLL, RaftNode};

@@ -17,7 +17,7 @@ use crate::host::{Host, Moment};
 use crate::storage::Files;
 use crate::storage::applied_state::State;
 use crate::transport::peer_client::Peers;
-use crate::types::{Member, ReadError, Stop, SubmitError, Submitted, Types};
+use crate::types::{ArchiveError, Member, ReadError, Stop, SubmitError, Submitted, Types};
 
 /// How often to retry while there is no leader, or the leader cannot accept commands yet.
 pub const LEADER_POLL: Duration = Duration::from_millis(10);
@@ -48,21 +48,23 @@ impl<H: Host> RaftNode<H> {
         requests: &mut Vec<Request>,
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
-        let mut ticket = None;
-        let attempt = self.submit_with_retries(requests, &mut ticket, timeout);
+        let (mut ticket, mut obstacle) = (None, None);
+        let attempt = self.submit_with_retries(requests, &mut ticket, &mut obstacle, timeout);
         match H::Runtime::timeout(timeout, attempt).await {
             Ok(done) => done,
             Err(_) => match ticket.as_ref().map(Ticket::cancel) {
                 Some(false) => Err(SubmitError::OutcomeUnknown),
-                Some(true) | None => Err(SubmitError::NoLeader),
+                Some(true) | None => Err(obstacle.map_or(SubmitError::NoLeader, SubmitError::Archive)),
             },
         }
     }
 
+    /// `obstacle` receives the reason for which the last attempt was not proposed, if it was the archive.
     async fn submit_with_retries(
         &self,
         requests: &mut Vec<Request>,
         ticket: &mut Option<Ticket>,
+        obstacle: &mut Option<ArchiveError>,
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
         let start = Moment::<H>::now();
@@ -70,7 +72,10 @@ impl<H: Host> RaftNode<H> {
             self.check_running().map_err(SubmitError::Stopped)?;
             match self.leader() {
                 Leader::Other(leader) => return Err(SubmitError::NotLeader { leader }),
-                Leader::Nobody => H::Runtime::sleep(LEADER_POLL).await,
+                Leader::Nobody => {
+                    *obstacle = None;
+                    H::Runtime::sleep(LEADER_POLL).await;
+                }
                 Leader::Me => {
                     let bytes = self.read(|inventory| inventory.memory_bytes(requests));
                     // Computed for each attempt, because cluster time can jump while this member takes over as leader.
@@ -83,6 +88,13 @@ impl<H: Host> RaftNode<H> {
                             return Ok(Submitted { replies, applied_seq: self.state.applied_seq() });
                         }
                         ProposalResult::Unknown => return Err(SubmitError::OutcomeUnknown),
+                        ProposalResult::NotLookedUp(_, error) if !error.is_transient() => {
+                            return Err(SubmitError::Archive(error));
+                        }
+                        ProposalResult::NotLookedUp(given_back, error) => {
+                            (*requests, *ticket, *obstacle) = (given_back, None, Some(error));
+                            H::Runtime::sleep(LEADER_POLL).await;
+                        }
                         ProposalResult::NotHanded(given_back) => {
                             *requests = given_back;
                             *ticket = None;

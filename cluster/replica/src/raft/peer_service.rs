@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::cluster_clock::Clock;
+
 use crate::raft::heartbeat;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::{Machine, snapshot_of};
@@ -25,8 +26,8 @@ use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
 use crate::storage::snapshot::{Incoming, Snapshots};
 use crate::transport::message::{
-    Append, AppendResponse, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
-    VoteRequestRecord,
+    Append, AppendResponse, ArchiveHealth, BlockLogKind, EntryRecord, Envelope, PeerRequest, PeerResponse,
+    ProbeResponse, Refused, VoteRequestRecord,
 };
 use crate::types::{
     Blob, LogIdRecord, Member, NodeId, PayloadRecord, Peer, Proposal, Stop, Types, VoteRecord,
@@ -118,7 +119,14 @@ impl<H: Host> Service<H> {
             PeerRequest::SnapshotPart { name, offset, bytes, install } => {
                 self.receive_snapshot_part(name, offset, bytes.0, install).await
             }
-            PeerRequest::LedgerBlocks { after, upto } => self.ledger_blocks(after, upto).await,
+            PeerRequest::LedgerBlocks { after, upto } => self.blocks(BlockLogKind::Ledger, after, upto).await,
+            PeerRequest::ArchiveBlocks { after, upto } => {
+                self.blocks(BlockLogKind::Archive, after, upto).await
+            }
+            PeerRequest::ArchiveHealth => Ok(PeerResponse::ArchiveHealth(ArchiveHealth {
+                has_gap: self.0.state.archive.gap().is_some(),
+                is_ready: self.0.state.is_archive_ready(),
+            })),
             PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
             PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(MODEL_VERSION)),
             PeerRequest::ClusterTime => Ok(PeerResponse::ClusterTime(self.0.clock.reading())),
@@ -126,15 +134,18 @@ impl<H: Host> Service<H> {
         }
     }
 
-    async fn ledger_blocks(&self, after: Seq, upto: Seq) -> Result<PeerResponse, Refused> {
-        // Read before the ledger, so that a movement up to `applied` that the ledger lacks is truly missing, not just unapplied.
-        let applied = self.0.state.applied_seq();
-        let ledger = self.0.state.ledger.clone();
-        let read = move || ledger.blocks(after, upto, LEDGER_RESPONSE_BYTES);
+    async fn blocks(&self, kind: BlockLogKind, after: Seq, upto: Seq) -> Result<PeerResponse, Refused> {
+        // Read before the blocks, so that a record up to `applied` that they lack is truly missing, not just unapplied.
+        let (applied, records) = match kind {
+            BlockLogKind::Ledger => (self.0.state.applied_seq(), "movements"),
+            BlockLogKind::Archive => (self.0.state.archive_bounds().last, "archived records"),
+        };
+        let log = kind.of(&self.0.state).clone();
+        let read = move || log.blocks(after, upto, LEDGER_RESPONSE_BYTES);
         let blocks = self.0.disk.run(read).await.map_err(invalid)?;
         let has_next = blocks.first().is_some_and(|(first, _)| *first <= after.next());
         if !has_next && applied < upto {
-            return Err(Refused::Invalid(format!("it has applied movements up to {applied} only")));
+            return Err(Refused::Invalid(format!("it has applied {records} up to {applied} only")));
         }
         Ok(PeerResponse::LedgerBlocks(blocks.into_iter().map(|(seq, bytes)| (seq, Blob(bytes))).collect()))
     }

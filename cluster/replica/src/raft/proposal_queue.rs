@@ -28,6 +28,8 @@ pub enum ProposalResult {
     /// The commands were not appended to the log, because their deadline passed or this member cannot currently act as leader. They
     /// are returned to the caller.
     NotHanded(Vec<Request>),
+    /// Like `NotHanded`, because their ids could not be looked up in the archive.
+    NotLookedUp(Vec<Request>, crate::types::ArchiveError),
     /// The commands were handed to the log and may or may not be committed.
     Unknown,
 }

@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Entry, MODEL_VERSION, Reply, Request, Setting, codec,
+    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, MODEL_VERSION, Refusal, Reply,
+    Request, Setting, codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -24,6 +25,7 @@ use parking_lot::Mutex;
 use tokio::sync::OwnedSemaphorePermit;
 
 use crate::host::{Host, WallClock, detach};
+use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
 use crate::raft::state_machine::Machine;
@@ -72,6 +74,7 @@ pub struct Proposer<H: Host> {
     pub clock: Arc<Clock<InstantOf<Types<H>>>>,
     /// The wall clock, used to maintain the offset from cluster time to UTC.
     pub wall: WallClock,
+    pub lookups: ArchiveLookups<H>,
     /// The maximum number of commands in one entry. A single caller's batch may exceed it.
     pub max_entry_commands: usize,
     /// Limits the number of entries that are proposed but not yet committed.
@@ -85,10 +88,24 @@ type WriteResult<H> = Result<ClientWriteResponse<Types<H>>, ClientWriteError<Typ
 enum EntryOutcome {
     /// The entry was committed and applied, with this result.
     Applied(Box<Applied>),
-    /// The entry was not appended, because this member cannot currently act as leader. Holds its commands.
+    /// The entry had no effect, because this member cannot currently act as leader or its archive look-up was outdated. Holds its
+    /// commands.
     NotAppended(Vec<Request>),
     /// The entry may or may not be in the log.
     Unknown,
+}
+
+impl EntryOutcome {
+    /// The outcome of the committed entry `bytes`, which has the callers' `commands` and may end with an archive look-up.
+    fn of_applied(mut applied: Box<Applied>, commands: usize, bytes: &[u8]) -> Self {
+        if applied.replies.get(commands).is_some_and(|lookup| lookup.result == Err(Refusal::StaleLookup)) {
+            // No command ran, so the callers can propose them again.
+            return codec::decode_fast(bytes)
+                .map_or(Self::Unknown, |entry: Entry| Self::NotAppended(entry.requests));
+        }
+        applied.replies.truncate(commands);
+        Self::Applied(applied)
+    }
 }
 
 impl<H: Host> Proposer<H> {
@@ -104,6 +121,11 @@ impl<H: Host> Proposer<H> {
             permit.merge(proposer.inflight.take(needed - 1).await);
             proposer.wait_for_current_term().await;
             proposer.initialize_new_cluster().await;
+            let lookup = proposer.lookups.run(&mut callers).await;
+            if lookup.is_some() {
+                // The term may have changed while the look-up waited for the disk.
+                proposer.wait_for_current_term().await;
+            }
             if !proposer.raft.is_leader() {
                 callers.into_iter().for_each(QueuedCommands::give_back);
                 continue;
@@ -114,7 +136,7 @@ impl<H: Host> Proposer<H> {
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;
             }
-            if !proposer.propose(callers, permit).await {
+            if !proposer.propose(callers, lookup, permit).await {
                 return;
             }
         }
@@ -152,6 +174,9 @@ impl<H: Host> Proposer<H> {
             // The timeout makes the loop re-check leadership.
             let _ = H::Runtime::timeout(POLL_INTERVAL, self.state.wait_until(|_| has_applied_current_term()))
                 .await;
+        }
+        while self.clock.would_repeat_stamp() {
+            H::Runtime::sleep(Duration::from_millis(1)).await;
         }
     }
 
@@ -241,21 +266,31 @@ impl<H: Host> Proposer<H> {
     async fn propose(
         self: &Arc<Self>,
         mut callers: Vec<QueuedCommands>,
+        lookup: Option<ArchiveLookup>,
         permit: OwnedSemaphorePermit,
     ) -> bool {
-        let requests = match &mut callers[..] {
+        let mut requests = match &mut callers[..] {
             // A large batch gets an entry of its own, so avoid copying it.
             [caller] => std::mem::take(&mut caller.requests),
             callers => callers.iter_mut().flat_map(|caller| std::mem::take(&mut caller.requests)).collect(),
         };
+        let commands = requests.len();
+        requests.extend(lookup.map(|lookup| Request {
+            command: Command::ArchiveLookup(lookup),
+            key: None,
+            actor: None,
+        }));
         let start = Instant::now();
         let proposal = self.proposal(requests);
         let made = proposal.entry.clone();
+        let bytes = proposal.bytes.clone();
         let (is_proposed, written) = self.write(proposal).await;
         let proposer = self.clone();
         detach::<H>(async move {
             let outcome = match written.await {
-                Ok(Ok(response)) => EntryOutcome::Applied(response.data.unwrap_or_default()),
+                Ok(Ok(response)) => {
+                    EntryOutcome::of_applied(response.data.unwrap_or_default(), commands, &bytes)
+                }
                 Ok(Err(ClientWriteError::ForwardToLeader(_))) => {
                     match made.and_then(|made| made.lock().take()) {
                         Some(entry) => EntryOutcome::NotAppended(entry.requests),

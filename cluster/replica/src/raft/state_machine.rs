@@ -14,7 +14,7 @@ use crate::host::disk::Disk;
 use crate::host::{Host, detach};
 use crate::raft::cluster_clock::Clock;
 use crate::storage::applied_state::{At, State};
-use crate::storage::ledger::Ledger;
+
 use crate::storage::log::Log;
 use crate::storage::snapshot::{SnapshotFile, SnapshotHead, Snapshots};
 use crate::types::{LogIdRecord, MembershipRecord, Types, is_heavy};
@@ -140,7 +140,7 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
         let head = SnapshotHead { last, membership, seq: frozen.last_seq(), digest: frozen.digest() };
         Builder {
             content: Some((head, frozen)),
-            ledger: self.state.ledger.clone(),
+            state: self.state.clone(),
             snapshots: self.snapshots.clone(),
             disk: self.disk.clone(),
             log: self.log.clone(),
@@ -154,10 +154,10 @@ impl<H: Host> RaftStateMachine<Types<H>> for Machine<H> {
     ) -> Result<(), io::Error> {
         let snapshots = self.snapshots.clone();
         let file = snapshot.clone();
-        let ledger = self.state.ledger.clone();
+        let state = self.state.clone();
         let load = move || {
             let (head, inventory) = snapshots.take_loaded(&file)?;
-            ledger.note_snapshot(inventory.last_seq(), inventory.ledger_start()).map_err(io::Error::other)?;
+            State::note_snapshot(&state.ledger, &state.archive, &inventory).map_err(io::Error::other)?;
             Ok::<_, io::Error>((head, inventory))
         };
         let (head, inventory) = self.disk.run(load).await?;
@@ -182,7 +182,7 @@ pub struct Builder<H: Host> {
     /// The metadata and inventory to write to the snapshot. They are moved into the background job that writes the file, so that
     /// the slow drop of a large inventory also happens in the background.
     content: Option<(SnapshotHead, Frozen)>,
-    ledger: Ledger,
+    state: Arc<State>,
     snapshots: Arc<Snapshots<H::Disk>>,
     disk: H::Disk,
     log: Log<H>,
@@ -192,12 +192,12 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
     type SnapshotData = SnapshotFile;
 
     async fn build_snapshot(&mut self) -> Result<SnapshotOf<Types<H>, SnapshotFile>, io::Error> {
-        let (ledger, snapshots) = (self.ledger.clone(), self.snapshots.clone());
+        let (state, snapshots) = (self.state.clone(), self.snapshots.clone());
         let (head, frozen) = self.content.take().expect("a builder writes one snapshot");
-        // The ledger and the log must be durable through this index before the snapshot is, and the log is purged last. If a
+        // The ledger, archive and log must be durable through this index before the snapshot is, and the log is purged last. If a
         // power loss left the snapshot ahead of the log, the log would restart after it and no longer reach back to the previous
         // snapshot, so there would be no fallback.
-        self.disk.run(move || ledger.flush()).await.map_err(io::Error::other)?;
+        self.disk.run(move || state.flush()).await.map_err(io::Error::other)?;
         self.log.flush().await?;
         let file = self.disk.run_in_background(move || snapshots.write(head, &frozen)).await?;
         snapshot_of::<H>(file)

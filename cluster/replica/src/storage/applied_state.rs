@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
-use holdfast_model::{Applied, Entry, Inventory, Record, Seq};
+use holdfast_model::{Applied, ArchiveBounds, Command, Entry, Inventory, Record, Seq};
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
+use crate::storage::archive::Archive;
 use crate::storage::digest_history::DigestHistory;
 use crate::storage::ledger::Ledger;
 use crate::storage::meters::Meters;
@@ -34,6 +35,8 @@ pub struct State {
     observer: Option<Arc<dyn ApplyObserver>>,
     /// The ledger records of all applied entries.
     pub ledger: Ledger,
+    /// The records that applied entries have evicted.
+    pub archive: Archive,
     /// This member's counters and latency histograms.
     pub meters: Meters,
 }
@@ -101,7 +104,7 @@ impl At {
 
 impl State {
     /// Creates the shared state from the one that was recovered at start-up.
-    pub fn new(at: At, ledger: Ledger, observer: Option<Arc<dyn ApplyObserver>>) -> Self {
+    pub fn new(at: At, ledger: Ledger, archive: Archive, observer: Option<Arc<dyn ApplyObserver>>) -> Self {
         let index = at.last.map_or(0, |last| last.index);
         if let Some(observer) = &observer {
             observer.replaced(at.last, &at.inventory);
@@ -114,6 +117,7 @@ impl State {
             digests: Mutex::default(),
             observer,
             ledger,
+            archive,
             meters: Meters::default(),
         }
     }
@@ -128,7 +132,7 @@ impl State {
     /// commands.
     ///
     /// # Errors
-    /// Fails if the ledger cannot be written. The member must then stop.
+    /// Fails if the ledger or the archive cannot be written. The member must then stop.
     pub fn apply(
         &self,
         last: LogIdRecord,
@@ -137,6 +141,7 @@ impl State {
     ) -> Result<Applied, LedgerError> {
         let start = Instant::now();
         let mut at = self.at.write();
+        let archived = at.inventory.archive_bounds();
         let has_readers = at.fresh.has_readers();
         let is_kept = has_readers || self.observer.is_some();
         let mut writing = LedgerWriter { ledger: &self.ledger, done: Ok(()), kept: is_kept.then(Vec::new) };
@@ -145,6 +150,8 @@ impl State {
             .inventory
             .apply_in_parts(entry, wants_replies, &mut |records| writing.write_full_blocks(records));
         let (written, records) = writing.finish(std::mem::take(&mut applied.records));
+        let written = written.and_then(|()| self.archive.append(&at.inventory, archived.last));
+        let archive_start = at.inventory.archive_bounds().start;
         at.last = Some(last);
         self.digests.lock().record(last.index, at.inventory.digest().total());
         applied.records = records;
@@ -159,8 +166,13 @@ impl State {
             at.fresh.add(records);
         }
         drop(at);
+        if archive_start > archived.start {
+            self.archive.trim(archive_start)?;
+        }
         self.meters.apply.since(start);
-        self.meters.applied(entry.requests.len(), &applied);
+        let has_lookup =
+            entry.requests.last().is_some_and(|last| matches!(last.command, Command::ArchiveLookup(_)));
+        self.meters.applied(entry.requests.len() - usize::from(has_lookup), &applied);
         self.log_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
         self.advance(last.index);
         Ok(applied)
@@ -218,6 +230,40 @@ impl State {
     /// Returns the sequence number of the last applied ledger record.
     pub fn applied_seq(&self) -> Seq {
         self.look(|at| at.inventory.last_seq())
+    }
+
+    /// Returns the extent of the archive as of the last applied entry.
+    pub fn archive_bounds(&self) -> ArchiveBounds {
+        self.look(|at| at.inventory.archive_bounds())
+    }
+
+    /// Whether this member has the whole archive, and can look up every id that is no longer in its state.
+    pub fn is_archive_ready(&self) -> bool {
+        self.archive.gap().is_none() && self.archive.indexed() >= self.archive_bounds().covered
+    }
+
+    /// Records that the state starts from, or jumps to, the snapshot `inventory`. The ledger and archive records that this member
+    /// lacks become gaps to fetch. Does blocking I/O.
+    ///
+    /// # Errors
+    /// Fails if the ledger or the archive cannot be read or written.
+    pub fn note_snapshot(
+        ledger: &Ledger,
+        archive: &Archive,
+        inventory: &Inventory,
+    ) -> Result<(), LedgerError> {
+        let bounds = inventory.archive_bounds();
+        ledger.note_snapshot(inventory.last_seq(), inventory.ledger_start())?;
+        archive.note_snapshot(bounds.last, bounds.start)
+    }
+
+    /// Makes the ledger and the archive durable. Does blocking I/O.
+    ///
+    /// # Errors
+    /// Returns any I/O error.
+    pub fn flush(&self) -> Result<(), LedgerError> {
+        self.ledger.flush()?;
+        self.archive.flush()
     }
 
     /// Returns the size in bytes of the entries applied since the last snapshot.

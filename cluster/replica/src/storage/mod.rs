@@ -1,7 +1,9 @@
-//! A member's durable data (the Raft log, snapshots, the ledger and the identity file) and the applied state built from it.
+//! A member's durable data (the Raft log, snapshots, the ledger, the archive and the identity file) and the applied state built from it.
 //! Start-up code opens these, and the `raft`, `transport` and `backup` modules use them.
 
 pub(crate) mod applied_state;
+pub mod archive;
+pub mod block_log;
 mod digest_history;
 pub mod identity;
 pub mod ledger;
@@ -21,7 +23,13 @@ use crate::host::Host;
 /// The ledger's subdirectory of the data directory.
 pub(crate) const LEDGER_DIR: &str = "ledger";
 
-/// Handles to the files in a replica's data directory, other than the ledger.
+/// The subdirectory of the archive's blocks.
+pub(crate) const ARCHIVE_DIR: &str = "archive";
+
+/// The subdirectory of the archive's index. It can be deleted while the member is stopped.
+pub(crate) const ARCHIVE_INDEX_DIR: &str = "archive-index";
+
+/// Handles to the files in a replica's data directory, other than the ledger and the archive.
 pub(crate) struct Files<H: Host> {
     pub disk: H::Disk,
     pub identity: Arc<Identity<H::Disk>>,

@@ -8,6 +8,8 @@
 use holdfast_model::{ClusterTime, Seq, codec};
 use serde::Serialize;
 
+use crate::storage::applied_state::State;
+use crate::storage::block_log::BlockLog;
 use crate::types::{
     Blob, ClusterId, LogIdRecord, MAX_MEMBERS, Member, MembershipRecord, NodeId, PayloadRecord, Peer,
     VoteRecord,
@@ -16,8 +18,8 @@ use crate::types::{
 /// The decoding limit on entries in one message. A leader sends at most 64.
 const MAX_ENTRIES: usize = 1024;
 
-/// The decoding limit on ledger blocks in one message. A response holds at most 4 MiB, and a block takes at least 100 bytes.
-const MAX_BLOCKS: usize = 64 << 10;
+/// The decoding limit on blocks in one message. A response holds at most 4 MiB, and a block takes more than 32 bytes.
+const MAX_BLOCKS: usize = 128 << 10;
 
 /// A request, with the identities of its sender and intended recipient.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]
@@ -90,6 +92,42 @@ pub enum PeerRequest {
     LedgerGap,
     /// Requests the peer's reading of cluster time.
     ClusterTime,
+    /// Like [`Self::LedgerBlocks`], for the archive.
+    ArchiveBlocks {
+        /// The position just before the first requested record.
+        after: Seq,
+        /// The position of the last requested record.
+        upto: Seq,
+    },
+    /// Asks whether the peer has the whole archive.
+    ArchiveHealth,
+}
+
+/// One of a member's two block logs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BlockLogKind {
+    /// The movements and order events.
+    Ledger,
+    /// The records that the state has evicted.
+    Archive,
+}
+
+impl BlockLogKind {
+    pub(crate) fn of(self, state: &State) -> &BlockLog {
+        match self {
+            Self::Ledger => &state.ledger,
+            Self::Archive => &state.archive,
+        }
+    }
+}
+
+/// The condition of a member's archive.
+#[derive(Debug, Clone, Copy, Serialize, serde::Deserialize)]
+pub struct ArchiveHealth {
+    /// Whether the member is still fetching records from its peers.
+    pub has_gap: bool,
+    /// Whether the member could look up every id if it were the leader.
+    pub is_ready: bool,
 }
 
 /// A member's reading of cluster time.
@@ -167,8 +205,8 @@ pub enum PeerResponse {
     PartTaken(u64),
     /// The response to the last [`PeerRequest::SnapshotPart`], after installation. Holds the peer's current vote.
     Installed(VoteRecord),
-    /// The response to [`PeerRequest::LedgerBlocks`]: consecutive blocks, each with its first sequence number. They may cover
-    /// only part of the range.
+    /// The response to [`PeerRequest::LedgerBlocks`] or [`PeerRequest::ArchiveBlocks`]: consecutive blocks, each with its first
+    /// sequence number. They may cover only part of the range.
     LedgerBlocks(#[serde(deserialize_with = "codec::at_most::<MAX_BLOCKS, _, _>")] Vec<(Seq, Blob)>),
     /// The peer rejected the request.
     Refused(Refused),
@@ -180,6 +218,8 @@ pub enum PeerResponse {
     LedgerGap(Option<(Seq, Seq)>),
     /// The response to [`PeerRequest::ClusterTime`].
     ClusterTime(ClockReading),
+    /// The response to [`PeerRequest::ArchiveHealth`].
+    ArchiveHealth(ArchiveHealth),
 }
 
 /// A peer's identity and cluster, in response to a probe.

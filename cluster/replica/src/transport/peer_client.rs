@@ -34,7 +34,8 @@ use crate::transport::commit_notice;
 use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::heartbeat::Heartbeats;
 use crate::transport::message::{
-    Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused, VoteRequestRecord,
+    ArchiveHealth, BlockLogKind, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+    VoteRequestRecord,
 };
 use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
@@ -166,14 +167,26 @@ impl<H: Host> Peers<H> {
         }
     }
 
-    /// Requests the ledger blocks after `after` and up to `upto`. See [`PeerRequest::LedgerBlocks`].
-    pub async fn ledger_blocks(
+    /// Asks whether a peer has the whole archive.
+    pub async fn archive_health(&self, peer: &Peer, timeout: Duration) -> Result<ArchiveHealth, CallError> {
+        match self.call_peer(peer, Channel::Control, PeerRequest::ArchiveHealth, timeout).await? {
+            PeerResponse::ArchiveHealth(health) => Ok(health),
+            _ => Err(CallError::InvalidResponse),
+        }
+    }
+
+    /// Requests the blocks after `after` and up to `upto`. See [`PeerRequest::LedgerBlocks`].
+    pub async fn blocks(
         &self,
         peer: &Peer,
+        kind: BlockLogKind,
         after: Seq,
         upto: Seq,
     ) -> Result<Vec<(Seq, Bytes)>, CallError> {
-        let ask = PeerRequest::LedgerBlocks { after, upto };
+        let ask = match kind {
+            BlockLogKind::Ledger => PeerRequest::LedgerBlocks { after, upto },
+            BlockLogKind::Archive => PeerRequest::ArchiveBlocks { after, upto },
+        };
         match self.call_peer(peer, Channel::Bulk, ask, self.0.bulk_timeout).await? {
             PeerResponse::LedgerBlocks(blocks) => {
                 Ok(blocks.into_iter().map(|(seq, Blob(bytes))| (seq, bytes)).collect())

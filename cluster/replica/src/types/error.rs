@@ -31,6 +31,9 @@ pub enum SubmitError {
         /// The number of commands that were waiting in the proposal queue.
         queued: usize,
     },
+    /// The leader could not tell whether the commands' ids are archived. Nothing was applied.
+    #[error(transparent)]
+    Archive(ArchiveError),
     /// The commands were proposed and may or may not be committed. Retry with the same id or idempotency key.
     #[error("the outcome is not known: retry with the same id or idempotency key")]
     OutcomeUnknown,
@@ -111,4 +114,56 @@ pub enum LedgerError {
     /// The ledger's disk is full. The ledger is intact but unavailable, and this member stops at the next command.
     #[error("the ledger cannot be read or written: {0}")]
     Full(String),
+}
+
+/// Why an id could not be looked up in the archive.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ArchiveError {
+    /// This member is still fetching or indexing records.
+    #[error("this member's archive is catching up: it has indexed {indexed} of {needed} records")]
+    CatchingUp {
+        /// The position that the index has reached.
+        indexed: Seq,
+        /// The position that the look-up needs.
+        needed: Seq,
+    },
+    /// No member has these records, and no operator has accepted their loss.
+    #[error(
+        "archived records {first} to {last} are lost on every member: restore a backup, or accept the loss with `holdfast cluster accept-archive-loss`"
+    )]
+    Lost {
+        /// The position of the first lost record.
+        first: Seq,
+        /// The position of the last lost record.
+        last: Seq,
+    },
+    /// The archive or its index could not be read, for the given reason.
+    #[error("the archive cannot be read: {0}")]
+    Unreadable(String),
+    /// The archived records that a batch names do not fit into one log entry.
+    #[error("the batch names more than {limit_bytes} bytes of archived records: split it")]
+    TooLarge {
+        /// The most bytes of archived records in one entry.
+        limit_bytes: usize,
+    },
+}
+
+impl ArchiveError {
+    /// Whether the look-up may succeed in a moment, without any change by the caller or an operator.
+    #[must_use]
+    pub const fn is_transient(&self) -> bool {
+        matches!(self, Self::CatchingUp { .. } | Self::Unreadable(_))
+    }
+}
+
+impl From<LedgerError> for ArchiveError {
+    fn from(error: LedgerError) -> Self {
+        Self::Unreadable(match error {
+            LedgerError::Damaged(why) | LedgerError::Full(why) => why,
+            LedgerError::Compacted { oldest } => format!("it starts at record {oldest}"),
+            LedgerError::Rebuilding { after, upto } => {
+                format!("records after {after} and up to {upto} are being fetched from other members")
+            }
+        })
+    }
 }

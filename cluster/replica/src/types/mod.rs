@@ -8,11 +8,11 @@ mod status;
 mod stop;
 
 pub use self::blob::Blob;
-pub use self::error::{AdminError, LedgerError, ReadError, StartError, SubmitError, Submitted};
+pub use self::error::{AdminError, ArchiveError, LedgerError, ReadError, StartError, SubmitError, Submitted};
 pub use self::options::{Member, NodeId, Options, Timing};
 pub use self::records::{
     CachedEntry, Cause, ClusterId, LogIdRecord, MAX_MEMBERS, MembershipRecord, PayloadRecord, Peer, Proposal,
     Types, VoteRecord, is_heavy,
 };
-pub use self::status::{MemberStatus, Role, Status};
+pub use self::status::{ArchiveStatus, MemberStatus, Role, Status};
 pub(crate) use self::stop::Stop;

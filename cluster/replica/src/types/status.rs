@@ -73,3 +73,24 @@ pub struct Status {
     /// The reason why the replica stopped, if it has.
     pub stopped: Option<String>,
 }
+
+/// One member's copy of the archive.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ArchiveStatus {
+    /// The extent of the archive, according to this member's applied state.
+    pub bounds: holdfast_model::ArchiveBounds,
+    /// The position up to which this member can look up ids.
+    pub indexed: Seq,
+    /// The records that this member lacks, as `(after, upto)`.
+    pub gap: Option<(Seq, Seq)>,
+    /// The first and last position of the records that no member has.
+    pub lost: Option<(Seq, Seq)>,
+    /// The size of the blocks on disk, in bytes.
+    pub size_bytes: u64,
+    /// The size of the index on disk, in bytes.
+    pub index_size_bytes: u64,
+    /// The number of look-ups that found their id, since this member started.
+    pub hits: u64,
+    /// The number of look-ups that did not.
+    pub misses: u64,
+}

@@ -1,13 +1,17 @@
-//! Expires holds at their deadline, and evicts dedup records and ended holds, transfers and orders after their retention window.
+//! Expires holds at their deadline. Before model version 6, it also forgets dedup records and ended holds, transfers and orders
+//! after their retention window; `archive` has the current rule.
 //!
 //! `apply` does a bounded amount of both at the start of each entry. A command also expires the overdue holds that it refers to
 //! or whose stock it needs.
 
 use super::step::{Attribution, Step};
-use crate::inventory::state::Inventory;
+use crate::inventory::dedup::DedupRecord;
+use crate::inventory::state::{Inventory, StoredHold};
 use crate::inventory::tables::digest::DigestKind;
-use crate::inventory::tables::holds::EndedBy;
+use crate::inventory::tables::holds::{BlockReason, EndedBy};
+use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::transfers::Transfer;
 use crate::{Cause, ClusterTime, Command, HoldKind, MovementKind};
 
 /// The base limit on how many records of each kind one log entry evicts after their retention window; each command in the entry
@@ -106,16 +110,14 @@ impl Inventory {
         }
     }
 
-    fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
+    pub(super) fn is_past_window(&self, at: ClusterTime, window_ms: u64) -> bool {
         self.clock.now.since(at) > window_ms
     }
 
     fn evict_key(&mut self) -> bool {
         match self.keys.oldest() {
             Some(key) if self.is_past_window(key.at, self.config.key_window_ms) => {
-                self.sums.keys = self.sums.keys.wrapping_sub(key.digest(DigestKind::Key));
-                self.keys.evict_oldest();
-                true
+                self.remove_oldest_key().is_some()
             }
             _ => false,
         }
@@ -124,9 +126,7 @@ impl Inventory {
     fn evict_event(&mut self) -> bool {
         match self.events.oldest() {
             Some(event) if self.is_past_window(event.at, self.config.event_window_ms) => {
-                self.sums.keys = self.sums.keys.wrapping_sub(event.digest(DigestKind::Event));
-                self.events.evict_oldest();
-                true
+                self.remove_oldest_event().is_some()
             }
             _ => false,
         }
@@ -135,31 +135,53 @@ impl Inventory {
     fn evict_hold(&mut self) -> bool {
         match self.holds.first_ended() {
             Some((at, ix)) if self.may_evict_ended(at) => {
-                self.drop_hold(ix);
+                self.remove_hold(ix);
                 true
             }
             _ => false,
         }
     }
 
-    fn drop_hold(&mut self, ix: u32) {
-        let hold = self.holds.get(ix);
-        let mut digest = self.hold_digest(hold);
-        if hold.kind == HoldKind::Block
-            && let Some(block) = self.blocks.find(hold.id.uuid())
-        {
-            digest = digest.wrapping_add(self.blocks.remove(block).digest());
-        }
+    pub(super) fn remove_oldest_key(&mut self) -> Option<DedupRecord> {
+        let key = self.keys.oldest()?.clone();
+        self.sums.keys = self.sums.keys.wrapping_sub(key.digest(DigestKind::Key));
+        self.keys.evict_oldest();
+        Some(key)
+    }
+
+    pub(super) fn remove_oldest_event(&mut self) -> Option<DedupRecord> {
+        let event = self.events.oldest()?.clone();
+        self.sums.keys = self.sums.keys.wrapping_sub(event.digest(DigestKind::Event));
+        self.events.evict_oldest();
+        Some(event)
+    }
+
+    pub(super) fn remove_hold(&mut self, ix: u32) -> StoredHold {
+        let hold = self.holds.evict(ix);
+        let block = if hold.kind == HoldKind::Block { self.blocks.find(hold.id.uuid()) } else { None };
+        let block = block.map(|block| self.blocks.remove(block));
+        let digest = self.hold_digest(&hold).wrapping_add(block.as_ref().map_or(0, BlockReason::digest));
         self.sums.holds = self.sums.holds.wrapping_sub(digest);
-        self.holds.evict(ix);
+        StoredHold::new(hold, block.map(|block| block.reason))
+    }
+
+    pub(super) fn remove_transfer(&mut self, ix: u32) -> Transfer {
+        let transfer = self.transfers.evict(ix);
+        self.sums.transfers = self.sums.transfers.wrapping_sub(self.transfer_digest(&transfer));
+        transfer
+    }
+
+    pub(super) fn remove_order(&mut self, ix: u32) -> (Order, StoredHold) {
+        let hold = self.remove_hold(self.hold_of(ix));
+        let order = self.orders.evict(ix);
+        self.sums.orders = self.sums.orders.wrapping_sub(order.digest());
+        (order, hold)
     }
 
     fn evict_transfer(&mut self) -> bool {
         match self.transfers.first_ended() {
             Some((at, ix)) if self.may_evict_ended(at) => {
-                let digest = self.transfer_digest(self.transfers.get(ix));
-                self.sums.transfers = self.sums.transfers.wrapping_sub(digest);
-                self.transfers.evict(ix);
+                self.remove_transfer(ix);
                 true
             }
             _ => false,
@@ -170,9 +192,7 @@ impl Inventory {
     fn evict_order(&mut self) -> bool {
         match self.orders.first_ended() {
             Some((at, ix)) if self.may_evict_ended(at) => {
-                self.drop_hold(self.hold_of(ix));
-                self.sums.orders = self.sums.orders.wrapping_sub(self.orders.get(ix).digest());
-                self.orders.evict(ix);
+                self.remove_order(ix);
                 true
             }
             _ => false,

@@ -5,6 +5,7 @@
 
 mod admin;
 mod api_keys;
+mod archive;
 mod block;
 mod cart;
 mod expiry;
@@ -138,6 +139,12 @@ impl Inventory {
             }
             Command::SetGroup { group, stores } => self.set_group(group, stores),
             Command::DeleteGroup { group } => self.delete_group(group),
+            Command::TrimArchive { before } => {
+                self.archive.trim(*before);
+                Ok(Success::applied(OutcomeRef::Ticked))
+            }
+            // `apply` has already used the look-up.
+            Command::ArchiveLookup(_) => Ok(Success::applied(OutcomeRef::Ticked)),
             // `apply` handles the marker itself, and never routes it here.
             Command::Atomic { .. } => Err(Refusal::BatchAborted),
         }

@@ -3,6 +3,8 @@
 //! Each mutation updates the digest and the undo log together with the record.
 //! [`Inventory::book`] also appends the movement to the entry's output.
 
+use std::collections::BTreeMap;
+
 use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::row_extras::RowExtra;
@@ -11,8 +13,8 @@ use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
 use crate::signal::StockLevel;
 use crate::{
-    Actor, Cause, ItemId, Movement, MovementDetail, MovementKind, Reason, Record, Reference, RowKey, Seq,
-    StoreId,
+    Actor, ArchiveId, ArchivedRecord, Cause, ItemId, Movement, MovementDetail, MovementKind, Reason, Record,
+    Reference, RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -20,6 +22,8 @@ use crate::{
 pub struct Step {
     pub records: Vec<Record>,
     pub trim_before: Option<Seq>,
+    /// The records that the leader found in the archive for this entry.
+    pub(in crate::inventory) found: BTreeMap<ArchiveId, ArchivedRecord>,
     /// The movements of the current command that took their row across a threshold.
     pub(in crate::inventory) crossings: Vec<Crossing>,
 }

@@ -7,4 +7,4 @@ mod table;
 
 pub use state_reader::StateReader;
 pub use stored_outcome::StoredOutcome;
-pub use table::{DedupLookup, DedupRecord, DedupTable, event_fingerprint};
+pub use table::{DedupRecord, DedupTable, event_fingerprint};

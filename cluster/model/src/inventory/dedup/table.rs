@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::stored_outcome::StoredOutcome;
 use crate::collections::index::Index;
 use crate::inventory::tables::digest::{self, DigestKind};
-use crate::{ClusterTime, Command, Key, codec, fingerprint};
+use crate::{ClusterTime, Command, codec, fingerprint};
 
 /// The size of one record, which is what counts against a table's size limit.
 pub const RECORD_BYTES: u64 = 64;
@@ -53,16 +53,6 @@ pub struct DedupTable {
     index: Index,
 }
 
-/// The result of looking up a key.
-pub enum DedupLookup<'a> {
-    /// The key is in the table with the same request fingerprint, so the request is a retry.
-    Same(&'a DedupRecord),
-    /// The key is in the table with a different request fingerprint, so it was reused for another request.
-    Other,
-    /// The key is not in the table.
-    New,
-}
-
 #[expect(clippy::cast_possible_truncation, reason = "keys' ids are hashes, so their low half spreads well")]
 fn spread(id: u128) -> u64 {
     id as u64
@@ -80,21 +70,18 @@ impl DedupTable {
         &self.pages[offset / PAGE][offset % PAGE]
     }
 
-    pub fn look_up(&self, key: Key) -> DedupLookup<'_> {
-        match self.find(key.id) {
-            Some(record) if record.fingerprint == key.fingerprint => DedupLookup::Same(record),
-            Some(_) => DedupLookup::Other,
-            None => DedupLookup::New,
-        }
-    }
-
     pub fn glance(&self, id: u128) -> Option<u32> {
         self.index.glance(spread(id))
     }
 
-    fn find(&self, id: u128) -> Option<&DedupRecord> {
+    pub fn find(&self, id: u128) -> Option<&DedupRecord> {
         let record = |ix: u32| self.at(self.head + u64::from(ix.wrapping_sub(low(self.head))));
         self.index.find(spread(id), |ix| record(ix).id == id).map(record)
+    }
+
+    /// The size of the records, in bytes.
+    pub fn bytes(&self) -> u64 {
+        self.len() * RECORD_BYTES
     }
 
     /// Whether one more record would exceed the size limit.
@@ -185,10 +172,6 @@ mod tests {
         }
     }
 
-    fn key(id: u64, fingerprint: u64) -> Key {
-        Key { id: record(id).id, fingerprint }
-    }
-
     #[test]
     fn records_are_found_until_they_are_forgotten() {
         // Numbers near 2^32: their low halves wrap around.
@@ -201,14 +184,13 @@ mod tests {
         for id in 0..600 {
             assert_eq!(table.oldest(), Some(&record(id)));
             table.evict_oldest();
-            assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
+            assert_eq!(table.find(record(id).id), None);
         }
         assert_eq!((table.len(), frozen.len()), (400, 1000));
         assert!(table.iter().cloned().eq((600..1000).map(record)));
         for id in 600..1000 {
-            assert!(matches!(table.look_up(key(id, id)), DedupLookup::Same(found) if *found == record(id)));
+            assert_eq!(table.find(record(id).id), Some(&record(id)));
         }
-        assert!(matches!(table.look_up(key(999, 1)), DedupLookup::Other));
     }
 
     #[test]
@@ -238,12 +220,12 @@ mod tests {
             let frozen = table.frozen();
             for id in (kept..3 * page).rev() {
                 table.pop();
-                assert!(matches!(table.look_up(key(id, id)), DedupLookup::New));
+                assert_eq!(table.find(record(id).id), None);
             }
             (9000..9300).for_each(|id| table.push(record(id)));
             let ids = || (evicted..kept).chain(9000..9300);
             assert!(table.iter().cloned().eq(ids().map(record)));
-            assert!(ids().all(|id| matches!(table.look_up(key(id, id)), DedupLookup::Same(_))));
+            assert!(ids().all(|id| table.find(record(id).id) == Some(&record(id))));
             assert!(frozen.iter().cloned().eq((evicted..3 * page).map(record)));
         }
     }

@@ -11,8 +11,9 @@ use serde::{Deserialize, Serialize};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::inventory::dedup::{DedupRecord, DedupTable};
-use crate::inventory::state::Inventory;
+use crate::inventory::state::{ARCHIVE_VERSION, Inventory};
 use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
@@ -24,8 +25,9 @@ use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::{
-    Config, Digest, GroupView, HoldId, HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason,
-    RowKey, RowView, Seq, Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
+    ArchiveBounds, ArchivedRecord, Config, Digest, GroupView, HoldId, HoldKind, HoldView, Incoming, ItemId,
+    OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq, Signals, StoreId, SubscriptionId,
+    TransferDetail, TransferId, UtcMillis, codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -53,6 +55,8 @@ pub struct Frozen {
     pub(crate) extras: RowExtras,
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
+    pub(crate) archive: ArchiveMarks,
+    pub(crate) archive_tail: Vec<ArchivedRecord>,
     /// Built on first use, because most readers need neither.
     lookups: Arc<OnceLock<Lookups>>,
     pub(crate) sums: Sums,
@@ -96,6 +100,9 @@ pub(super) enum Chunk {
     TransferDetails(Vec<(TransferId, TransferDetail)>),
     SubscriptionSignals(Vec<(SubscriptionId, Signals)>),
     Groups(Vec<GroupView>),
+    /// The settings and counters of model version 6. The records of the archive tail follow it.
+    Archive(Retention, ArchiveMarks),
+    ArchiveTail(Vec<ArchivedRecord>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -148,6 +155,8 @@ impl Inventory {
             extras: self.extras.clone(),
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
+            archive: self.archive.marks(),
+            archive_tail: self.archive.after(Seq(0)).cloned().collect(),
             lookups: Arc::default(),
             sums: self.sums,
             digest: self.digest(),
@@ -181,6 +190,11 @@ impl Frozen {
             .chain(batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges))
             .chain(self.timeline.horizon().map(Chunk::Horizon))
             .chain(self.detail_chunks())
+            .chain(
+                (self.clock.model_version >= ARCHIVE_VERSION)
+                    .then_some(Chunk::Archive(self.config.retention, self.archive)),
+            )
+            .chain(batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail))
             .map(|chunk| codec::encode(&chunk))
     }
 
@@ -293,6 +307,12 @@ impl Frozen {
     #[must_use]
     pub fn ledger_start(&self) -> Seq {
         self.clock.ledger_start
+    }
+
+    /// The extent of the archive, as of the frozen state.
+    #[must_use]
+    pub fn archive_bounds(&self) -> ArchiveBounds {
+        self.archive.bounds
     }
 
     /// The time of the frozen state, in UTC.
@@ -411,6 +431,9 @@ impl Frozen {
         add(&mut sums.keys, self.timeline.digest(names));
         for (row, extra) in self.extras.iter() {
             add(&mut sums.stock, extra.digest(names(row)));
+        }
+        for record in &self.archive_tail {
+            add(&mut sums.keys, archive_tail::digest(record));
         }
         for block in self.blocks() {
             add(&mut sums.holds, block.digest());

@@ -5,16 +5,17 @@
 use std::sync::Arc;
 
 use super::frozen::{Chunk, Counts, Header};
-use crate::inventory::dedup::{DedupLookup, DedupRecord, DedupTable};
+use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::{Inventory, MODEL_VERSION};
 use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::archive_tail::ArchiveTail;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{Row, spread};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::{GroupView, HoldId, HoldKind, ItemId, Key, StoreId, codec};
+use crate::{GroupView, HoldId, HoldKind, ItemId, StoreId, codec};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -168,6 +169,17 @@ impl Restorer {
                 subscriptions.get_mut(ix).signals = signals;
                 Ok(())
             }),
+            Chunk::Archive(retention, marks) => {
+                (self.inventory.config.retention, self.inventory.archive) =
+                    (retention, ArchiveTail::restoring(marks));
+                Ok(())
+            }
+            Chunk::ArchiveTail(records) => records.into_iter().try_for_each(|record| {
+                let tail = &mut self.inventory.archive;
+                check(Some(record.position.0) == tail.bounds().last.0.checked_add(1), "an archived record")?;
+                tail.push(record);
+                Ok(())
+            }),
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
                 check(
                     Arc::make_mut(&mut self.inventory.groups).insert(group, stores.into()).is_none(),
@@ -293,8 +305,7 @@ impl Restorer {
 }
 
 fn load_record(table: &mut DedupTable, record: DedupRecord) -> RestoreResult {
-    let key = Key { id: record.id, fingerprint: record.fingerprint };
-    check(matches!(table.look_up(key), DedupLookup::New), "a dedup record")?;
+    check(table.find(record.id).is_none(), "a dedup record")?;
     table.push(record);
     Ok(())
 }

@@ -27,6 +27,14 @@ pub struct Scan<T, C = u64> {
     pub resume: Option<C>,
 }
 
+impl<T, C> Scan<T, C> {
+    /// A part of a list with these matching records, which continues after `resume`.
+    #[must_use]
+    pub const fn new(items: Vec<(C, T)>, resume: Option<C>) -> Self {
+        Self { items, resume }
+    }
+}
+
 /// Examines `records` until `limit` have matched.
 fn scan<T, C: Copy>(
     records: impl Iterator<Item = (C, u32)>,
@@ -98,7 +106,7 @@ impl FromStr for HoldCursor {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum OrderSelection {
-    /// Every retained order.
+    /// Every order.
     #[default]
     All,
     /// Orders with this status.
@@ -226,6 +234,15 @@ impl Inventory {
                 Box::new(orders.open_after(after))
             }
         };
+        let matches = self.order_test(query);
+        scan(candidates, limit, |ix| {
+            let order = orders.get(ix);
+            matches(order, self.holds.get(self.holds.find(order.hold)?)).then(|| self.order_view(order))
+        })
+    }
+
+    /// A test of whether an order and its hold match `query`.
+    pub(super) fn order_test(&self, query: &OrderQuery<'_>) -> impl Fn(&Order, &Hold) -> bool {
         let is_selected = |order: &Order| match query.selection {
             OrderSelection::All => true,
             OrderSelection::Status(status) => order.status == status,
@@ -236,13 +253,11 @@ impl Inventory {
         let only_reserved =
             matches!(query.selection, OrderSelection::Open | OrderSelection::AwaitingFulfillment);
         let has_line = self.line_test(query.stores, query.item, only_reserved);
-        scan(candidates, limit, |ix| {
-            let order = orders.get(ix);
-            let is_match = is_selected(order)
+        move |order, hold| {
+            is_selected(order)
                 && query.reference.is_none_or(|reference| order.reference.as_ref() == Some(reference))
-                && self.holds.find(order.hold).is_some_and(|hold| has_line(self.holds.get(hold)));
-            is_match.then(|| self.order_view(order))
-        })
+                && has_line(hold)
+        }
     }
 
     /// Up to `limit` matching transfers, in creation order.

@@ -2,22 +2,28 @@
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
+mod archive_lookup;
+mod archived;
 mod availability;
 mod count_lookup;
+mod history;
 mod lists;
 mod memory;
 mod prefetch;
 mod read;
 mod usage;
 
+pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
+pub use history::{Fetched, History};
 pub use lists::{HoldCursor, HoldFilter, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter};
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
 
 use super::dedup::DedupTable;
 use super::tables::api_keys::ApiKeys;
+use super::tables::archive_tail::ArchiveTail;
 use super::tables::clock::Clock;
 use super::tables::digest::Sums;
 use super::tables::groups::Groups;
@@ -36,8 +42,11 @@ use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 /// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
 /// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
 /// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
-/// expected deliveries, stock signals and atomic batches.
-pub const MODEL_VERSION: u32 = 5;
+/// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them.
+pub const MODEL_VERSION: u32 = 6;
+
+/// The first model version that moves old records to the archive. Its dedup tables are never full.
+pub const ARCHIVE_VERSION: u32 = 6;
 
 /// The first model version with deferred fulfillment and the features that came with it. Its ledger records can have a detail.
 pub const FULFILLMENT_VERSION: u32 = 5;
@@ -70,6 +79,7 @@ pub struct Inventory {
     pub(super) keys: DedupTable,
     pub(super) events: DedupTable,
     pub(super) timeline: Timeline,
+    pub(super) archive: ArchiveTail,
     pub(super) sums: Sums,
     pub(super) undo: UndoLog,
 }
@@ -107,6 +117,7 @@ impl Inventory {
             keys: DedupTable::default(),
             events: DedupTable::default(),
             timeline: Timeline::default(),
+            archive: ArchiveTail::default(),
             sums: Sums::default(),
             extras: RowExtras::default(),
             blocks: Slab::default(),

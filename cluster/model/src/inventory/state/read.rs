@@ -4,10 +4,12 @@
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::Inventory;
+use super::{ARCHIVE_VERSION, Inventory};
 use crate::inventory::dedup::StateReader;
 use crate::inventory::tables::api_keys::ApiKey;
+use crate::inventory::tables::archive_tail::ArchiveMarks;
 use crate::inventory::tables::clock::Clock;
+use crate::inventory::tables::digest::{self, DigestKind};
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
@@ -19,6 +21,9 @@ use crate::{
     ItemId, LetterStatus, OrderId, OrderStatus, OrderView, Reason, RowKey, RowView, SecretHash, Seq, StoreId,
     SubscriptionId, SubscriptionView, TransferId, TransferView, codec,
 };
+
+/// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
+const EVICTION_TICK_MS: u64 = 10;
 
 /// One page of a paginated list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,7 +116,7 @@ impl Inventory {
             orders: self.sums.orders,
             registry: self.sums.registry,
             keys: self.sums.keys,
-            config: config_digest(&self.clock, &self.config),
+            config: config_digest(&self.clock, &self.config, self.archive.marks()),
         }
     }
 
@@ -144,7 +149,7 @@ impl Inventory {
         Page { items, next }
     }
 
-    /// Looks up a hold that is open or still retained.
+    /// Looks up a hold that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn hold(&self, hold: HoldId) -> Option<HoldView> {
         self.holds.find(hold).map(|ix| self.hold_view(self.holds.get(ix)))
@@ -156,13 +161,13 @@ impl Inventory {
         self.holds.by_deadline().take(limit).map(|hold| self.hold_view(hold)).collect()
     }
 
-    /// Looks up a transfer that is open or still retained.
+    /// Looks up a transfer that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn transfer(&self, transfer: TransferId) -> Option<TransferView> {
         self.transfers.find(transfer).map(|ix| self.transfer_view(self.transfers.get(ix)))
     }
 
-    /// Looks up an order that is open or still retained.
+    /// Looks up an order that is in memory. [`crate::History`] also finds archived ones.
     #[must_use]
     pub fn order(&self, order: OrderId) -> Option<OrderView> {
         self.orders.find(order).map(|ix| self.order_view(self.orders.get(ix)))
@@ -287,11 +292,12 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// The earliest time at which the leader should propose a tick, because a hold expires or because a large group of holds that
-    /// will expire soon must be indexed by row in advance. Indexing affects no outcome, so this time may differ between members.
+    /// The earliest time at which the leader should propose a tick: a hold expires, records wait to be archived, or a large group of
+    /// holds that will expire soon must be indexed by row. Indexing affects no outcome, so this time may differ between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
-        self.next_deadline().into_iter().chain(self.holds.next_indexing_time()).min()
+        let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
+        [self.next_deadline(), self.holds.next_indexing_time(), eviction].into_iter().flatten().min()
     }
 
     /// Counts the records of each kind.
@@ -338,14 +344,7 @@ impl Inventory {
 
     pub(crate) fn order_view(&self, order: &Order) -> OrderView {
         let hold = self.holds.find(order.hold).expect("an order keeps its hold");
-        OrderView {
-            order: order.id,
-            status: order.status,
-            reference: order.reference.clone(),
-            hold: self.hold_view(self.holds.get(hold)),
-            payments: order.payments.iter().map(|known| known.payment.clone()).collect(),
-            detail: order.detail.clone(),
-        }
+        order.view(self.hold_view(self.holds.get(hold)))
     }
 
     pub(crate) fn transfer_view(&self, transfer: &Transfer) -> TransferView {
@@ -418,7 +417,11 @@ fn numbered_page<T: RegistryRecord, V>(found: &[&T], limit: usize, view: impl Fn
     Page { items: shown.iter().map(|record| view(record)).collect(), next }
 }
 
-/// The digest of the clock and the settings. They are small enough to hash on demand.
-fn config_digest(clock: &Clock, config: &Config) -> u128 {
-    xxh3_128(&codec::encode(&(clock, config)))
+/// The digest of the clock, the settings and the archive's counters. They are small enough to hash on demand.
+fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
+    let released = xxh3_128(&codec::encode(&(clock, config)));
+    if clock.model_version < ARCHIVE_VERSION {
+        return released;
+    }
+    released.wrapping_add(digest::hash(DigestKind::Retention, &codec::encode(&(config.retention, marks))))
 }

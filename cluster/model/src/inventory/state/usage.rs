@@ -1,7 +1,7 @@
 //! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
 
-use super::Inventory;
-use crate::inventory::dedup::DedupLookup;
+use super::{ARCHIVE_VERSION, Inventory};
+
 use crate::inventory::tables::registry::letter_bytes;
 use crate::{Key, LetterBody, StoreId};
 
@@ -9,13 +9,19 @@ impl Inventory {
     /// Whether the key table contains `key`, whichever request it was stored with.
     #[must_use]
     pub fn has_idempotency_key(&self, key: Key) -> bool {
-        !matches!(self.keys.look_up(key), DedupLookup::New)
+        self.keys.find(key.id).is_some()
     }
 
-    /// How many more idempotency keys fit in the key table.
+    /// How many more idempotency keys can be stored. With the archive there is no limit.
     #[must_use]
     pub fn free_key_slots(&self) -> u64 {
-        self.keys.free_slots(self.config.key_table_cap_bytes)
+        if self.archives() { u64::MAX } else { self.keys.free_slots(self.config.key_table_cap_bytes) }
+    }
+
+    /// Whether old records move to the archive. Otherwise they are forgotten, and a full dedup table refuses new ones.
+    #[inline]
+    pub(crate) fn archives(&self) -> bool {
+        self.clock.model_version >= ARCHIVE_VERSION
     }
 
     /// The number of dead letters, and the bytes that they count against their size limit. With a `store`, only its letters are

@@ -39,6 +39,8 @@ pub enum DigestKind {
     TransferDetail,
     SubscriptionSignals,
     Group,
+    ArchivedRecord,
+    Retention,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

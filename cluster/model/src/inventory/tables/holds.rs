@@ -135,6 +135,11 @@ impl Hold {
         }
     }
 
+    /// The hold's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
+    fn accounted_bytes(&self) -> u64 {
+        160 + 16 * self.lines.len() as u64
+    }
+
     /// Whether this is an order's current hold, which is evicted only together with the order.
     pub fn is_retained_by_order(&self) -> bool {
         self.order.is_some() && self.ended_by != Some(EndedBy::Replacement)
@@ -241,6 +246,8 @@ pub struct Holds {
     kept: SortedSet<HoldSortKey>,
     /// The number of ended holds by status: confirmed, released, expired.
     ended_as: [u64; 3],
+    /// See [`Self::ended_bytes`].
+    ended_bytes: u64,
 }
 
 impl Holds {
@@ -270,15 +277,16 @@ impl Holds {
         self.add_to_indexes(ix);
     }
 
-    pub fn evict(&mut self, ix: u32) {
+    pub fn evict(&mut self, ix: u32) -> Hold {
         self.remove_from_indexes(ix);
-        self.holds.remove(ix);
+        self.holds.remove(ix)
     }
 
     fn add_to_indexes(&mut self, ix: u32) {
         let hold = self.holds.get(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] += 1;
+            self.ended_bytes += hold.accounted_bytes();
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
             self.kept.insert(HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
@@ -303,6 +311,7 @@ impl Holds {
         let hold = self.holds.get(ix);
         if let Some(place) = ended_as(hold) {
             self.ended_as[place] -= 1;
+            self.ended_bytes -= hold.accounted_bytes();
         }
         if hold.ended_by.is_some() && hold.is_retained_by_order() {
             self.kept.remove(&HoldSortKey { at: hold.ended_at, made_seq: hold.made_seq, ix });
@@ -405,6 +414,11 @@ impl Holds {
     /// long as their order are excluded.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|turn| (turn.at, turn.ix))
+    }
+
+    /// The memory that ended holds count against the limit on recent history.
+    pub fn ended_bytes(&self) -> u64 {
+        self.ended_bytes
     }
 
     pub fn open_count(&self) -> u64 {

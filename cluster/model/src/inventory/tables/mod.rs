@@ -4,6 +4,7 @@
 //! with snapshots. Indexes are not part of a snapshot and are rebuilt on restore.
 
 pub mod api_keys;
+pub mod archive_tail;
 pub mod clock;
 pub mod digest;
 mod expiry_index;

@@ -7,7 +7,7 @@ use std::ops::Bound;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+use xxhash_rust::xxh3::xxh3_128;
 
 use super::digest::{self, DigestInput, DigestKind};
 use crate::collections::paged::Paged;
@@ -75,6 +75,19 @@ impl Order {
         }
     }
 
+    /// Builds the public view of the order from that of its hold.
+    pub fn view(&self, hold: crate::HoldView) -> crate::OrderView {
+        let payments = self.payments.iter().map(|known| known.payment.clone()).collect();
+        crate::OrderView {
+            order: self.id,
+            status: self.status,
+            reference: self.reference.clone(),
+            hold,
+            payments,
+            detail: self.detail.clone(),
+        }
+    }
+
     /// The number of payments in `state`.
     pub fn count(&self, state: PaymentState) -> usize {
         self.payments.iter().filter(|known| known.payment.state == state).count()
@@ -117,6 +130,13 @@ impl Order {
         self.ended_at.filter(|_| !self.is_refund_due())
     }
 
+    /// The order's approximate memory with its index entries. It decides eviction, so changing it needs a new model version.
+    fn accounted_bytes(&self) -> u64 {
+        let parts =
+            self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
+        (384 + 256 * parts + 48 * self.recorded_lines()) as u64
+    }
+
     /// The order's contribution to the digest: one hash for the order and one for each payment.
     pub fn digest(&self) -> u128 {
         let id = self.id.uuid().as_u128();
@@ -156,6 +176,8 @@ pub struct Orders {
     /// The orders with a refund due, in creation order.
     refund_due: BTreeSet<(u64, u32)>,
     ended: BTreeSet<(ClusterTime, u64, u32)>,
+    /// See [`Self::ended_bytes`].
+    ended_bytes: u64,
 }
 
 impl Orders {
@@ -184,13 +206,14 @@ impl Orders {
         self.add_to_indexes(ix);
     }
 
-    pub fn evict(&mut self, ix: u32) {
+    pub fn evict(&mut self, ix: u32) -> Order {
         self.remove_from_indexes(ix);
         let order = self.orders.remove(ix);
         self.all.remove(&(order.made_seq, ix));
         if let Some(reference) = &order.reference {
             self.by_reference.remove(&(hash_of(reference), order.made_seq, ix));
         }
+        order
     }
 
     fn add_to_indexes(&mut self, ix: u32) {
@@ -205,6 +228,7 @@ impl Orders {
         }
         if let Some(at) = order.retention_start() {
             self.ended.insert((at, order.made_seq, ix));
+            self.ended_bytes += order.accounted_bytes();
         }
     }
 
@@ -216,6 +240,7 @@ impl Orders {
         self.open.remove(&turn);
         if let Some(at) = order.retention_start() {
             self.ended.remove(&(at, order.made_seq, ix));
+            self.ended_bytes -= order.accounted_bytes();
         }
     }
 
@@ -255,6 +280,11 @@ impl Orders {
         later.take_while(move |entry| entry.0 == hash).map(|&(_, made_seq, ix)| (made_seq, ix))
     }
 
+    /// The memory that evictable orders count against the limit on recent history, without their holds.
+    pub fn ended_bytes(&self) -> u64 {
+        self.ended_bytes
+    }
+
     pub fn open_count(&self) -> u64 {
         self.open.len() as u64
     }
@@ -278,7 +308,7 @@ impl Orders {
 }
 
 fn hash_of(reference: &Reference) -> u64 {
-    xxh3_64(reference.as_str().as_bytes())
+    crate::ReferenceKey::new(reference, 0).hash
 }
 
 pub(super) fn after_in(index: &BTreeSet<(u64, u32)>, after: u64) -> impl Iterator<Item = (u64, u32)> {

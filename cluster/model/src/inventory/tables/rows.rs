@@ -193,7 +193,8 @@ pub struct RowNames {
     pub item: u128,
 }
 
-/// The table of rows and its indexes.
+/// The table of rows and its indexes. A row's slot is the same on every member and never changes, because archived records refer
+/// to rows by slot.
 #[derive(Clone, Default)]
 pub struct Rows {
     rows: RowPages,

@@ -191,10 +191,11 @@ impl Transfers {
         self.add_to_indexes(ix);
     }
 
-    pub fn evict(&mut self, ix: u32) {
+    pub fn evict(&mut self, ix: u32) -> Transfer {
         self.remove_from_indexes(ix);
         let transfer = self.transfers.remove(ix);
         self.all.remove(&(transfer.made_seq, ix));
+        transfer
     }
 
     fn add_to_indexes(&mut self, ix: u32) {
@@ -261,6 +262,12 @@ impl Transfers {
     /// The start of the retention window, and the slot, of the ended transfer that is next to be evicted.
     pub fn first_ended(&self) -> Option<(ClusterTime, u32)> {
         self.ended.first().map(|&(at, _, ix)| (at, ix))
+    }
+
+    /// The approximate memory of the ended transfers, which counts against the limit on recent history. It decides eviction, so
+    /// changing it needs a new model version.
+    pub fn ended_bytes(&self) -> u64 {
+        256 * self.ended.len() as u64
     }
 
     pub fn open_count(&self) -> u64 {

@@ -1,36 +1,28 @@
 //! The ledger: every movement and order event, in sequence order. The applied state appends to it, and history queries, the
-//! feed, backups and ledger repair read it. Records are stored in sled in small blocks, each holding records of one log entry
-//! and keyed by its first sequence number.
-//!
-//! Everything here can be recovered. Records applied after the last flush are replayed from the Raft log, and a database that
-//! does not open is quarantined and fetched again from peers. Every member writes identical blocks under identical keys. The
-//! records are contiguous, except for at most one gap that is being filled: see `missing`.
+//! feed and backups read it. It is a [`BlockLog`] whose blocks each hold records of one log entry.
+
+/// Returns the last sequence number of a block, or `None` unless it decodes to consecutive records that start at `first`.
+fn end_of(first: Seq, bytes: &[u8]) -> Option<Seq> {
+    let records = block(bytes).ok()?;
+    let follows = |(place, record): (u64, &Record)| record.seq().0 == first.0 + place;
+    (0..).zip(&records).all(follows).then(|| records.last().map(Record::seq)).flatten()
+}
 
 #[cfg(test)]
 mod fuzz;
-mod missing;
-mod packed;
-mod sled_store;
-mod store;
 
-use std::io;
+use std::ops::Deref;
 use std::path::Path;
-use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::{
     Actor, Line, MAX_ID_BYTES, Movement, OrderEvent, PaymentId, Reason, Record, Reference, Seq, codec,
 };
-use parking_lot::Mutex;
 
-use self::missing::MissingRanges;
-pub use self::sled_store::SledLocation;
-use self::store::is_corrupt;
-pub use self::store::{Blocks, Store, StoreLocation};
+use super::block_log::{BlockFormat, BlockLog, DirLocation, StoreLocation, damaged};
 use crate::types::LedgerError;
 
-/// The approximate size limit of a block, in bytes. sled stores pages above 128 KiB in separate files that it never fsyncs, so
-/// blocks stay far below that. Only an order event with hundreds of lines is larger, and `sled_store` fsyncs its file.
+/// The approximate size limit of a block, in bytes. Members exchange whole blocks, so every release must split records alike.
 const BLOCK_BYTES: usize = 7 << 10;
 
 /// An upper bound on the encoded size of a record without its strings, in bytes.
@@ -44,55 +36,34 @@ const DETAIL_BYTES: usize = 128 + MAX_ID_BYTES;
 
 /// A cheaply cloneable handle to one member's ledger.
 #[derive(Clone)]
-pub struct Ledger {
-    store: Arc<dyn Store>,
-    missing: Arc<Mutex<MissingRanges>>,
-    /// A mutex that serializes changes to `missing`. Readers do not take it, so they never wait for a change's I/O.
-    changing: Arc<Mutex<()>>,
-}
+pub struct Ledger(BlockLog);
 
-fn damaged(error: impl std::fmt::Display) -> LedgerError {
-    LedgerError::Damaged(error.to_string())
-}
+impl Deref for Ledger {
+    type Target = BlockLog;
 
-/// Converts an error from the store, keeping a full disk distinct from other failures.
-fn failed(error: io::Error) -> LedgerError {
-    match error.kind() {
-        io::ErrorKind::StorageFull => LedgerError::Full(error.to_string()),
-        _ => damaged(error),
+    fn deref(&self) -> &BlockLog {
+        &self.0
     }
 }
 
 impl Ledger {
-    /// Opens the sled database in `dir`. See [`Self::open_at`].
+    /// Opens the ledger in `dir`. See [`Self::open_at`].
     ///
     /// # Errors
     /// See [`Self::open_at`].
     pub fn open(dir: &Path) -> Result<(Self, Option<String>), LedgerError> {
-        Self::open_at(&SledLocation::new(dir))
+        Self::open_at(&DirLocation::new(dir))
     }
 
-    /// Opens a database. A corrupt one is quarantined and replaced by an empty one, and the returned string then says where it
+    /// Opens a ledger. A corrupt one is quarantined and replaced by an empty one, and the returned string then says where it
     /// was moved and why.
     ///
     /// # Errors
-    /// Fails if the database does not open for another reason, such as a full disk or a lock held by another process, or if its
+    /// Fails if the ledger does not open for another reason, such as a full disk or a lock held by another process, or if its
     /// replacement cannot be created.
     pub fn open_at(place: &dyn StoreLocation) -> Result<(Self, Option<String>), LedgerError> {
-        match place.open().and_then(Self::on) {
-            Ok(ledger) => Ok((ledger, None)),
-            Err(error) if !is_corrupt(&error) => Err(failed(error)),
-            Err(error) => {
-                let aside = place.set_aside().map_err(|second| damaged(format!("{error}; {second}")))?;
-                let ledger = place.open().and_then(Self::on).map_err(failed)?;
-                Ok((ledger, Some(format!("{aside} ({error})"))))
-            }
-        }
-    }
-
-    fn on(store: Arc<dyn Store>) -> io::Result<Self> {
-        let missing = Arc::new(Mutex::new(MissingRanges::read(&*store)?));
-        Ok(Self { store, missing, changing: Arc::default() })
+        let (log, aside) = BlockLog::open(place, BlockFormat { last_of, end_of })?;
+        Ok((Self(log), aside))
     }
 
     /// Writes the records of one entry without making them durable. Block boundaries depend only on the records, so replaying
@@ -127,26 +98,7 @@ impl Ledger {
     }
 
     fn write_block(&self, first: Seq, records: &[Record]) -> Result<(), LedgerError> {
-        self.store.insert(first, &codec::encode_fast(records)).map_err(failed)
-    }
-
-    /// Makes all writes durable. Does blocking I/O.
-    ///
-    /// # Errors
-    /// Returns any I/O error. A failed flush is never retried.
-    pub fn flush(&self) -> Result<(), LedgerError> {
-        self.store.flush().map_err(failed)
-    }
-
-    /// Returns the sequence number of the last stored record, or 0 if there is none.
-    ///
-    /// # Errors
-    /// Fails if the database cannot be read.
-    pub fn last_seq(&self) -> Result<Seq, LedgerError> {
-        match self.store.upto(Seq(u64::MAX)).map_err(failed)? {
-            Some((_, bytes)) => last_of(&bytes),
-            None => Ok(Seq(0)),
-        }
+        self.write(first..=records.last().map_or(first, Record::seq), &codec::encode_fast(records))
     }
 
     /// Returns up to `limit` records after `after`, oldest first.
@@ -245,43 +197,6 @@ impl Ledger {
         records.retain(|record| record.seq() <= upto);
         Ok(codec::encode_fast(&records).into())
     }
-
-    /// Returns the size of the database on disk, in bytes.
-    #[must_use]
-    pub fn size_bytes(&self) -> u64 {
-        self.store.size_bytes()
-    }
-
-    /// Iterates over the blocks, starting with the one that contains `seq`.
-    fn from(
-        &self,
-        seq: Seq,
-    ) -> Result<impl Iterator<Item = Result<(Seq, Bytes), LedgerError>> + use<>, LedgerError> {
-        let first = match self.store.upto(seq).map_err(failed)? {
-            Some((first, bytes)) if last_of(&bytes)? >= seq => first,
-            _ => seq,
-        };
-        Ok(self.store.from(first).map(|entry| entry.map_err(failed)))
-    }
-
-    /// Fails with `Compacted` if `first` is before the start of the ledger.
-    fn check_kept(&self, first: Seq) -> Result<(), LedgerError> {
-        let start = self.start();
-        let is_open = self.gap().is_some();
-        let begin = if is_open { None } else { self.store.first().map_err(failed)? };
-        let oldest = begin.map_or(start, |(first, _)| start.max(first));
-        if first < oldest { Err(LedgerError::Compacted { oldest }) } else { Ok(()) }
-    }
-
-    /// Fails with `Rebuilding` if any record in `first..=last` is missing here and still has to be fetched from peers.
-    fn check_gap(&self, first: Seq, last: Seq) -> Result<(), LedgerError> {
-        match self.gap() {
-            Some((after, upto)) if first <= upto && last > after => {
-                Err(LedgerError::Rebuilding { after, upto })
-            }
-            _ => Ok(()),
-        }
-    }
 }
 
 /// Reads individual ledger records. It caches the last block that it read, so neighbouring records cost one read.
@@ -313,8 +228,7 @@ impl<'a> Reader<'a> {
         if !is_here {
             self.ledger.check_gap(seq, seq)?;
             self.ledger.check_kept(seq)?;
-            let found = self.ledger.store.upto(seq).map_err(failed)?;
-            self.block = found.map_or(Ok(Vec::new()), |(_, bytes)| block(&bytes))?;
+            self.block = self.ledger.block_upto(seq)?.map_or(Ok(Vec::new()), |bytes| block(&bytes))?;
         }
         // A block that does not start where its key says is corrupt.
         let first = self.block.first().map_or(Ok(seq), |first| {

@@ -15,7 +15,7 @@ use self::done::Done;
 use self::named_rows::rows_named;
 use self::refused::Refused;
 use super::state_reader::StateReader;
-use crate::{Command, Reply, Seq};
+use crate::{ArchiveId, Command, Reply, Seq};
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
 
@@ -38,6 +38,16 @@ impl StoredOutcome {
             Err(refusal) => {
                 Refused::of(refusal, command, &rows_named(command, state)).map(|refused| Self(Err(refused)))
             }
+        }
+    }
+
+    /// The hold, order or transfer that the reply shows. A retry need not name it, because the node may have generated its id.
+    pub fn refers_to(&self) -> Option<ArchiveId> {
+        match self.0 {
+            Ok(Done::Hold { hold, .. }) => Some(ArchiveId::Hold(hold.hold())),
+            Ok(Done::Order { order, .. }) => Some(ArchiveId::Order(order.order())),
+            Ok(Done::Transfer { transfer, .. }) => Some(ArchiveId::Transfer(transfer.transfer())),
+            _ => None,
         }
     }
 

@@ -1,27 +1,28 @@
-//! Tracks the records that a ledger does not have: a gap that is being fetched from peers, and everything before its start,
-//! which was trimmed or lost. Snapshot installation, ledger repair, trimming and restore call these methods.
+//! Tracks the records that a block log does not have: a gap that is being fetched from peers, and everything before its start,
+//! which was trimmed or lost. Snapshot installation, gap repair, trimming and restore call these methods.
 
 use std::io;
+use std::ops::RangeInclusive;
 
 use bytes::Bytes;
-use holdfast_model::{Record, Seq, codec};
+use holdfast_model::{Seq, codec};
 
-use super::{Ledger, Store, block, damaged, failed, last_of};
+use super::{BlockLog, Store, damaged, failed};
 use crate::types::LedgerError;
 
-/// The metadata key under which the ledger stores its gap: the range of records still to be fetched from peers, as `(after, upto)`.
+/// The metadata key under which the log stores its gap: the range of records still to be fetched from peers, as `(after, upto)`.
 const GAP: &str = "gap";
 
-/// The key of the metadata value (note) that stores the ledger's first sequence number.
+/// The key of the metadata value (note) that stores the log's first sequence number.
 const START: &str = "start";
 
-/// The most blocks deleted in one step after a trim. A concurrent trim waits for the step, which takes a few milliseconds.
-const DROPPED_BLOCKS: usize = 1000;
+/// The most blocks that one step deletes or skips. A concurrent trim waits for the step, which takes a few milliseconds.
+const BLOCKS_PER_STEP: usize = 1000;
 
-/// The ranges of records that a ledger does not have.
+/// The ranges of records that a block log does not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MissingRanges {
-    /// The sequence number of the oldest record in this member's ledger, counting records that are still being fetched from peers.
+    /// The sequence number of the oldest record in this log, counting records that are still being fetched from peers.
     start: Seq,
     /// The sequence numbers of the records that are being fetched from peers, as `(after, upto)`: exclusive at the start and
     /// inclusive at the end.
@@ -29,17 +30,17 @@ pub(super) struct MissingRanges {
 }
 
 impl MissingRanges {
-    /// Reads the ledger's start and gap from the store's metadata.
+    /// Reads the log's start and gap from the store's metadata.
     pub(super) fn read(store: &dyn Store) -> io::Result<Self> {
         let broken = |error: codec::CodecError| {
-            io::Error::new(io::ErrorKind::InvalidData, format!("invalid ledger metadata: {error}"))
+            io::Error::new(io::ErrorKind::InvalidData, format!("invalid metadata: {error}"))
         };
         let gap = store.note(GAP)?.map(|bytes| codec::decode(&bytes).map_err(broken)).transpose()?.flatten();
         let start = store.note(START)?.map(|bytes| codec::decode(&bytes).map_err(broken)).transpose()?;
         Ok(Self { start: start.unwrap_or(Seq(1)), gap })
     }
 
-    /// Advances the ledger's first sequence number to `start`, never backward, and removes any earlier records from the range to fetch.
+    /// Advances the log's first sequence number to `start`, never backward, and removes any earlier records from the range to fetch.
     fn starting_at(self, start: Seq) -> Self {
         let start = self.start.max(start);
         let gap = self.gap.map(|(after, upto)| (after.max(before(start)), upto));
@@ -51,9 +52,9 @@ fn before(seq: Seq) -> Seq {
     Seq(seq.0.saturating_sub(1))
 }
 
-impl Ledger {
-    /// Returns the sequence number of the oldest record in this member's ledger, counting records that are still being fetched from
-    /// peers. It is later than the ledger start in the replicated state if this member has lost records.
+impl BlockLog {
+    /// Returns the sequence number of the oldest record in this log, counting records that are still being fetched from
+    /// peers. It is later than the start in the replicated state if this member has lost records.
     #[must_use]
     pub fn start(&self) -> Seq {
         self.missing.lock().start
@@ -66,7 +67,7 @@ impl Ledger {
     }
 
     /// Records that the state jumped to `seq` through a snapshot. The records between the last stored one and `seq` become a
-    /// gap to fetch from peers. `start` is the ledger start according to the snapshot.
+    /// gap to fetch from peers. `start` is the start according to the snapshot.
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.
@@ -97,7 +98,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Stores blocks from a peer at the start of the gap (the range of records that this ledger is missing). It stores blocks for
+    /// Stores blocks from a peer at the start of the gap (the range of records that this log is missing). It stores blocks for
     /// as long as they are valid and contiguous, so on success the gap, if there was one, has shrunk.
     ///
     /// # Errors
@@ -108,9 +109,9 @@ impl Ledger {
         let Some((after, upto)) = was.gap else { return Ok(()) };
         let mut reached = after;
         for (first, bytes) in blocks {
-            match end_of(*first, bytes) {
+            match (self.format.end_of)(*first, bytes) {
                 Some(end) if *first <= reached.next() && end > reached => {
-                    self.store.insert(*first, bytes).map_err(failed)?;
+                    self.write(*first..=end, bytes)?;
                     reached = end;
                 }
                 _ => break,
@@ -123,9 +124,49 @@ impl Ledger {
         self.flush()
     }
 
-    /// Declares the first records of the gap (the range that this ledger is missing) lost, because no member has them. The lost
+    /// Adds the records that the store found to be corrupt to the gap, so that they are fetched again, and returns them.
+    ///
+    /// # Errors
+    /// Fails if the database cannot be written.
+    pub fn reopen_damaged(&self) -> Result<Option<RangeInclusive<Seq>>, LedgerError> {
+        let _turn = self.changing.lock();
+        let Some(lost) = self.store.damaged() else { return Ok(None) };
+        let was = *self.missing.lock();
+        let (after, upto) = was.gap.unwrap_or((before(*lost.start()), *lost.end()));
+        let gap = Some((after.min(before(*lost.start())), upto.max(*lost.end())));
+        // The gap is durable first, so that a crash cannot leave a hole that nobody knows of.
+        self.save_missing(MissingRanges { gap, ..was }.starting_at(was.start))?;
+        self.flush()?;
+        self.store.remove(lost.clone()).map_err(failed)?;
+        self.flush()?;
+        Ok(Some(lost))
+    }
+
+    /// Advances the gap over a limited number of blocks that are stored here after all. Returns whether it shrank.
+    ///
+    /// # Errors
+    /// Fails if the database cannot be read or written.
+    pub fn skip_stored(&self) -> Result<bool, LedgerError> {
+        let _turn = self.changing.lock();
+        let was = *self.missing.lock();
+        let Some((after, upto)) = was.gap else { return Ok(false) };
+        let mut reached = after;
+        for entry in self.from(after.next())?.take(BLOCKS_PER_STEP) {
+            let (first, bytes) = entry?;
+            if first > reached.next() || reached >= upto {
+                break;
+            }
+            reached = reached.max(self.last_of(&bytes)?);
+        }
+        if reached > after {
+            self.save_missing(MissingRanges { gap: (reached < upto).then_some((reached, upto)), ..was })?;
+        }
+        Ok(reached > after)
+    }
+
+    /// Declares the first records of the gap (the range that this log is missing) lost, because no member has them. The lost
     /// range ends before `next`, the first record that some member does have. If `next` is `None`, it ends at the next block stored
-    /// here. Earlier records are deleted too, so the ledger starts after the lost range. Returns the first and last sequence
+    /// here. Earlier records are deleted too, so the log starts after the lost range. Returns the first and last sequence
     /// numbers lost, or `None` if the records were stored here after all.
     ///
     /// # Errors
@@ -157,7 +198,7 @@ impl Ledger {
             if first > end.next() {
                 break;
             }
-            end = end.max(last_of(&bytes)?);
+            end = end.max(self.last_of(&bytes)?);
         }
         Ok(end)
     }
@@ -187,7 +228,7 @@ impl Ledger {
         Ok(found)
     }
 
-    /// Moves the start of the ledger to `before`. Earlier records become unavailable and are no longer fetched, but their
+    /// Moves the start of the log to `before`. Earlier records become unavailable and are no longer fetched, but their
     /// blocks stay on disk until [`Self::drop_trimmed`]. No flush is needed, because replaying the log repeats the trim.
     ///
     /// # Errors
@@ -198,14 +239,14 @@ impl Ledger {
         self.save_missing(next)
     }
 
-    /// Deletes a limited number of blocks that lie entirely before the start of the ledger. Returns whether more may remain.
+    /// Deletes a limited number of blocks that lie entirely before the start of the log. Returns whether more may remain.
     /// Does blocking I/O.
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.
     pub fn drop_trimmed(&self) -> Result<bool, LedgerError> {
         let _turn = self.changing.lock();
-        self.drop_before(self.start(), DROPPED_BLOCKS)
+        self.drop_before(self.start(), BLOCKS_PER_STEP)
     }
 
     /// Deletes up to `max_blocks` blocks that lie entirely before `start`. Returns whether more may remain.
@@ -213,7 +254,7 @@ impl Ledger {
         let (mut last, mut count) = (None, 0);
         for entry in self.store.from(Seq(0)).take(max_blocks) {
             let (first, bytes) = entry.map_err(failed)?;
-            if first >= start || last_of(&bytes)? >= start {
+            if first >= start || self.last_of(&bytes)? >= start {
                 break;
             }
             (last, count) = (Some(first), count + 1);
@@ -231,11 +272,4 @@ impl Ledger {
     pub fn drop_after(&self, last: Seq) -> Result<(), LedgerError> {
         self.store.remove(last.next()..=Seq(u64::MAX)).map_err(failed)
     }
-}
-
-/// Returns the last sequence number of a block, or `None` unless it decodes to consecutive records that start at `first`.
-fn end_of(first: Seq, bytes: &[u8]) -> Option<Seq> {
-    let records = block(bytes).ok()?;
-    let follows = |(place, record): (u64, &Record)| record.seq().0 == first.0 + place;
-    (0..).zip(&records).all(follows).then(|| records.last().map(Record::seq)).flatten()
 }

@@ -1,4 +1,4 @@
-//! The storage interface below `Ledger`: blocks keyed by their first sequence number, plus a few metadata values called notes.
+//! The storage interface below `BlockLog`: blocks keyed by their first sequence number, plus a few metadata values called notes.
 //! Production uses sled, and the simulator substitutes a store that loses and corrupts data.
 
 use std::io;
@@ -14,11 +14,11 @@ pub type Blocks = Box<dyn Iterator<Item = io::Result<(Seq, Bytes)>> + Send>;
 /// A database of ledger blocks and notes (named metadata values). A crash may lose writes made since the last flush, but only a
 /// suffix of them.
 pub trait Store: Send + Sync {
-    /// Returns the block with the lowest sequence number.
+    /// Returns the sequence number at which the oldest block starts.
     ///
     /// # Errors
     /// Fails if the database cannot be read.
-    fn first(&self) -> io::Result<Option<(Seq, Bytes)>>;
+    fn first(&self) -> io::Result<Option<Seq>>;
 
     /// Returns the last block that starts at or before `seq`.
     ///
@@ -29,11 +29,11 @@ pub trait Store: Send + Sync {
     /// Iterates over the blocks that start at or after `seq`, in order.
     fn from(&self, seq: Seq) -> Blocks;
 
-    /// Inserts a block, replacing any that starts at the same sequence number.
+    /// Inserts the block with the records `seqs`. A block that is already stored is identical, and may be kept instead.
     ///
     /// # Errors
     /// Fails if the database cannot be written.
-    fn insert(&self, first: Seq, block: &[u8]) -> io::Result<()>;
+    fn insert(&self, seqs: RangeInclusive<Seq>, block: &[u8]) -> io::Result<()>;
 
     /// Removes the blocks that start in a range. The newest go first, so that a crash leaves no gap after the earlier blocks.
     ///
@@ -61,6 +61,25 @@ pub trait Store: Send + Sync {
 
     /// Returns the size of the database on disk, in bytes.
     fn size_bytes(&self) -> u64;
+
+    /// Returns records that were found to be corrupt or absent. They must be removed, and fetched again from peers.
+    fn damaged(&self) -> Option<RangeInclusive<Seq>> {
+        None
+    }
+
+    /// Returns the oldest record to keep so that at most about `max_bytes` stay on disk, or `None` if nothing need be removed.
+    fn start_within(&self, _max_bytes: u64) -> Option<Seq> {
+        None
+    }
+
+    /// Does one bounded step of moving the blocks out of a format that older releases read, and returns whether more steps remain.
+    /// Call it only once the cluster can no longer be downgraded. Does blocking I/O.
+    ///
+    /// # Errors
+    /// Fails if a block cannot be copied. The store then stays usable in its old format.
+    fn migrate(&self) -> io::Result<bool> {
+        Ok(false)
+    }
 }
 
 /// The location of a member's ledger database.

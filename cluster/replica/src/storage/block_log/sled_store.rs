@@ -211,8 +211,8 @@ impl SledStore {
 }
 
 impl Store for SledStore {
-    fn first(&self) -> io::Result<Option<(Seq, Bytes)>> {
-        self.from(Seq(0)).next().transpose()
+    fn first(&self) -> io::Result<Option<Seq>> {
+        Ok(self.from(Seq(0)).next().transpose()?.map(|(first, _)| first))
     }
 
     fn upto(&self, seq: Seq) -> io::Result<Option<(Seq, Bytes)>> {
@@ -258,7 +258,8 @@ impl Store for SledStore {
         }))
     }
 
-    fn insert(&self, first: Seq, block: &[u8]) -> io::Result<()> {
+    fn insert(&self, seqs: RangeInclusive<Seq>, block: &[u8]) -> io::Result<()> {
+        let first = *seqs.start();
         let mut newest = self.newest.lock();
         let block = (first, Blob(Bytes::copy_from_slice(block)));
         let last = newest.open.last().map(|(last, _)| *last).or(newest.written);

@@ -1,0 +1,113 @@
+//! The encoding of the body of an archived record. It is a storage format.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::inventory::dedup::DedupRecord;
+use crate::inventory::tables::holds::{Hold, HoldLine};
+use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::transfers::Transfer;
+use crate::{
+    ArchiveId, ArchivedRecord, HoldKind, OrderDetail, Reason, ReferenceKey, Seq, TransferDetail, codec,
+};
+
+/// A hold with the fields that its own encoding omits.
+#[derive(Serialize, Deserialize)]
+#[serde(from = "(Hold, HoldKind, Option<Reason>)")]
+pub struct StoredHold {
+    pub hold: Hold,
+    kind: HoldKind,
+    pub block_reason: Option<Reason>,
+}
+
+impl StoredHold {
+    pub fn new(hold: Hold, block_reason: Option<Reason>) -> Self {
+        Self { kind: hold.kind, hold, block_reason }
+    }
+}
+
+impl From<(Hold, HoldKind, Option<Reason>)> for StoredHold {
+    fn from((hold, kind, block_reason): (Hold, HoldKind, Option<Reason>)) -> Self {
+        Self::new(Hold { kind, ..hold }, block_reason)
+    }
+}
+
+/// A decoded archived record.
+pub enum Body {
+    Hold(StoredHold),
+    Order(Order, StoredHold),
+    Transfer(Transfer),
+    Key(DedupRecord),
+    Event(DedupRecord),
+}
+
+/// [`Body`] as it is written, with the details that the encodings of orders and transfers omit.
+#[derive(Serialize, Deserialize)]
+enum Encoded {
+    Hold(StoredHold),
+    Order(Order, Option<Box<OrderDetail>>, StoredHold),
+    Transfer(Transfer, Option<Box<TransferDetail>>),
+    Key(DedupRecord),
+    Event(DedupRecord),
+}
+
+impl Body {
+    /// Encodes the record for `position` in the archive.
+    pub fn archive(self, position: Seq) -> ArchivedRecord {
+        let (mut hold, mut reference) = (None, None);
+        let (id, encoded) = match self {
+            Self::Hold(stored) => (ArchiveId::Hold(stored.hold.id), Encoded::Hold(stored)),
+            Self::Order(mut order, stored) => {
+                hold = Some(order.hold);
+                reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
+                let detail = order.detail.take();
+                (ArchiveId::Order(order.id), Encoded::Order(order, detail, stored))
+            }
+            Self::Transfer(mut transfer) => {
+                let detail = transfer.detail.take();
+                (ArchiveId::Transfer(transfer.id), Encoded::Transfer(transfer, detail))
+            }
+            Self::Key(record) => (ArchiveId::Key(record.id), Encoded::Key(record)),
+            Self::Event(record) => (ArchiveId::Event(record.id), Encoded::Event(record)),
+        };
+        ArchivedRecord { position, id, hold, reference, body: Arc::from(codec::encode(&encoded)) }
+    }
+
+    /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state.
+    pub fn of(record: &ArchivedRecord, row_slots: u64) -> Option<Self> {
+        let is_row = |row: u32| u64::from(row) < row_slots;
+        let is_ended = |StoredHold { hold, .. }: &StoredHold| {
+            let is_valid = |line: HoldLine| line.is_consistent() && line.reserved == 0 && is_row(line.row);
+            hold.ended_by.is_some() && hold.lines.iter().all(is_valid)
+        };
+        match codec::decode(&record.body).ok()? {
+            Encoded::Hold(stored) => {
+                (is_ended(&stored) && !stored.hold.is_retained_by_order()).then_some(Self::Hold(stored))
+            }
+            Encoded::Order(order, detail, stored) => {
+                let is_its_hold = (stored.hold.id, stored.hold.order) == (order.hold, Some(order.id))
+                    && stored.hold.is_retained_by_order();
+                (is_ended(&stored) && is_its_hold && order.ended_at.is_some())
+                    .then(|| Self::Order(Order { detail, ..order }, stored))
+            }
+            Encoded::Transfer(transfer, detail) => {
+                let is_valid = transfer.is_consistent() && is_row(transfer.from) && is_row(transfer.to);
+                (is_valid && transfer.ended_at.is_some())
+                    .then(|| Self::Transfer(Transfer { detail, ..transfer }))
+            }
+            Encoded::Key(record) => Some(Self::Key(record)),
+            Encoded::Event(record) => Some(Self::Event(record)),
+        }
+    }
+}
+
+impl ArchivedRecord {
+    /// For an idempotency key, the record that its stored reply shows. A look-up that finds the key must look that up too.
+    #[must_use]
+    pub fn refers_to(&self) -> Option<ArchiveId> {
+        let ArchiveId::Key(_) = self.id else { return None };
+        let Body::Key(key) = Body::of(self, 0)? else { return None };
+        key.outcome.refers_to()
+    }
+}

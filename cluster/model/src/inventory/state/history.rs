@@ -1,0 +1,139 @@
+//! Reads holds, orders, transfers and idempotency keys whether they are in memory or archived.
+//!
+//! The model does no I/O. A [`History`] therefore notes each id that may be on disk, and its caller fetches those records and reads
+//! again.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ops::Deref;
+
+use super::archived::{Body, StoredHold};
+use super::{Inventory, OrderQuery};
+use crate::inventory::tables::holds::{self, Hold};
+use crate::inventory::tables::orders::Order;
+
+use crate::{
+    ArchiveId, ArchivedRecord, HoldId, HoldView, Key, OrderId, OrderView, Reference, ReferenceKey, Seq,
+    TransferId, TransferView,
+};
+
+/// The results of archive look-ups. `None` means that the archive does not have the id.
+pub type Fetched = BTreeMap<ArchiveId, Option<ArchivedRecord>>;
+
+/// The inventory together with records that were fetched from the archive. Its results are valid only if
+/// [`Self::into_missing`] is empty.
+pub struct History<'a> {
+    inventory: &'a Inventory,
+    fetched: &'a Fetched,
+    missing: RefCell<Vec<ArchiveId>>,
+}
+
+impl Deref for History<'_> {
+    type Target = Inventory;
+
+    fn deref(&self) -> &Inventory {
+        self.inventory
+    }
+}
+
+impl Inventory {
+    /// A view of this state and the `fetched` archived records.
+    #[must_use]
+    pub fn history<'a>(&'a self, fetched: &'a Fetched) -> History<'a> {
+        History { inventory: self, fetched, missing: RefCell::default() }
+    }
+
+    /// The cursors and ids of the first `limit` orders after `after` that are in memory and may have `reference`. The archive's
+    /// index has the others.
+    #[must_use]
+    pub fn orders_with_reference(
+        &self,
+        reference: &Reference,
+        after: u64,
+        limit: usize,
+    ) -> BTreeMap<u64, OrderId> {
+        let from = ReferenceKey::new(reference, after);
+        let recent = self.orders.with_reference_after(reference, after).take(limit);
+        let recent = recent.map(|(cursor, ix)| (cursor, self.orders.get(ix).id));
+        let tail = self.archive.after(Seq(0)).filter_map(ArchivedRecord::reference);
+        let tail = tail.filter(|(key, _)| key.hash == from.hash && key.cursor > after);
+        let all: BTreeMap<u64, OrderId> =
+            recent.chain(tail.map(|(key, order)| (key.cursor, order))).collect();
+        all.into_iter().take(limit).collect()
+    }
+}
+
+impl History<'_> {
+    /// The ids that were read but must first be fetched from the archive.
+    #[must_use]
+    pub fn into_missing(self) -> Vec<ArchiveId> {
+        self.missing.into_inner()
+    }
+
+    /// Looks up a hold.
+    #[must_use]
+    pub fn hold(&self, hold: HoldId) -> Option<HoldView> {
+        self.inventory.hold(hold).or_else(|| match self.archived(ArchiveId::Hold(hold))? {
+            Body::Hold(stored) | Body::Order(_, stored) => Some(self.view_of_hold(stored)),
+            Body::Transfer(_) | Body::Key(_) | Body::Event(_) => None,
+        })
+    }
+
+    /// Looks up an order.
+    #[must_use]
+    pub fn order(&self, order: OrderId) -> Option<OrderView> {
+        self.order_if(order, |_, _| true)
+    }
+
+    /// Looks up an order, if it matches `query` and has this list cursor. An id that was trimmed and used again has another.
+    #[must_use]
+    pub fn order_at(&self, cursor: u64, order: OrderId, query: &OrderQuery<'_>) -> Option<OrderView> {
+        let matches = self.order_test(query);
+        self.order_if(order, |order, hold| order.made_seq == cursor && matches(order, hold))
+    }
+
+    fn order_if(&self, order: OrderId, matches: impl Fn(&Order, &Hold) -> bool) -> Option<OrderView> {
+        if let Some(ix) = self.orders.find(order) {
+            let order = self.orders.get(ix);
+            return matches(order, self.holds.get(self.holds.find(order.hold)?))
+                .then(|| self.order_view(order));
+        }
+        let Body::Order(order, stored) = self.archived(ArchiveId::Order(order))? else { return None };
+        matches(&order, &stored.hold).then(|| order.view(self.view_of_hold(stored)))
+    }
+
+    /// Looks up a transfer.
+    #[must_use]
+    pub fn transfer(&self, transfer: TransferId) -> Option<TransferView> {
+        self.inventory.transfer(transfer).or_else(|| {
+            let Body::Transfer(transfer) = self.archived(ArchiveId::Transfer(transfer))? else { return None };
+            Some(self.transfer_view(&transfer))
+        })
+    }
+
+    /// Whether `key` is within its window, whichever request it was stored with.
+    #[must_use]
+    pub fn has_idempotency_key(&self, key: Key) -> bool {
+        self.inventory.has_idempotency_key(key)
+            || matches!(self.archived(ArchiveId::Key(key.id)), Some(Body::Key(record)) if self.now().since(record.at) <= self.config.key_window_ms)
+    }
+
+    fn view_of_hold(&self, StoredHold { hold, block_reason, .. }: StoredHold) -> HoldView {
+        holds::view(&hold, block_reason, &self.clock, |row| self.row_key(row))
+    }
+
+    fn archived(&self, id: ArchiveId) -> Option<Body> {
+        let bounds = self.archive.bounds();
+        let record = match (self.archive.find(id), self.fetched.get(&id)) {
+            (Some(record), _) => record,
+            (None, Some(fetched)) => fetched.as_ref().filter(|record| record.position >= bounds.start)?,
+            (None, None) => {
+                if bounds.start <= bounds.covered && !self.archive.is_newer_than_all(id) {
+                    self.missing.borrow_mut().push(id);
+                }
+                return None;
+            }
+        };
+        Body::of(record, self.rows.slot_count())
+    }
+}

@@ -1,0 +1,1 @@
+pub use super::sled_store::SledLocation as DirLocation;
