@@ -50,7 +50,7 @@ impl Etcd {
             script: room.script(),
             addresses,
             members: Vec::new(),
-            http: Http::new()?,
+            http: Http::new(None)?,
             leader: 0,
             rows,
             seconds: room.seconds,
@@ -146,6 +146,7 @@ impl Etcd {
         let wrk = Wrk {
             script: &self.script,
             address: &address,
+            credentials: None,
             kind,
             rows: self.rows,
             size: 1,

@@ -1,19 +1,21 @@
 //! Three nodes of Holdfast, and an order service where one is needed.
 
+mod check;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use futures_util::stream::{self, StreamExt, TryStreamExt};
-use holdfast_sdk::model::StoreId;
-use holdfast_sdk::{Client, Options};
+use holdfast_sdk::{ApiKey, Client, Options};
 use rustix::process::Signal;
 
+use crate::credentials::Credentials;
 use crate::delays::Delays;
+use crate::endpoint::Endpoint;
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
-use crate::load::{Ran, Wrk, holdfast_bench};
+use crate::load::{Ran, Wrk, holdfast_bench, output};
 use crate::process::Daemon;
 use crate::room::Room;
 
@@ -23,8 +25,6 @@ const NODES: usize = 3;
 pub const STORE: &str = "BENCH";
 /// Items of a store. More rows are in further stores, which have the same items.
 const ITEMS: u64 = 10_000;
-/// With more rows than these nodes are audited one after another, since each takes a copy of much of its state.
-const MANY_ROWS: usize = 2_000_000;
 /// How long a call of the command may take: a machine that is busy otherwise makes many rows slowly.
 const PATIENCE_SECONDS: &str = "600";
 /// Protocol durations of members that are far apart or slow: heartbeats take longer there.
@@ -44,6 +44,7 @@ pub struct Holdfast {
     nodes: Vec<Option<Daemon>>,
     delays: Option<Delays>,
     order: Option<Daemon>,
+    credentials: Option<Credentials>,
     http: Http,
     /// The node that leads, from 0.
     pub leader: usize,
@@ -110,16 +111,22 @@ impl Holdfast {
 
     fn new(room: &Room, number: u8, count: usize) -> Result<Self> {
         let dir = room.dir.join(format!("holdfast-{number}"));
+        let first_address = 10 * number + 1;
+        // The address after the members' is the order service's.
+        let hosts: Vec<String> = (first_address..).take(count + 1).map(|last| room.address(last)).collect();
+        let credentials =
+            Credentials::generate(room, room.dir.join(format!("credentials-{number}")), &hosts)?;
         Ok(Self {
             room: room.clone(),
             dir,
-            first_address: 10 * number + 1,
+            first_address,
             count,
             settings: &[],
             nodes: Vec::new(),
             delays: None,
             order: None,
-            http: Http::new()?,
+            http: Http::new(credentials.as_ref())?,
+            credentials,
             leader: 0,
             acknowledged: 0,
             unanswered: 0,
@@ -132,6 +139,11 @@ impl Holdfast {
             self.nodes.push(Some(daemon));
         }
         self.find_leader().await?;
+        if let Some(credentials) = &self.credentials {
+            let mut command = self.command(&[]);
+            credentials.create_load_key(command.as_std_mut());
+            output(command, &[0]).await?;
+        }
         self.grow(rows).await
     }
 
@@ -154,6 +166,9 @@ impl Holdfast {
         command.args(["--http", &self.address(node), "--peer", &self.peer_address(node)]);
         command.args(["--cluster", &self.listing()]).arg("--dir").arg(&dir);
         command.args(self.settings);
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_node(&mut command);
+        }
         if let Some(delays) = &self.delays {
             command.args(["--via", delays.via(node)]).envs(delays.environment());
         }
@@ -178,6 +193,23 @@ impl Holdfast {
     /// `host:port` of a node.
     pub fn address(&self, node: usize) -> String {
         format!("{}:{HTTP_PORT}", self.host(node))
+    }
+
+    /// The URL of `path` on a node.
+    pub fn url(&self, node: usize, path: &str) -> String {
+        format!("{}://{}{path}", self.scheme(), self.address(node))
+    }
+
+    fn scheme(&self) -> &'static str {
+        if self.credentials.is_some() { "https" } else { "http" }
+    }
+
+    /// The leader, for load generators that write their own requests.
+    ///
+    /// # Errors
+    /// Fails if the CA certificate cannot be read.
+    pub fn leader_endpoint(&self) -> Result<Endpoint> {
+        Endpoint::new(self.address(self.leader), self.credentials.as_ref())
     }
 
     fn peer_address(&self, node: usize) -> String {
@@ -214,14 +246,14 @@ impl Holdfast {
         let leader = eventually("a leader of Holdfast", async || {
             let mut named = Vec::new();
             for &node in &running {
-                let status = this.http.get(&format!("http://{}/cluster", this.address(node))).await?;
+                let status = this.status(node).await?;
                 named.push(status["leader"]["id"].as_u64().during("a leader")?);
             }
             let leader = usize::try_from(named[0]).during("a leader")? - 1;
             if named.iter().any(|&other| other != named[0]) || !running.contains(&leader) {
                 return fail("the nodes do not agree");
             }
-            this.http.get(&format!("http://{}/readyz", this.address(leader))).await?;
+            this.look(leader, "/readyz").await?;
             Ok(leader)
         });
         self.leader = leader.await?;
@@ -248,6 +280,9 @@ impl Holdfast {
     fn command_at(&self, endpoints: &[String], arguments: &[&str]) -> tokio::process::Command {
         let mut command = tokio::process::Command::new(self.room.bin.join("holdfast"));
         command.args(["--endpoints", &endpoints.join(","), "-o", "json", "--timeout", PATIENCE_SECONDS]);
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_cli(command.as_std_mut());
+        }
         command.args(arguments);
         command
     }
@@ -273,7 +308,9 @@ impl Holdfast {
         size: u64,
     ) -> Result<Ran> {
         let (script, seconds) = (self.room.script(), self.room.seconds);
-        let wrk = Wrk { script: &script, address, kind, rows, size, file: None, connections, seconds };
+        let credentials = self.credentials.as_ref();
+        let wrk =
+            Wrk { script: &script, address, credentials, kind, rows, size, file: None, connections, seconds };
         let mut ran = wrk.run().await?.checked(kind)?;
         ran.ok *= size;
         Ok(ran)
@@ -296,6 +333,7 @@ impl Holdfast {
         let wrk = Wrk {
             script,
             address,
+            credentials: self.credentials.as_ref(),
             kind: "listed",
             rows: 0,
             size: 1,
@@ -323,9 +361,12 @@ impl Holdfast {
         let mut command = Command::new(self.room.bin.join("holdfast-order"));
         command.args(["--endpoints", &self.endpoints().join(","), "--http", &address]);
         command.arg("--stop-when-stdin-closes").arg("--log-dir").arg(dir.join("log"));
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_service(&mut command);
+        }
         self.order =
             Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.room.register)?);
-        let url = format!("http://{address}/readyz");
+        let url = format!("{}://{address}/readyz", self.scheme());
         eventually("the order service", async || self.http.get(&url).await).await?;
         Ok(address)
     }
@@ -402,7 +443,7 @@ impl Holdfast {
     /// # Errors
     /// When it is not for a minute.
     pub async fn until_ready(&self, node: usize) -> Result<()> {
-        let url = format!("http://{}/readyz", self.address(node));
+        let url = self.url(node, "/readyz");
         eventually("a node that is ready", async || self.http.get(&url).await.map(drop)).await
     }
 
@@ -430,7 +471,7 @@ impl Holdfast {
     /// # Errors
     /// When it does not, or takes longer than a request may.
     pub async fn snapshot(&self, node: usize) -> Result<()> {
-        let url = format!("http://{}/cluster/snapshot", self.address(node));
+        let url = self.url(node, "/cluster/snapshot");
         self.http.post(&url, &serde_json::Value::Null).await.map(drop)
     }
 
@@ -447,20 +488,26 @@ impl Holdfast {
     /// # Errors
     /// When it is no success.
     pub async fn look(&self, node: usize, path: &str) -> Result<serde_json::Value> {
-        self.http.get(&format!("http://{}{path}", self.address(node))).await
+        self.http.get(&self.url(node, path)).await
     }
 
-    /// What asks nodes.
+    /// An HTTP client that authenticates as the administrator.
     pub fn http(&self) -> Http {
         self.http.clone()
     }
 
-    /// A client as a program of the chain has one.
+    /// An SDK client. It has the admin key, because parts also use it for setup.
     ///
     /// # Errors
     /// When there can be none.
     pub fn client(&self) -> Result<Client> {
-        Client::new(self.endpoints(), Options::default()).during("a client of Holdfast")
+        let credentials = self.credentials.as_ref();
+        let options = Options {
+            ca: credentials.map(Credentials::ca),
+            api_key: credentials.map(|credentials| ApiKey::new(&credentials.admin_key)),
+            ..Options::default()
+        };
+        Client::new(self.endpoints(), options).during("a client of Holdfast")
     }
 
     /// What a node says of itself.
@@ -468,66 +515,7 @@ impl Holdfast {
     /// # Errors
     /// When it does not answer.
     pub async fn status(&self, node: usize) -> Result<serde_json::Value> {
-        self.http.get(&format!("http://{}/cluster", self.address(node))).await
-    }
-
-    /// Checks that every acknowledged reservation is there and nothing beyond those that may be, that no row is oversold,
-    /// that the invariants hold on every node, and that their digests are equal.
-    ///
-    /// # Errors
-    /// When any of it is not so.
-    pub async fn check(&self) -> Result<String> {
-        let client = self.client()?;
-        let (mut reserved, mut all) = (0, 0);
-        for number in 0.. {
-            let store = StoreId::new(store_of(number)).during("a store")?;
-            let rows = client.rows_of_store(&store).try_collect::<Vec<_>>().await.during("rows")?;
-            if rows.is_empty() {
-                break;
-            }
-            all += rows.len();
-            reserved += rows.iter().map(|row| row.reserved).sum::<u64>();
-            if let Some(row) = rows.iter().find(|row| row.oversold || row.available < 0) {
-                return fail(format!("row {store}/{} is oversold", row.item_id));
-            }
-        }
-        let (least, most) = (self.acknowledged, self.acknowledged + self.unanswered);
-        if !(least..=most).contains(&reserved) {
-            return fail(format!("{reserved} units are reserved, and {least} to {most} should be"));
-        }
-        self.audit(if all > MANY_ROWS { 1 } else { self.count }).await?;
-        Ok(format!(
-            "Holdfast: {least} reservations acknowledged, {reserved} there (up to {} unanswered ones may be); nothing \
-             oversold, invariants hold on {} nodes, digests equal",
-            self.unanswered, self.count
-        ))
-    }
-
-    /// Checks the invariants on every node, on so many at once, and then the digests.
-    async fn audit(&self, at_once: usize) -> Result<()> {
-        let audits = self.members().map(async |node| {
-            let audit = self.command_at(&[self.address(node)], &["audit", "--only-endpoints"]).output().await;
-            let audit = audit.during("holdfast audit")?;
-            if audit.status.success() {
-                return Ok(());
-            }
-            fail(format!("holdfast audit: {}", String::from_utf8_lossy(&audit.stderr)))
-        });
-        stream::iter(audits).buffer_unordered(at_once).try_collect::<Vec<()>>().await?;
-        eventually("members in the same state", async || {
-            let mut states = Vec::new();
-            for node in self.members() {
-                let status = self.status(node).await?;
-                states.push((status["appliedIndex"].clone(), status["digest"]["total"].clone()));
-            }
-            let is_told = states[0].1.is_string();
-            if is_told && states.windows(2).all(|two| two[0] == two[1]) {
-                Ok(())
-            } else {
-                fail(format!("{states:?}"))
-            }
-        })
-        .await
+        self.look(node, "/cluster").await
     }
 }
 

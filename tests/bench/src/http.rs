@@ -2,8 +2,11 @@
 
 use std::time::Duration;
 
+use reqwest::Certificate;
+use reqwest::header::AUTHORIZATION;
 use serde_json::Value;
 
+use crate::credentials::Credentials;
 use crate::failure::{During, Result, fail};
 
 /// How long an answer may take.
@@ -14,13 +17,20 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub struct Http(reqwest::Client);
 
 impl Http {
-    /// A client of whoever listens on loopback.
+    /// A client for servers on loopback. With `credentials`, it trusts their CA and authenticates as the administrator.
     ///
     /// # Errors
     /// When there can be none.
-    pub fn new() -> Result<Self> {
-        let client = reqwest::Client::builder().timeout(PATIENCE).no_proxy().build();
-        client.during("a client").map(Self)
+    pub fn new(credentials: Option<&Credentials>) -> Result<Self> {
+        let mut client = reqwest::Client::builder().timeout(PATIENCE).no_proxy();
+        if let Some(credentials) = credentials {
+            let pem = std::fs::read(credentials.ca()).during("the CA certificate")?;
+            let bearer = format!("Bearer {}", credentials.admin_key).parse().during("the admin key")?;
+            client = client
+                .add_root_certificate(Certificate::from_pem(&pem).during("the CA certificate")?)
+                .default_headers([(AUTHORIZATION, bearer)].into_iter().collect());
+        }
+        client.build().during("a client").map(Self)
     }
 
     /// What a GET answers.

@@ -1,4 +1,4 @@
--- Requests for wrk: wrk -s load.lua URL -- KIND ROWS SIZE [FILE]. At the end it prints one line of JSON.
+-- Requests for wrk: wrk -s load.lua URL -- KIND ROWS SIZE CONNECTIONS [FILE]. At the end it prints one line of JSON.
 
 local rows, size = 0, 0
 local threads = {}
@@ -20,8 +20,11 @@ local function base64(text)
   return table.concat(out)
 end
 
-local json = { ['content-type'] = 'application/json' }
-local function post(path, body) return wrk.format('POST', path, json, body) end
+-- Headers that are passed to wrk.format replace those of the command line, which carry the credentials.
+local function post(path, body)
+  local headers = { ['content-type'] = 'application/json', authorization = wrk.headers.authorization }
+  return wrk.format('POST', path, headers, body)
+end
 local function any_row() return math.random(0, rows - 1) end
 
 local kinds = {}
@@ -121,12 +124,34 @@ function kinds.swap(file)
   end
 end
 
+local ffi = require('ffi')
+ffi.cdef('typedef struct { long seconds, nanos; } bench_time; int clock_gettime(int clock, bench_time *time);')
+local CLOCK_MONOTONIC = 1
+local function now_micros()
+  local time = ffi.new('bench_time')
+  ffi.C.clock_gettime(CLOCK_MONOTONIC, time)
+  return tonumber(time.seconds) * 1e6 + tonumber(time.nanos) / 1e3
+end
+
+-- Records the time spent connecting, which is left out of the rate as it is by pgbench. wrk does not report when its TLS handshakes
+-- are over, so this takes the moment at which it has sent as many requests as it has connections. It calls `request` once before it
+-- starts, to validate the script.
+local function time_connecting(connections)
+  local next_request, began, sent = request, nil, -1
+  request = function()
+    began, sent = began or now_micros(), sent + 1
+    if sent == connections then connecting_micros, request = now_micros() - began, next_request end
+    return next_request()
+  end
+end
+
 function setup(thread) threads[#threads + 1] = thread end
 
 function init(args)
   math.randomseed(os.time())
   rows, size = tonumber(args[2]), tonumber(args[3])
-  kinds[args[1]](args[4])
+  kinds[args[1]](args[5])
+  time_connecting(tonumber(args[4]))
 end
 
 function done(summary, latency)
@@ -138,9 +163,10 @@ function done(summary, latency)
       ok, missed = ok + thread:get('swapped'), missed + thread:get('missed')
     end
   end
+  local seconds = (summary.duration - (threads[1]:get('connecting_micros') or 0)) / 1e6
   local function ms(quantile) return latency:percentile(quantile) / 1000 end
   io.write(string.format(
     '\n{"ok":%d,"missed":%d,"refused":%d,"broken":%d,"late":%d,"seconds":%f,"bytes":%d,"p50Ms":%f,"p99Ms":%f}\n',
-    ok, missed, errors.status, errors.connect + errors.read + errors.write, errors.timeout, summary.duration / 1e6,
+    ok, missed, errors.status, errors.connect + errors.read + errors.write, errors.timeout, seconds,
     summary.bytes, ms(50), ms(99)))
 end

@@ -7,15 +7,23 @@ use serde::Deserialize;
 use serde_json::Value;
 use tokio::process::Command;
 
+use crate::credentials::Credentials;
 use crate::failure::{During, Result, fail};
 use crate::process::reaped_micros;
 
 /// The requests that wrk makes.
 pub const SCRIPT: &str = include_str!("load.lua");
 
+/// wrk's OpenSSL settings, and the name of their file beside the script.
+pub const OPENSSL_CONF: (&str, &str) = ("openssl.cnf", include_str!("openssl.cnf"));
+
 /// So many requests must be carried out for each one that is not: a busy machine may cost an election, whose requests are
 /// told of beside the figure.
 const OK_FOR_EACH_FAILED: u64 = 1000;
+
+/// wrk's duration includes its TLS handshakes, so a run gets one more second for each multiple of this many connections. The
+/// script leaves the time spent connecting out of the rate.
+const HANDSHAKES_PER_SECOND: u64 = 1000;
 
 /// What a run of requests came to.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -74,6 +82,8 @@ pub struct Wrk<'a> {
     pub script: &'a Path,
     /// `host:port`.
     pub address: &'a str,
+    /// The server's credentials, or `None` for plaintext.
+    pub credentials: Option<&'a Credentials>,
     /// One of the kinds in the script.
     pub kind: &'a str,
     /// Rows that the requests are spread over.
@@ -93,10 +103,16 @@ impl Wrk<'_> {
     pub async fn run(&self) -> Result<Ran> {
         let mut command = Command::new("wrk");
         command.args(["-t1", "--timeout", "10"]);
-        command.arg(format!("-c{}", self.connections)).arg(format!("-d{}", self.seconds));
-        command.arg("-s").arg(self.script).arg(format!("http://{}", self.address)).arg("--");
+        let (mut scheme, mut seconds) = ("http", self.seconds);
+        if let Some(credentials) = self.credentials {
+            (scheme, seconds) = ("https", seconds + self.connections / HANDSHAKES_PER_SECOND);
+            command.env("OPENSSL_CONF", self.script.with_file_name(OPENSSL_CONF.0));
+            command.arg("-H").arg(format!("authorization: Bearer {}", credentials.load_bearer));
+        }
+        command.arg(format!("-c{}", self.connections)).arg(format!("-d{seconds}"));
+        command.arg("-s").arg(self.script).arg(format!("{scheme}://{}", self.address)).arg("--");
         command.args([self.kind.to_owned(), self.rows.to_string(), self.size.to_string()]);
-        command.args(self.file);
+        command.arg(self.connections.to_string()).args(self.file);
         let (output, cpu_micros) = output(command, &[0]).await?;
         Ok(Ran { cpu_micros, ..of_wrk(&output)? })
     }

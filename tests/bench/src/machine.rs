@@ -44,6 +44,7 @@ impl Machine {
         let versions = [
             ("Holdfast", said("git", &["describe", "--always", "--dirty"])),
             ("PostgreSQL", said(&postgres, &["--version"])),
+            ("Valkey", valkey_version()),
             ("etcd", said("etcd", &["--version"])),
             ("wrk", said("wrk", &["--version"])),
             ("rustc", said("rustc", &["--version"])),
@@ -56,7 +57,11 @@ impl Machine {
             // Without what its builder calls it.
             kernel: said("uname", &["-sr"]).split('-').next().unwrap_or_default().to_owned(),
             file_system: file_system(&room.dir),
-            versions: versions.map(|(name, version)| (name.to_owned(), version)).to_vec(),
+            versions: versions
+                .into_iter()
+                .filter(|(_, version)| !version.is_empty())
+                .map(|(name, version)| (name.to_owned(), version))
+                .collect(),
             busy: busy(),
         }
     }
@@ -79,6 +84,12 @@ fn said(program: &str, arguments: &[&str]) -> String {
     let output = Command::new(program).args(arguments).output();
     let text = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).unwrap_or_default();
     text.lines().next().unwrap_or_default().trim().to_owned()
+}
+
+/// The version without the build details that `valkey-server` prints around it.
+fn valkey_version() -> String {
+    let line = said("valkey-server", &["--version"]);
+    line.split(' ').find_map(|word| word.strip_prefix("v=")).unwrap_or_default().to_owned()
 }
 
 fn file_system(dir: &Path) -> String {

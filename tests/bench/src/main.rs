@@ -1,13 +1,16 @@
-//! Holdfast measured beside PostgreSQL and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
+//! Holdfast measured beside PostgreSQL, Valkey and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
 //! builds it, gives it a directory and cleans up after it; `docs/performance.md` says what the figures mean.
 
 mod awake;
 mod clients;
+mod credentials;
 mod delays;
+mod endpoint;
 mod etcd;
 mod failure;
 mod holdfast;
 mod http;
+mod issuer;
 mod load;
 mod machine;
 mod open_loop;
@@ -20,6 +23,7 @@ mod room;
 mod rounds;
 mod stats;
 mod subscribers;
+mod valkey;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -29,6 +33,7 @@ use clap::Parser;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::awake::Awake;
+use crate::credentials::Security;
 use crate::failure::{During, Result, fail};
 use crate::machine::Machine;
 use crate::parts::{Figures, Part, ROUNDS};
@@ -39,7 +44,7 @@ use crate::room::Room;
 /// Rounds of each part with `--quick`, unless it is told.
 const QUICK_ROUNDS: u16 = 1;
 
-/// Measures Holdfast beside PostgreSQL and etcd.
+/// Measures Holdfast beside PostgreSQL, Valkey and etcd.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
@@ -49,7 +54,10 @@ struct Cli {
     /// Fewer and shorter measurements
     #[arg(long)]
     quick: bool,
-    /// Rounds of each part [default: 5, 10 for hot, fulfillment and baseline, and 1 with --quick]
+    /// Run Holdfast without TLS and authentication
+    #[arg(long)]
+    plaintext: bool,
+    /// Rounds of each part [default: 5, 10 for hot, security, fulfillment and baseline, and 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
     /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
@@ -86,6 +94,7 @@ impl Cli {
             baseline_node: self.baseline_node.clone(),
             rounds: self.rounds(ROUNDS),
             seconds: 1,
+            security: if self.plaintext { Security::Plaintext } else { Security::ApiKey },
             growth_rows: self.growth_rows.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             due_holds: self.due_holds.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             is_quick: self.quick,
@@ -170,6 +179,9 @@ mod tests {
         assert_eq!(cli.room().rounds, 1);
         let full = Cli::try_parse_from(["holdfast-bench", "--dir", "d", "--bin", "b", "--out", "o"]).unwrap();
         assert_eq!(full.room().rounds, 5);
+        assert_eq!(full.room().security, Security::ApiKey);
+        let plaintext = Cli::try_parse_from([&line[..], &["--plaintext"]].concat()).unwrap();
+        assert_eq!(plaintext.room().security, Security::Plaintext);
         assert_eq!([Part::Hot, Part::Delay].map(|part| full.rounds(part.rounds())), [10, 5]);
         assert!(Cli::try_parse_from([&line[..], &["--rounds", "0"]].concat()).is_err());
         let baseline = [&line[..], &["baseline"]].concat();

@@ -5,11 +5,12 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
+use futures_util::future::try_join_all;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
+use crate::endpoint::{Connection, Endpoint};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::{Holdfast, path_of};
 
@@ -29,7 +30,7 @@ pub struct OpenLoop {
 }
 
 struct Shared {
-    address: String,
+    endpoint: Endpoint,
     rows: u64,
     started: Instant,
     gap: Duration,
@@ -51,9 +52,15 @@ pub struct Timeline(Vec<Answered>);
 
 impl OpenLoop {
     /// Sends so many reservations a second to the leader.
-    pub fn start(holdfast: &Holdfast, rows: u64, per_second: f64) -> Self {
+    ///
+    /// # Errors
+    /// Fails if a connection cannot be opened.
+    pub async fn start(holdfast: &Holdfast, rows: u64, per_second: f64) -> Result<Self> {
+        let endpoint = holdfast.leader_endpoint()?;
+        // Connect before the schedule starts, so that TLS handshakes do not count as latency.
+        let streams = try_join_all((0..CONNECTIONS).map(|_| endpoint.connect())).await?;
         let shared = Arc::new(Shared {
-            address: holdfast.address(holdfast.leader),
+            endpoint,
             rows,
             started: Instant::now(),
             gap: Duration::from_secs_f64(1.0 / per_second.max(1.0)),
@@ -62,10 +69,10 @@ impl OpenLoop {
             has_ended: AtomicBool::new(false),
         });
         let (mut tasks, (seen, answered)) = (JoinSet::new(), mpsc::channel());
-        for _ in 0..CONNECTIONS {
-            tasks.spawn(shared.clone().connection(seen.clone()));
+        for stream in streams {
+            tasks.spawn(shared.clone().connection(stream, seen.clone()));
         }
-        Self { shared, tasks, answered }
+        Ok(Self { shared, tasks, answered })
     }
 
     /// Ends it, and counts what it did.
@@ -89,8 +96,8 @@ impl OpenLoop {
 }
 
 impl Shared {
-    async fn connection(self: Arc<Self>, seen: mpsc::Sender<Answered>) {
-        let mut stream = None;
+    async fn connection(self: Arc<Self>, stream: Connection, seen: mpsc::Sender<Answered>) {
+        let mut stream = Some(stream);
         loop {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
             let due = self.started + self.gap.mul_f64(number as f64);
@@ -108,23 +115,20 @@ impl Shared {
         }
     }
 
-    async fn reserve(&self, stream: &mut Option<TcpStream>) -> Result<()> {
+    async fn reserve(&self, stream: &mut Option<Connection>) -> Result<()> {
         let stream = match stream {
             Some(stream) => stream,
-            none => {
-                let made = TcpStream::connect(&self.address).await.during("a connection")?;
-                made.set_nodelay(true).during("a connection")?;
-                none.insert(made)
-            }
+            none => none.insert(self.endpoint.connect().await?),
         };
-        let (address, row, body) =
-            (&self.address, path_of(fastrand::u64(0..self.rows)), r#"{"qty":1,"ttlSeconds":3600}"#);
+        let (headers, row, body) =
+            (self.endpoint.headers(), path_of(fastrand::u64(0..self.rows)), r#"{"qty":1,"ttlSeconds":3600}"#);
         let request = format!(
-            "POST {row}/reserve HTTP/1.1\r\nhost: {address}\r\n\
+            "POST {row}/reserve HTTP/1.1\r\n{headers}\
              content-type: application/json\r\ncontent-length: {}\r\n\r\n{body}",
             body.len()
         );
         stream.write_all(request.as_bytes()).await.during("a request")?;
+        stream.flush().await.during("a request")?;
         let mut answer = Vec::with_capacity(1024);
         while !is_whole(&answer)? {
             if stream.read_buf(&mut answer).await.during("an answer")? == 0 || answer.len() > MAX_ANSWER_BYTES

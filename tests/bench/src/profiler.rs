@@ -27,6 +27,10 @@ const IN_KERNEL: &Stages = &[
 ];
 
 const IN_PROGRAM: &Stages = &[
+    (
+        "TLS and authentication",
+        &["rustls", "ring::", "ring_core", "sha2", "holdfast_node::auth", "holdfast_api::access"],
+    ),
     ("JSON", &["serde_json", "holdfast_api"]),
     ("HTTP and handlers", &["http", "hyper", "axum", "tower", "holdfast_http", "holdfast_node"]),
     ("encoding and decoding", &["bincode", "::codec"]),

@@ -4,8 +4,9 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use crate::credentials::Security;
 use crate::failure::{During, Result};
-use crate::load::SCRIPT;
+use crate::load::{OPENSSL_CONF, SCRIPT};
 use crate::process::Register;
 
 /// What all parts of a run share.
@@ -23,6 +24,8 @@ pub struct Room {
     pub rounds: usize,
     /// Seconds of one measurement.
     pub seconds: u64,
+    /// How Holdfast's clusters are secured.
+    pub security: Security,
     /// Rows of the larger cluster of `growth`, and of `backup`.
     pub growth_rows: u64,
     /// Holds of `expiry`.
@@ -42,6 +45,8 @@ impl Room {
         let what = self.dir.display();
         fs::create_dir_all(&self.dir).during(what)?;
         fs::set_permissions(&self.dir, fs::Permissions::from_mode(0o755)).during(self.dir.display())?;
+        let (name, settings) = OPENSSL_CONF;
+        fs::write(self.dir.join(name), settings).during(self.dir.display())?;
         fs::write(self.script(), SCRIPT).during(self.dir.display())
     }
 

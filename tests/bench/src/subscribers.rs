@@ -4,15 +4,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use crate::failure::{During, Result};
+use crate::endpoint::{Connection, Endpoint};
+use crate::failure::{During, Result, fail};
 
 /// What is read at once.
 const BUFFER_BYTES: usize = 256 << 10;
 /// More than a line with a cursor has.
 const LINE_BYTES: usize = 128;
+/// The start of the response. A subscriber that was refused would otherwise pass for an idle one.
+const ACCEPTED: &str = "HTTP/1.1 200";
 
 /// Subscribers until this is dropped.
 pub struct Subscribers {
@@ -21,20 +23,26 @@ pub struct Subscribers {
 }
 
 impl Subscribers {
-    /// Lets `count` of them read `path` at `address`; they are there when this returns, so that what follows sees no arrivals.
+    /// Lets `count` of them read `path` at `endpoint`; they are there when this returns, so that what follows sees no arrivals.
     ///
     /// # Errors
-    /// When one cannot connect.
-    pub async fn start(address: &str, path: &str, count: usize) -> Result<Self> {
+    /// Fails if one cannot connect or is refused.
+    pub async fn start(endpoint: &Endpoint, path: &str, count: usize) -> Result<Self> {
         let (mut streams, mut last, mut tasks) = (Vec::new(), Vec::new(), JoinSet::new());
-        let request = format!("GET {path} HTTP/1.1\r\nhost: {address}\r\naccept: text/event-stream\r\n\r\n");
+        let request =
+            format!("GET {path} HTTP/1.1\r\n{}accept: text/event-stream\r\n\r\n", endpoint.headers());
         for _ in 0..count {
-            let mut stream = TcpStream::connect(address).await.during(address)?;
-            stream.write_all(request.as_bytes()).await.during(address)?;
+            let mut stream = endpoint.connect().await?;
+            stream.write_all(request.as_bytes()).await.during(path)?;
+            stream.flush().await.during(path)?;
             streams.push(stream);
         }
-        for stream in streams {
-            stream.readable().await.during(address)?;
+        for mut stream in streams {
+            let mut status = [0; ACCEPTED.len()];
+            stream.read_exact(&mut status).await.during(path)?;
+            if status != ACCEPTED.as_bytes() {
+                return fail(format!("{path}: {}", String::from_utf8_lossy(&status)));
+            }
             let seen = Arc::new(AtomicU64::new(0));
             last.push(seen.clone());
             tasks.spawn(read(stream, seen));
@@ -48,7 +56,7 @@ impl Subscribers {
     }
 }
 
-async fn read(mut stream: TcpStream, seen: Arc<AtomicU64>) {
+async fn read(mut stream: Connection, seen: Arc<AtomicU64>) {
     let mut buffer = vec![0; BUFFER_BYTES];
     let mut kept = 0;
     while let Ok(read @ 1..) = stream.read(&mut buffer[kept..]).await {

@@ -3,8 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use serde_json::Value;
-
 use super::peers::{ROWS, reserve};
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
@@ -41,8 +39,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         holdfast.find_leader().await?;
         if holdfast.acknowledged >= next {
             next += every;
-            let url = format!("http://{}/cluster/snapshot", holdfast.address(holdfast.leader));
-            holdfast.http().post(&url, &Value::Null).await?;
+            holdfast.snapshot(holdfast.leader).await?;
         }
         let look = Look::at(&holdfast).await?;
         snapshots += usize::from(look.snapshot != last.snapshot);

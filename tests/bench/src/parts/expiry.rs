@@ -98,7 +98,7 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
         return fail(format!("{count} holds were not made in time"));
     }
     sleep_until((listing - BEFORE).into()).await;
-    let load = OpenLoop::start(holdfast, ROWS, rate);
+    let load = OpenLoop::start(holdfast, ROWS, rate).await?;
     sleep_until(listing.into()).await;
     let unlisted = memory();
     sleep_until(due.into()).await;

@@ -30,7 +30,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         Case::rate("1,000 idle subscribers", |holdfast: &mut Holdfast| {
             async move {
                 let path = "/feed?storeId=NOBODY";
-                let _idle = Subscribers::start(&holdfast.address(holdfast.leader), path, IDLE).await?;
+                let _idle = Subscribers::start(&holdfast.leader_endpoint()?, path, IDLE).await?;
                 reserve(holdfast, ROWS, 64).await
             }
             .boxed_local()
@@ -48,8 +48,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
 
 /// Reservations while subscribers take everything; the rate is that of the last of so many loads, between which nobody waits.
 async fn read_along(holdfast: &mut Holdfast, loads: usize) -> Result<Sample> {
-    let address = holdfast.address(holdfast.leader);
-    let readers = Subscribers::start(&address, "/feed", READERS).await?;
+    let readers = Subscribers::start(&holdfast.leader_endpoint()?, "/feed", READERS).await?;
     for _ in 1..loads {
         reserve(holdfast, ROWS, 64).await?;
     }

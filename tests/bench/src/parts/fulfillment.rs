@@ -143,8 +143,7 @@ impl Chain {
     }
 
     async fn post(&self, path: &str, body: &Value) -> Result<Value> {
-        let leader = self.holdfast.address(self.holdfast.leader);
-        self.holdfast.http().post(&format!("http://{leader}{path}"), body).await
+        self.holdfast.http().post(&self.holdfast.url(self.holdfast.leader, path), body).await
     }
 
     /// Places each order once, and returns it with the stores that the cluster chose, so that both cases change the same rows.

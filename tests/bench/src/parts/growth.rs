@@ -106,7 +106,7 @@ async fn until_snapshots_are_there(cluster: &Holdfast) -> Result<()> {
 /// Reservations at a fixed rate while every node takes a snapshot, and before that.
 async fn snapshot(cluster: &mut Holdfast, rows: u64, rate: f64) -> Result<Vec<Series>> {
     cluster.find_leader().await?;
-    let load = OpenLoop::start(cluster, rows, rate);
+    let load = OpenLoop::start(cluster, rows, rate).await?;
     let waited = waited_for_memory();
     let done = snapshot_under_load(cluster).await;
     let waited = waited_for_memory() - waited;
@@ -129,10 +129,10 @@ async fn snapshot_under_load(cluster: &Holdfast) -> Result<[Instant; 3]> {
     let indexes = snapshot_indexes(cluster).await?;
     let began = Instant::now();
     for node in cluster.members() {
-        let (http, path) = (cluster.http(), cluster.address(node));
+        let (http, url) = (cluster.http(), cluster.url(node, "/cluster/snapshot"));
         // One that takes longer than a request may is waited for below.
         tokio::spawn(async move {
-            let _ = http.post(&format!("http://{path}/cluster/snapshot"), &Value::Null).await;
+            let _ = http.post(&url, &Value::Null).await;
         });
     }
     while snapshot_indexes(cluster).await?.iter().zip(&indexes).any(|(now, then)| now <= then) {

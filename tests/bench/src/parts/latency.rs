@@ -59,7 +59,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
 async fn half_load(peers: &mut Peers) -> Result<Sample> {
     let holdfast = &mut peers.holdfast;
     let rate = reserve(holdfast, ROWS, 64).await?.value / 2.0;
-    let load = OpenLoop::start(holdfast, ROWS, rate);
+    let load = OpenLoop::start(holdfast, ROWS, rate).await?;
     tokio::time::sleep(WARM_UP).await;
     let from = Instant::now();
     tokio::time::sleep(MEASURED).await;

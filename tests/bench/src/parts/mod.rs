@@ -20,6 +20,7 @@ mod profile;
 mod read;
 mod replay;
 mod reserve;
+mod security;
 
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
@@ -40,6 +41,8 @@ pub enum Part {
     Reserve,
     /// The same on one row
     Hot,
+    /// The cost of TLS with an API key or a JWT, against plaintext
+    Security,
     /// Real baskets
     Replay,
     /// Many reservations a request
@@ -169,7 +172,11 @@ impl Part {
 
     /// Its rounds unless it is told: more where what is compared hardly differs.
     pub fn rounds(self) -> u16 {
-        if matches!(self, Self::Hot | Self::Fulfillment | Self::Baseline) { 2 * ROUNDS } else { ROUNDS }
+        if matches!(self, Self::Hot | Self::Security | Self::Fulfillment | Self::Baseline) {
+            2 * ROUNDS
+        } else {
+            ROUNDS
+        }
     }
 
     /// Measures it.
@@ -180,6 +187,7 @@ impl Part {
         match self {
             Self::Reserve => reserve::measure(room).await,
             Self::Hot => hot::measure(room).await,
+            Self::Security => security::measure(room).await,
             Self::Replay => replay::measure(room).await,
             Self::Batch => batch::measure(room).await,
             Self::Read => read::measure(room).await,

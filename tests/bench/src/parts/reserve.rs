@@ -1,17 +1,27 @@
 //! Single reservations, spread over ten thousand rows.
 
+use std::rc::Rc;
+
+use futures_util::FutureExt;
+
 use super::peers::{Peers, ROWS, etcd_case, holdfast_case, local_case, postgres_case};
 use super::{Figures, Goal, Part};
 use crate::failure::Result;
 use crate::room::Room;
-use crate::rounds::alternate;
+use crate::rounds::{Case, alternate, with_cpu};
+use crate::valkey::Valkey;
 
 /// Measures it.
 pub async fn measure(room: &Room) -> Result<Figures> {
     let mut peers = Peers::start(room).await?;
+    let valkey = Rc::new(Valkey::start(room, ROWS).await?);
     let cases = [
         holdfast_case("Holdfast, 64", ROWS, 64),
         postgres_case("PostgreSQL, 64", "spread", 64),
+        Case::rate("Valkey, 64", |_: &mut Peers| {
+            let valkey = valkey.clone();
+            async move { Ok(with_cpu(valkey.processes(), valkey.load(64)).await?.1) }.boxed_local()
+        }),
         etcd_case("etcd put, 64", "put", 64),
         etcd_case("etcd swap, 64", "swap", 64),
         local_case("Holdfast local read, 64", 64),
@@ -25,8 +35,10 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     ];
     let series = alternate(room.rounds, &mut peers, &cases).await?;
     let mut figures = Figures::new(Part::Reserve, series, peers.check().await?);
+    figures.checks.push(valkey.check().await?);
     figures.compare("Holdfast, 64", "PostgreSQL, 64", Some(Goal::AtLeast(5.0)));
     figures.compare("Holdfast, 64", "PostgreSQL, 16", None);
+    figures.compare("Holdfast, 64", "Valkey, 64", Some(Goal::AtLeast(3.0)));
     figures.compare("Holdfast, 64", "etcd put, 64", Some(Goal::AtLeast(7.0)));
     figures.compare("Holdfast, 64", "etcd swap, 64", None);
     figures.compare("Holdfast, 64", "Holdfast local read, 64", Some(Goal::AtLeast(0.5)));

@@ -6,16 +6,18 @@ mod sizing;
 mod svg;
 mod table;
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
 use serde::Serialize;
 
+use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::machine::Machine;
 use crate::parts::{Figures, Part};
-use crate::postgres;
 use crate::room::Room;
+use crate::{postgres, valkey};
 
 /// The page with the goals and the headline workloads.
 const MAIN_PAGE: &str = "performance.md";
@@ -50,7 +52,9 @@ struct Settings {
     seconds: u64,
     growth_rows: u64,
     due_holds: u64,
+    security: Security,
     postgres: &'static str,
+    valkey: BTreeMap<&'static str, &'static str>,
 }
 
 impl Report {
@@ -61,7 +65,9 @@ impl Report {
             seconds: room.seconds,
             growth_rows: room.growth_rows,
             due_holds: room.due_holds,
+            security: room.security,
             postgres: postgres::SETTINGS,
+            valkey: valkey::SETTINGS.into(),
         };
         Self { machine, settings, parts: Vec::new() }
     }
@@ -74,7 +80,12 @@ impl Report {
     /// Prints the ratios.
     pub fn print(&self) {
         for figures in &self.parts {
-            println!("\n{}\n{}", figures.part.name(), table::compared(figures));
+            println!(
+                "\n{}: {}\n{}",
+                figures.part.name(),
+                self.security_of(figures.part),
+                table::compared(figures)
+            );
         }
         println!("\n{}", self.condition(self.settings.rounds));
     }
@@ -128,12 +139,23 @@ impl Report {
         );
         let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
         format!(
-            "{}\n\n{picture}\n\n{}\nChecked after it:\n\n{}",
+            "**{}.** {}\n\n{picture}\n\n{}\nChecked after it:\n\n{}",
+            self.security_of(figures.part),
             // Some parts have more samples than rounds.
             self.condition(figures.rounds().min(self.settings.rounds)),
             table::all(figures),
             checks.concat()
         )
+    }
+
+    /// States how Holdfast was secured while `part` was measured.
+    fn security_of(&self, part: Part) -> String {
+        let security = if part == Part::Security {
+            "secured as each row says"
+        } else {
+            self.settings.security.describe()
+        };
+        format!("Holdfast {security}")
     }
 
     /// Where, when and under what conditions.
@@ -196,6 +218,7 @@ impl Part {
         match self {
             Self::Reserve => "reserve",
             Self::Hot => "hot",
+            Self::Security => "security",
             Self::Replay => "replay",
             Self::Batch => "batch",
             Self::Read => "read",

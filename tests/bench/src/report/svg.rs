@@ -24,7 +24,7 @@ pub const THEMES: [Theme; 2] = [
 ];
 
 /// Series of the peers start with one of these.
-const PEERS: [&str; 2] = ["PostgreSQL", "etcd"];
+const PEERS: [&str; 3] = ["PostgreSQL", "Valkey", "etcd"];
 
 const WIDTH: f64 = 760.0;
 const LABELS: f64 = 270.0;

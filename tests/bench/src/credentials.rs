@@ -1,0 +1,130 @@
+//! The certificates, keys and tokens of one cluster, and the flags that hand them to Holdfast's programs.
+
+use std::fs;
+use std::io::Write;
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use ring::rand::{SystemRandom, generate};
+use serde::Serialize;
+
+use crate::failure::{During, Result, fail};
+use crate::issuer::{AUDIENCE, ISSUER, Issuer};
+use crate::room::Room;
+
+/// The name of the API key that load generators use. Every command carries it as its actor.
+const LOAD_KEY_NAME: &str = "storefront";
+
+/// How a cluster is secured.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Security {
+    /// No TLS and no authentication.
+    Plaintext,
+    /// TLS for clients and mutual TLS between members, as `scripts/cluster` sets it up. Load generators present an API key.
+    ApiKey,
+    /// The same, but load generators present a JWT.
+    Jwt,
+}
+
+impl Security {
+    /// The configuration in words, for the heading of a table.
+    pub fn describe(self) -> &'static str {
+        match self {
+            Self::Plaintext => "in plaintext without authentication",
+            Self::ApiKey => "with TLS and an API key",
+            Self::Jwt => "with TLS and a JWT",
+        }
+    }
+}
+
+/// The credentials of a cluster that uses TLS.
+#[derive(Debug)]
+pub struct Credentials {
+    dir: PathBuf,
+    admin_key_file: PathBuf,
+    load_key_file: PathBuf,
+    jwks_file: Option<PathBuf>,
+    /// The admin key, for setup and verification.
+    pub admin_key: String,
+    /// The bearer credential of load generators: an API key without the admin role, or a JWT.
+    pub load_bearer: String,
+}
+
+impl Credentials {
+    /// Generates credentials in `dir` for servers on `hosts`. Returns `None` for a plaintext run.
+    ///
+    /// # Errors
+    /// Fails if the files cannot be written.
+    pub fn generate(room: &Room, dir: PathBuf, hosts: &[String]) -> Result<Option<Self>> {
+        if room.security == Security::Plaintext {
+            return Ok(None);
+        }
+        // An earlier cluster of this run may have had the same number.
+        if dir.exists() {
+            fs::remove_dir_all(&dir).during(dir.display())?;
+        }
+        let mut command = Command::new(room.bin.join("holdfast"));
+        command.args(["cert", "dev", "--out"]).arg(&dir);
+        let output = command.args(hosts.iter().flat_map(|host| ["--host", host])).output();
+        let output = output.during("holdfast cert dev")?;
+        if !output.status.success() {
+            return fail(format!("holdfast cert dev: {}", String::from_utf8_lossy(&output.stderr)));
+        }
+        // All clusters of a run share their keys, because a restored cluster has the API keys of its backup.
+        let (admin_key_file, load_key_file) = (room.dir.join("admin-key"), room.dir.join("load-key"));
+        let (admin_key, mut load_bearer) = (secret(&admin_key_file)?, secret(&load_key_file)?);
+        let jwks_file = (room.security == Security::Jwt).then(|| dir.join("jwks.json"));
+        if let Some(file) = &jwks_file {
+            let issuer = Issuer::generate()?;
+            fs::write(file, issuer.jwks().to_string()).during(file.display())?;
+            load_bearer = issuer.access_token()?;
+        }
+        Ok(Some(Self { dir, admin_key_file, load_key_file, jwks_file, admin_key, load_bearer }))
+    }
+
+    /// The CA certificate that clients trust.
+    pub fn ca(&self) -> PathBuf {
+        self.dir.join("server/ca.crt")
+    }
+
+    /// Adds the flags of `holdfast-node`.
+    pub fn configure_node(&self, node: &mut Command) {
+        node.arg("--tls").arg(self.dir.join("server")).arg("--peer-tls").arg(self.dir.join("peer"));
+        node.arg("--admin-key-file").arg(&self.admin_key_file);
+        if let Some(file) = &self.jwks_file {
+            node.arg("--jwks-file").arg(file).args(["--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE]);
+        }
+    }
+
+    /// Adds the flags of `holdfast-order`.
+    pub fn configure_service(&self, service: &mut Command) {
+        service.arg("--tls").arg(self.dir.join("server")).arg("--ca").arg(self.ca());
+        service.arg("--api-key-file").arg(&self.load_key_file);
+    }
+
+    /// Adds the flags with which `holdfast` acts as the administrator.
+    pub fn configure_cli(&self, cli: &mut Command) {
+        cli.arg("--ca").arg(self.ca()).arg("--api-key-file").arg(&self.admin_key_file);
+    }
+
+    /// Adds the arguments with which `holdfast` creates the load generators' API key.
+    pub fn create_load_key(&self, cli: &mut Command) {
+        cli.args(["key", "create", LOAD_KEY_NAME, "--role", "read", "--role", "sell", "--role", "stock"]);
+        cli.arg("--secret-file").arg(&self.load_key_file);
+    }
+}
+
+/// Reads the secret in `file`, which is generated if it does not exist.
+fn secret(file: &Path) -> Result<String> {
+    if !file.exists() {
+        let created = fs::File::options().write(true).create_new(true).mode(0o600).open(file);
+        let random: [u8; 32] = generate(&SystemRandom::new()).during("a secret")?.expose();
+        let secret = URL_SAFE_NO_PAD.encode(random);
+        created.and_then(|mut file| file.write_all(secret.as_bytes())).during(file.display())?;
+    }
+    fs::read_to_string(file).during(file.display())
+}

@@ -1,0 +1,72 @@
+//! Verifies a cluster after a measurement.
+
+use futures_util::stream::{self, StreamExt, TryStreamExt};
+use holdfast_sdk::model::StoreId;
+
+use super::{Holdfast, store_of};
+use crate::failure::{During, Result, fail};
+use crate::http::eventually;
+
+/// With more rows than these nodes are audited one after another, since each takes a copy of much of its state.
+const MANY_ROWS: usize = 2_000_000;
+
+impl Holdfast {
+    /// Checks that every acknowledged reservation is there and nothing beyond those that may be, that no row is oversold,
+    /// that the invariants hold on every node, and that their digests are equal.
+    ///
+    /// # Errors
+    /// When any of it is not so.
+    pub async fn check(&self) -> Result<String> {
+        let client = self.client()?;
+        let (mut reserved, mut all) = (0, 0);
+        for number in 0.. {
+            let store = StoreId::new(store_of(number)).during("a store")?;
+            let rows = client.rows_of_store(&store).try_collect::<Vec<_>>().await.during("rows")?;
+            if rows.is_empty() {
+                break;
+            }
+            all += rows.len();
+            reserved += rows.iter().map(|row| row.reserved).sum::<u64>();
+            if let Some(row) = rows.iter().find(|row| row.oversold || row.available < 0) {
+                return fail(format!("row {store}/{} is oversold", row.item_id));
+            }
+        }
+        let (least, most) = (self.acknowledged, self.acknowledged + self.unanswered);
+        if !(least..=most).contains(&reserved) {
+            return fail(format!("{reserved} units are reserved, and {least} to {most} should be"));
+        }
+        self.audit(if all > MANY_ROWS { 1 } else { self.count }).await?;
+        Ok(format!(
+            "Holdfast: {least} reservations acknowledged, {reserved} there (up to {} unanswered ones may be); nothing \
+             oversold, invariants hold on {} nodes, digests equal",
+            self.unanswered, self.count
+        ))
+    }
+
+    /// Checks the invariants on every node, on so many at once, and then the digests.
+    async fn audit(&self, at_once: usize) -> Result<()> {
+        let audits = self.members().map(async |node| {
+            let audit = self.command_at(&[self.address(node)], &["audit", "--only-endpoints"]).output().await;
+            let audit = audit.during("holdfast audit")?;
+            if audit.status.success() {
+                return Ok(());
+            }
+            fail(format!("holdfast audit: {}", String::from_utf8_lossy(&audit.stderr)))
+        });
+        stream::iter(audits).buffer_unordered(at_once).try_collect::<Vec<()>>().await?;
+        eventually("members in the same state", async || {
+            let mut states = Vec::new();
+            for node in self.members() {
+                let status = self.status(node).await?;
+                states.push((status["appliedIndex"].clone(), status["digest"]["total"].clone()));
+            }
+            let is_told = states[0].1.is_string();
+            if is_told && states.windows(2).all(|two| two[0] == two[1]) {
+                Ok(())
+            } else {
+                fail(format!("{states:?}"))
+            }
+        })
+        .await
+    }
+}
