@@ -7,8 +7,12 @@ mod claims;
 mod jwks;
 mod key_store;
 mod provider;
+mod verified;
+
+use std::sync::Arc;
 
 use holdfast_api::Problem;
+use holdfast_model::SecretHash;
 use jsonwebtoken::errors::{Error, ErrorKind};
 use jsonwebtoken::{Algorithm, Validation, decode, decode_header};
 use serde_json::Value;
@@ -18,8 +22,9 @@ use self::jwks::{ALGORITHMS, Key, RING};
 pub use self::key_store::KeySource;
 use self::key_store::KeyStore;
 pub use self::provider::jwks_url;
-use super::caller::{Caller, Credential, Fingerprint};
-use super::unauthenticated;
+use self::verified::{Verified, VerifiedTokens};
+use super::caller::{Caller, Credential, Fingerprint, now_ms};
+use super::{hash, unauthenticated};
 
 /// The prefix of every JWT: the Base64 encoding of `{"`, with which its JSON header starts.
 const JWT_PREFIX: &str = "eyJ";
@@ -43,6 +48,7 @@ pub struct TokenSettings {
 pub struct Tokens {
     settings: TokenSettings,
     keys: KeyStore,
+    verified: VerifiedTokens,
 }
 
 impl Tokens {
@@ -54,7 +60,7 @@ impl Tokens {
         // This fails harmlessly if the process has already installed the provider.
         let _ = RING.install_default();
         let keys = KeyStore::open(settings.keys.clone())?;
-        Ok(Self { settings, keys })
+        Ok(Self { settings, keys, verified: VerifiedTokens::default() })
     }
 
     /// Spawns the task that keeps the keys up to date, and warns if a token can get every store by omission.
@@ -89,6 +95,26 @@ impl Tokens {
     /// Fails if the token is invalid, grants no role or lacks a required stores claim, or if the issuer's keys have not been
     /// fetched yet.
     pub async fn caller(&self, token: &str) -> Result<Caller, Problem> {
+        let token_hash = hash(token);
+        if let Some(caller) = self.cached_caller(&token_hash, now_ms()) {
+            return Ok(caller);
+        }
+        // Boxed, because a cache miss is rare and every request pays for the size of this future.
+        let verified = Box::pin(self.verify(token)).await?;
+        let caller = verified.caller.clone();
+        self.verified.insert(token_hash, verified);
+        Ok(caller)
+    }
+
+    /// Returns the caller of a token that was validated earlier, unless it has expired or the issuer's keys have changed since.
+    fn cached_caller(&self, token_hash: &SecretHash, now_ms: u64) -> Option<Caller> {
+        let Verified { caller, key, .. } = self.verified.get(token_hash, now_ms)?;
+        // A new key set has new allocations, so this also catches a key that keeps its `kid` but not its material.
+        self.keys.cached(&|current: &Key| std::ptr::eq(current, Arc::as_ptr(&key))).map(|_| caller)
+    }
+
+    /// Verifies a token's signature and claims.
+    async fn verify(&self, token: &str) -> Result<Verified, Problem> {
         let (id, algorithm) = decode_header(token).map(|header| (header.kid, header.alg)).map_err(refusal)?;
         // Keys of different types may share an ID. If none has the token's algorithm, `decode` reports the mismatch.
         let exact = self.keys.cached(&|key: &Key| key.id == id && key.algorithm == algorithm);
@@ -108,13 +134,9 @@ impl Tokens {
         let stores = self.settings.claims.stores_of(&name, &claims)?;
         let roles = self.settings.claims.roles_of(&name, &claims)?;
         let until_ms = (expiry as u64).saturating_add(self.settings.leeway).saturating_mul(1000);
-        Ok(Caller {
-            name,
-            roles,
-            stores,
-            until_ms: Some(until_ms),
-            credential: Credential::Token(key.fingerprint),
-        })
+        let credential = Credential::Token(key.fingerprint);
+        let caller = Caller { name, roles, stores, until_ms: Some(until_ms), credential };
+        Ok(Verified { caller, key, at_ms: now_ms() })
     }
 
     fn validation(&self, algorithm: Algorithm) -> Validation {

@@ -178,7 +178,7 @@ impl Auth {
     async fn caller(&self, replica: &Replica, headers: &HeaderMap) -> Result<Caller, Problem> {
         let shown = bearer(headers)?;
         if let Some(tokens) = self.tokens.as_ref().filter(|_| Tokens::is_jwt(shown)) {
-            return Box::pin(tokens.caller(shown)).await;
+            return tokens.caller(shown).await;
         }
         let secret = hash(shown);
         if self.admin == Some(secret) {

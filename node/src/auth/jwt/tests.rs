@@ -217,6 +217,39 @@ fn new_keys_take_the_place_of_the_old_ones_unless_they_cannot_be_used() {
 }
 
 #[test]
+fn a_valid_token_is_cached_until_it_expires_and_a_refused_one_is_not() {
+    let (tokens, _file) = open(&keys()).unwrap();
+    let (exp, good) = (get_current_timestamp() + 60, |exp| signed(&claims(json!({"exp": exp}))));
+    let cached = |token: &str, now_ms| tokens.cached_caller(&hash(token), now_ms);
+    assert_eq!(cached(&good(exp), now_ms()), None);
+    let caller = authenticate(&tokens, &good(exp)).unwrap();
+    assert_eq!(authenticate(&tokens, &good(exp)).unwrap(), caller);
+    let end_of_leeway_ms = (exp + 30) * 1000;
+    assert_eq!(cached(&good(exp), end_of_leeway_ms - 1), Some(caller));
+    assert_eq!(cached(&good(exp), end_of_leeway_ms), None);
+
+    let early = signed(&claims(json!({"nbf": exp})));
+    assert_refused(&tokens, &early, "not valid yet");
+    assert_eq!(cached(&early, now_ms()), None);
+}
+
+#[test]
+fn a_cached_token_is_refused_as_soon_as_its_key_is_replaced_under_the_same_id() {
+    let (tokens, file) = open(&keys()).unwrap();
+    let good = signed(&claims(json!({})));
+    let publish = |secret: &[u8]| {
+        let keys = json!({"keys": [{"kty": "oct", "kid": "HS256", "k": encode(secret)}]});
+        std::fs::write(&file, keys.to_string()).unwrap();
+        assert_eq!(tokens.keys.reload(file.path()), Ok(true));
+    };
+    authenticate(&tokens, &good).unwrap();
+    publish(&[1; 32]);
+    assert_refused(&tokens, &good, "signature");
+    publish(SECRET);
+    authenticate(&tokens, &good).expect("its key is back");
+}
+
+#[test]
 fn keys_that_cannot_be_used_are_told_without_what_they_are() {
     for (keys, because) in [
         (json!({"keys": []}), "no key for"),
