@@ -95,6 +95,7 @@ impl Restore {
             restore(&chain, target, &members, &self.into, random).map_err(|error| error.to_string())?;
         let warnings: Vec<String> = early_stop_warning(target, &restored)
             .into_iter()
+            .chain(trimmed_archive_warning(&restored))
             .chain([revoked_keys_warning(&restored)])
             .collect();
         if self.json {
@@ -122,6 +123,16 @@ fn early_stop_warning(target: Target, restored: &Restored) -> Option<String> {
         )),
         Target::Seq(_) | Target::Time(_) | Target::End => None,
     }
+}
+
+fn trimmed_archive_warning(restored: &Restored) -> Option<String> {
+    let count = restored.trimmed_archived_records;
+    (count > 0).then(|| {
+        format!(
+            "the oldest {count} archived records of the restored state were trimmed before the full backup was taken, so their \
+             ids count as new: restore an older full backup to keep them"
+        )
+    })
 }
 
 /// Backups cannot show what was revoked after they end, so every restore gets this warning.
@@ -154,6 +165,7 @@ fn checked_json(checked: &Checked) -> Value {
         "holds": checked.holds,
         "orders": checked.orders,
         "records": checked.records,
+        "archivedRecords": checked.archived_records,
         "violations": checked.violations,
     })
 }
@@ -173,6 +185,9 @@ fn checked_text(checked: &Checked) -> String {
         checked.orders,
         checked.records,
     );
+    if checked.archived_records > 0 {
+        text.push_str(&format!("{} archived records\n", checked.archived_records));
+    }
     match &checked.violations[..] {
         [] => {
             text.push_str(

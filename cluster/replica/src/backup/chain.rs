@@ -2,6 +2,7 @@
 //! both start here.
 
 use std::io;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 use holdfast_model::Seq;
@@ -9,6 +10,7 @@ use holdfast_model::Seq;
 use super::head::{Head, Point};
 use super::invalid_backup;
 use super::record::{self, Counts, Item, StateHead};
+use crate::storage::archive::block::{self, BlockHeader};
 use crate::storage::ledger::Ledger;
 use crate::types::LedgerError;
 
@@ -19,6 +21,8 @@ pub(super) struct BackupFile {
     /// The metadata of the snapshot in this backup file, or `None` if the file has no snapshot and its log continues from the
     /// previous backup.
     pub state: Option<StateHead>,
+    /// The archive positions for which this file has no records, because an operator had accepted their loss.
+    pub lost: Vec<RangeInclusive<Seq>>,
 }
 
 impl BackupFile {
@@ -91,6 +95,11 @@ impl Chain {
         self.files[0].head.ledger_start
     }
 
+    /// Returns the position of the first archived record in the chain.
+    pub(super) fn archive_start(&self) -> Seq {
+        self.files[0].head.archive_start
+    }
+
     /// Returns the ranges of ledger sequence numbers to which the backup chain can be restored. There are several if the Raft log
     /// was compacted past the end of one backup before the next was taken.
     #[must_use]
@@ -127,6 +136,25 @@ impl Chain {
         }
         Ok(())
     }
+
+    /// Calls `take` for every archive block in order.
+    ///
+    /// # Errors
+    /// Returns any error from `take` or from reading the files.
+    pub(super) fn archive_blocks(
+        &self,
+        mut take: impl FnMut(BlockHeader, bytes::Bytes) -> io::Result<()>,
+    ) -> io::Result<()> {
+        for file in self.files.iter().filter(|file| file.head.end.archived > file.head.archive_after()) {
+            let (_, mut reader) = record::open(&file.path)?;
+            while let Some(item) = reader.next()? {
+                if let Item::ArchiveBlock(bytes) = item {
+                    take(BlockHeader::of(&bytes).map_err(|error| damaged(&file.name(), &error))?, bytes)?;
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
 fn damaged(name: &str, error: &LedgerError) -> io::Error {
@@ -150,7 +178,7 @@ fn scan(path: &Path) -> io::Result<BackupFile> {
         validator.take(item).map_err(|what| invalid_backup(&name, what))?;
     }
     validator.check(&head).map_err(|what| invalid_backup(&name, what))?;
-    Ok(BackupFile { path: path.to_owned(), head, state: validator.state })
+    Ok(BackupFile { path: path.to_owned(), head, state: validator.state, lost: validator.lost })
 }
 
 /// Checks the records of one file for order and completeness as they are read.
@@ -160,13 +188,23 @@ struct FileValidator {
     next_entry: u64,
     state: Option<StateHead>,
     reached: Seq,
+    archived: Seq,
+    lost: Vec<RangeInclusive<Seq>>,
 }
 
 impl FileValidator {
     fn new(head: &Head) -> Self {
         let before = Seq(head.ledger_start.0.saturating_sub(1));
         let reached = head.base.map_or(before, |base| base.seq);
-        Self { counts: Counts::default(), first_entry: None, next_entry: 0, state: None, reached }
+        Self {
+            counts: Counts::default(),
+            first_entry: None,
+            next_entry: 0,
+            state: None,
+            reached,
+            archived: head.archive_after(),
+            lost: Vec::new(),
+        }
     }
 
     fn take(&mut self, item: Item) -> Result<(), String> {
@@ -198,9 +236,26 @@ impl FileValidator {
                 self.reached = last;
                 self.counts.blocks += 1;
             }
+            Item::ArchiveBlock(bytes) => self.take_archive_block(&bytes)?,
             Item::End(counts) if counts != self.counts => return Err("records are missing".to_owned()),
             Item::End(_) => {}
         }
+        Ok(())
+    }
+
+    fn take_archive_block(&mut self, bytes: &[u8]) -> Result<(), String> {
+        let (BlockHeader { first, last, .. }, records) = block::decode(bytes)
+            .map_err(|_| format!("the block after archived record {} is corrupt", self.archived))?;
+        if last <= self.archived || first > self.archived.next() {
+            return Err(format!(
+                "the block of archived record {first} does not follow archived record {}",
+                self.archived
+            ));
+        }
+        if records.is_empty() {
+            self.lost.push(self.archived.next()..=last);
+        }
+        self.archived = last;
         Ok(())
     }
 
@@ -219,6 +274,12 @@ impl FileValidator {
         }
         if self.reached != head.end.seq && head.end.seq >= head.ledger_start {
             return Err("the end of its ledger is missing".to_owned());
+        }
+        if self.archived != head.end.archived {
+            return Err(format!(
+                "its archive ends at record {} instead of {}",
+                self.archived, head.end.archived
+            ));
         }
         Ok(())
     }

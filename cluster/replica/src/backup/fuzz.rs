@@ -29,7 +29,7 @@ fn pair() -> [Vec<u8>; 2] {
 pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> {
     let point = |index: u64| {
         let state = inventory(index).0;
-        Point { index, seq: state.last_seq(), digest: state.digest().total() }
+        Point { index, seq: state.last_seq(), digest: state.digest().total(), archived: Seq(0) }
     };
     let head = Head {
         cluster: ClusterId(5),
@@ -38,6 +38,7 @@ pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> 
         base: base.map(point),
         has_state: base.is_none(),
         ledger_start,
+        archive_start: Seq(1),
         end: point(end),
     };
     let first = base.unwrap_or(SAVED) + 1;

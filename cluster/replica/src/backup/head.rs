@@ -12,8 +12,11 @@ use crate::types::{ClusterId, NodeId};
 /// The first word of the header.
 const MAGIC: &str = "holdfast-backup";
 
-/// The format version that this release writes and reads.
-const VERSION: &str = "1";
+/// The format of a cluster that has archived nothing. Every release reads it.
+const VERSION_WITHOUT_ARCHIVE: &str = "1";
+
+/// The format with archive blocks. A release that would ignore them must refuse it.
+const VERSION: &str = "2";
 
 /// The maximum length of the header line in bytes. A typical one has about 400.
 pub const MAX_LINE_BYTES: usize = 2048;
@@ -27,6 +30,8 @@ pub struct Point {
     pub seq: Seq,
     /// The digest (hash) of the whole inventory state at this position.
     pub digest: u128,
+    /// The position of the last archived record included.
+    pub archived: Seq,
 }
 
 /// The header line of a backup file, which says where the backup came from and what range of history it covers.
@@ -44,6 +49,8 @@ pub struct Head {
     pub has_state: bool,
     /// The sequence number at which the member's ledger starts. A full backup contains the ledger from that record on.
     pub ledger_start: Seq,
+    /// The position at which the archive starts. A full backup contains the archive from that record on.
+    pub archive_start: Seq,
     /// The position at which the backup ends.
     pub end: Point,
 }
@@ -61,14 +68,27 @@ impl fmt::Display for Head {
 }
 
 impl Head {
+    /// Returns the position just before the first archived record that this backup must contain.
+    pub(super) fn archive_after(&self) -> Seq {
+        self.base.map_or(Seq(self.archive_start.0.saturating_sub(1)), |base| base.archived)
+    }
+
     fn text(&self) -> String {
-        let Self { cluster, member, at, base, has_state, ledger_start, end } = self;
-        let mut text = format!("{MAGIC} {VERSION} cluster={cluster} member={member} at-ms={}", at.0);
+        let Self { cluster, member, at, base, has_state, ledger_start, archive_start, end } = self;
+        let has_archive = end.archived > Seq(0);
+        let version = if has_archive { VERSION } else { VERSION_WITHOUT_ARCHIVE };
+        let mut text = format!("{MAGIC} {version} cluster={cluster} member={member} at-ms={}", at.0);
         if let Some(base) = base {
             text.push_str(&point("after-", base));
         }
         text.push_str(&point("", end));
         text.push_str(&format!(" ledger-start={ledger_start} state={}", u8::from(*has_state)));
+        if has_archive {
+            if let Some(base) = base {
+                text.push_str(&format!(" after-archived={}", base.archived));
+            }
+            text.push_str(&format!(" archived={} archive-start={archive_start}", end.archived));
+        }
         text
     }
 
@@ -82,9 +102,10 @@ impl Head {
         let rest = line.strip_prefix(MAGIC).and_then(|rest| rest.strip_prefix(' '));
         let rest = rest.ok_or_else(|| wrong("this is not a backup header"))?;
         let (version, _) = rest.split_once(' ').unwrap_or((rest, ""));
-        if version != VERSION {
-            let text =
-                format!("format {version:?} is not known to this release, which reads format {VERSION}");
+        if version != VERSION && version != VERSION_WITHOUT_ARCHIVE {
+            let text = format!(
+                "format {version:?} is not known to this release, which reads formats up to {VERSION}"
+            );
             return Err(HeadError(text));
         }
         let (text, crc) = line.rsplit_once(" crc=").ok_or_else(|| wrong("the header is truncated"))?;
@@ -92,17 +113,20 @@ impl Head {
             return Err(wrong("the header's checksum is wrong"));
         }
         let fields: BTreeMap<&str, &str> = text.split(' ').filter_map(|part| part.split_once('=')).collect();
-        Self::of(&fields).ok_or_else(|| wrong("a header field is missing or invalid"))
+        Self::of(&fields, version == VERSION).ok_or_else(|| wrong("a header field is missing or invalid"))
     }
 
-    fn of(fields: &BTreeMap<&str, &str>) -> Option<Self> {
+    fn of(fields: &BTreeMap<&str, &str>, has_archive: bool) -> Option<Self> {
         let text = |name: &str| fields.get(name).copied();
         let number = |name: &str| text(name)?.parse::<u64>().ok();
+        let position =
+            |name: &str, default: u64| if has_archive { number(name).map(Seq) } else { Some(Seq(default)) };
         let point = |prefix: &str| {
             Some(Point {
                 index: number(&format!("{prefix}index"))?,
                 seq: Seq(number(&format!("{prefix}seq"))?),
                 digest: u128::from_str_radix(text(&format!("{prefix}digest"))?, 16).ok()?,
+                archived: position(&format!("{prefix}archived"), 0)?,
             })
         };
         Some(Self {
@@ -112,13 +136,14 @@ impl Head {
             base: point("after-"),
             has_state: number("state")? == 1,
             ledger_start: Seq(number("ledger-start")?),
+            archive_start: position("archive-start", 1)?,
             end: point("")?,
         })
     }
 }
 
 fn point(prefix: &str, point: &Point) -> String {
-    let Point { index, seq, digest } = point;
+    let Point { index, seq, digest, .. } = point;
     format!(" {prefix}index={index} {prefix}seq={seq} {prefix}digest={digest:032x}")
 }
 
@@ -127,14 +152,23 @@ mod tests {
     use super::*;
 
     fn head(base: Option<Point>) -> Head {
-        let end = Point { index: 70, seq: Seq(1234), digest: 0xabc };
+        let end = Point { index: 70, seq: Seq(1234), digest: 0xabc, archived: Seq(90) };
         let (cluster, at) = (ClusterId(7 << 64), UtcMillis(-5));
-        Head { cluster, member: 3, at, base, has_state: base.is_none(), ledger_start: Seq(1), end }
+        Head {
+            cluster,
+            member: 3,
+            at,
+            base,
+            has_state: base.is_none(),
+            ledger_start: Seq(1),
+            archive_start: Seq(4),
+            end,
+        }
     }
 
     #[test]
     fn a_head_comes_back_as_it_was_and_a_flipped_bit_is_seen() {
-        for base in [None, Some(Point { index: 1, seq: Seq(2), digest: u128::MAX })] {
+        for base in [None, Some(Point { index: 1, seq: Seq(2), digest: u128::MAX, archived: Seq(3) })] {
             let line = head(base).to_string();
             assert!(line.len() < MAX_LINE_BYTES);
             assert_eq!(Head::parse(&format!("{line}\n")), Ok(head(base)));
@@ -148,8 +182,17 @@ mod tests {
     }
 
     #[test]
+    fn a_cluster_without_an_archive_keeps_the_first_format() {
+        let end = Point { archived: Seq(0), ..head(None).end };
+        let head = Head { archive_start: Seq(1), end, ..head(None) };
+        let line = head.to_string();
+        assert!(line.starts_with("holdfast-backup 1 ") && !line.contains("archive"), "{line}");
+        assert_eq!(Head::parse(&line), Ok(head));
+    }
+
+    #[test]
     fn a_later_format_is_told_from_damage() {
-        let error = Head::parse("holdfast-backup 2 cluster=x").unwrap_err();
+        let error = Head::parse("holdfast-backup 3 cluster=x").unwrap_err();
         assert!(error.to_string().contains("not known to this release"), "{error}");
         assert!(Head::parse("").is_err());
     }

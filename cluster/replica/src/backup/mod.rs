@@ -2,19 +2,21 @@
 //! node's backup route and its backup and restore commands call this module.
 //!
 //! ```text
-//! header line | log entries | snapshot, unless the log continues from the base | ledger blocks | end record
+//! header line | log entries | snapshot, unless the log continues from the base | ledger and archive blocks | end record
 //! ```
 //! The header is one line of text that includes the format version; `record` defines the rest. A *full* backup has the whole
-//! ledger, a snapshot of the state, and the log since that snapshot. An *incremental* backup continues where its base ends. It
-//! has the ledger and the log since then, or its own snapshot if that part of the log has been compacted. Snapshot chunks,
-//! ledger blocks and log entries are copied as members store them, so nothing is encoded only for backups.
+//! ledger and archive, a snapshot of the state, and the log since that snapshot. An *incremental* backup continues where its base
+//! ends. It has the ledger, the archive and the log since then, or its own snapshot if that part of the log has been compacted.
+//! Snapshot chunks, blocks and log entries are copied as members store them, so nothing is encoded only for backups.
 //!
 //! `source` streams a backup from a running member. `chain`, `state` and `restore` read backups offline.
 
+mod archive_check;
 mod chain;
 #[cfg(test)]
 mod fuzz;
 mod head;
+mod partial_entry;
 mod record;
 mod restore;
 mod source;

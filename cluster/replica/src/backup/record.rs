@@ -33,6 +33,7 @@ pub struct StateHead {
 }
 
 /// The number of records of each kind in a backup. The end record stores these counts so that missing records are detected.
+/// Archive blocks are not counted: they are checked against the positions in the header.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counts {
     /// The number of log entries in the backup.
@@ -54,6 +55,8 @@ pub enum Item {
     Chunk(Bytes),
     /// A ledger block and the sequence number of its first record.
     Block { first: Seq, bytes: Bytes },
+    /// An archive block.
+    ArchiveBlock(Bytes),
     /// The last record of a backup, with the counts of the records before it.
     End(Counts),
 }
@@ -66,6 +69,7 @@ impl Item {
             Self::Chunk(_) => 3,
             Self::Block { .. } => 4,
             Self::End(_) => 5,
+            Self::ArchiveBlock(_) => 6,
         }
     }
 
@@ -80,7 +84,7 @@ impl Item {
                 out.extend_from_slice(bytes);
             }
             Self::State(head) => codec::encode_into(head, out),
-            Self::Chunk(bytes) => out.extend_from_slice(bytes),
+            Self::Chunk(bytes) | Self::ArchiveBlock(bytes) => out.extend_from_slice(bytes),
             Self::End(counts) => codec::encode_into(counts, out),
         }
         let body = start + HEADER;
@@ -109,6 +113,7 @@ impl Item {
                 Self::Block { first: Seq(first), bytes }
             }
             5 => Self::End(codec::decode(&rest).ok()?),
+            6 => Self::ArchiveBlock(rest),
             _ => return None,
         })
     }

@@ -7,18 +7,20 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
-use holdfast_model::{Frozen, Seq, UtcMillis};
+use holdfast_model::{ArchiveBounds, ClusterTime, Frozen, Seq, UtcMillis};
 
 use super::chain::Chain;
 use super::state::{Target, at_utc};
 use crate::host::file_disk::FileDisk;
 use crate::storage::LEDGER_DIR;
+use crate::storage::archive::{Archive, block};
+use crate::storage::block_log::BlockLog;
 use crate::storage::identity::Identity;
 use crate::storage::ledger::Ledger;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
 use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer};
 
-/// Blocks are written to the ledger in batches of about this many bytes, each followed by an fsync.
+/// Blocks are written in batches of about this many bytes, each followed by an fsync.
 const FILL_BYTES: usize = 8 << 20;
 
 /// A summary of the cluster that a restore created from backups.
@@ -34,6 +36,8 @@ pub struct Restored {
     pub dirs: Vec<PathBuf>,
     /// The names of the API keys that are valid in the restored state.
     pub api_keys: Vec<String>,
+    /// The number of archived records that the restored state retains, but that were trimmed before the full backup was taken.
+    pub trimmed_archived_records: u64,
 }
 
 /// Creates a data directory `into/node-ID` for each of `members`, all with the state at `target`. `random` generates the
@@ -70,13 +74,14 @@ pub fn restore(
     let frozen = state.inventory.freeze();
     let head = SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
     fs::create_dir_all(into)?;
-    let mut dirs = Vec::new();
+    let (mut dirs, mut trimmed_archived_records) = (Vec::new(), 0);
     for peer in peers.values() {
         let dir = place(&peer.member);
         let partial = dir.with_extension("partial");
         let at = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", partial.display()));
         fs::create_dir(&partial).map_err(at)?;
-        fill(chain, &frozen, &partial.join(LEDGER_DIR)).map_err(at)?;
+        fill_ledger(chain, &frozen, &partial.join(LEDGER_DIR)).map_err(at)?;
+        trimmed_archived_records = fill_archive(chain, frozen.archive_bounds(), &partial).map_err(at)?;
         let disk = FileDisk::open(&partial)?;
         Identity::open_or_create(disk.clone(), peer.member.id, peer.incarnation)?.found(cluster)?;
         Snapshots::open(disk)?.write(head.clone(), &frozen)?;
@@ -85,17 +90,24 @@ pub fn restore(
         dirs.push(dir);
     }
     let api_keys = state.inventory.api_keys().iter().map(|key| key.name.to_string()).collect();
-    Ok(Restored { cluster, seq: frozen.last_seq(), at: at_utc(&state.inventory), dirs, api_keys })
+    Ok(Restored {
+        cluster,
+        seq: frozen.last_seq(),
+        at: at_utc(&state.inventory),
+        dirs,
+        api_keys,
+        trimmed_archived_records,
+    })
 }
 
 /// Creates a ledger database in `dir` and fills it with the backup chain's ledger records, up to the restored `state`.
-fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
+fn fill_ledger(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
     let upto = state.last_seq();
     // The ledger must include the new cluster's next record, even if the backups' ledger was trimmed beyond the target.
     let start = chain.ledger_start().max(state.ledger_start()).min(upto.next());
     let (ledger, _) = Ledger::open(dir).map_err(io::Error::other)?;
     ledger.note_snapshot(upto, start).map_err(io::Error::other)?;
-    let mut batch = BlockBatch { ledger: &ledger, blocks: Vec::new(), size: 0 };
+    let mut batch = BlockBatch { log: &ledger, blocks: Vec::new(), size: 0 };
     chain.blocks(|first, last, bytes| {
         if last < start || first > upto {
             return Ok(());
@@ -103,19 +115,50 @@ fn fill(chain: &Chain, state: &Frozen, dir: &Path) -> io::Result<()> {
         let bytes = if last > upto { Ledger::cut(&bytes, upto).map_err(io::Error::other)? } else { bytes };
         batch.put(first, bytes)
     })?;
-    batch.write()?;
-    match ledger.gap() {
-        None => ledger.flush().map_err(io::Error::other),
-        Some((after, upto)) => {
-            let text = format!("the backups lack the records after {after} and up to {upto}");
-            Err(io::Error::new(io::ErrorKind::InvalidData, text))
-        }
-    }
+    batch.finish("records")
 }
 
-/// Collects blocks to write to a ledger in one batch.
+/// Creates the archive with these `bounds` in a data directory. The member builds its index when it starts. Returns how many of its
+/// records the chain lacks because they were trimmed after the restore target.
+fn fill_archive(chain: &Chain, bounds: ArchiveBounds, data_dir: &Path) -> io::Result<u64> {
+    let (archive, _) = Archive::open(data_dir).map_err(io::Error::other)?;
+    archive.note_snapshot(bounds.last, bounds.start).map_err(io::Error::other)?;
+    // An empty block stands for records that no backup has. Unlike a later start, it also satisfies members that join later.
+    let skip_to = |next: Seq, ledger_seq: Seq, at: ClusterTime| {
+        archive.mark_lost(Some(next)).map_err(io::Error::other)?;
+        let skipped = archive.accept_loss(ledger_seq, at).map_err(io::Error::other)?;
+        io::Result::Ok(skipped.map_or(0, |(first, last)| last.next().0 - first.0))
+    };
+    // The trimmed records get the earliest date, so that retention removes their block first.
+    let skip_trimmed = |next: Seq| skip_to(next, Seq(0), ClusterTime(0));
+    let (mut batch, mut trimmed) = (BlockBatch { log: &archive, blocks: Vec::new(), size: 0 }, None);
+    chain.archive_blocks(|header, bytes| {
+        if trimmed.is_none() {
+            trimmed = Some(skip_trimmed(header.first)?);
+        }
+        if header.last < bounds.start || header.first > bounds.last {
+            return Ok(());
+        }
+        if chain.files.iter().flat_map(|file| &file.lost).any(|lost| *lost.end() == header.last) {
+            // An accepted loss can reach back into an earlier backup, whose records it must not hide.
+            batch.write()?;
+            return skip_to(header.last.next(), header.ledger_seq, header.at).map(drop);
+        }
+        let bytes = if header.last > bounds.last {
+            block::cut(&bytes, bounds.last).map_err(io::Error::other)?.into()
+        } else {
+            bytes
+        };
+        batch.put(header.first, bytes)
+    })?;
+    let trimmed = trimmed.map_or_else(|| skip_trimmed(chain.archive_start()), Ok)?;
+    batch.finish("archived records")?;
+    Ok(trimmed)
+}
+
+/// Collects blocks to write to a ledger or an archive in one batch.
 struct BlockBatch<'a> {
-    ledger: &'a Ledger,
+    log: &'a BlockLog,
     blocks: Vec<(Seq, Bytes)>,
     size: usize,
 }
@@ -129,11 +172,23 @@ impl BlockBatch<'_> {
 
     fn write(&mut self) -> io::Result<()> {
         if !self.blocks.is_empty() {
-            self.ledger.fill(&self.blocks).map_err(io::Error::other)?;
+            self.log.fill(&self.blocks).map_err(io::Error::other)?;
         }
         self.blocks.clear();
         self.size = 0;
         Ok(())
+    }
+
+    /// Writes the remaining blocks durably, and fails if any of the `contents` are still missing.
+    fn finish(mut self, contents: &str) -> io::Result<()> {
+        self.write()?;
+        match self.log.gap() {
+            None => self.log.flush().map_err(io::Error::other),
+            Some((after, upto)) => {
+                let text = format!("the backups lack the {contents} after {after} and up to {upto}");
+                Err(io::Error::new(io::ErrorKind::InvalidData, text))
+            }
+        }
     }
 }
 

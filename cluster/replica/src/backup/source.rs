@@ -1,9 +1,12 @@
 //! Streams a backup from a running member, for the node's backup route. The end position is fixed at the start. The log, the
-//! snapshot and the ledger are then read incrementally, as fast as the consumer takes them.
+//! snapshot, the ledger and the archive are then read incrementally, as fast as the consumer takes them.
 //!
 //! A backup neither blocks writes nor delays compaction. The log is sent first because it may be compacted in the meantime. If
 //! that happens the backup fails, and a retry starts from a newer snapshot. The backup uses an existing snapshot file and does
 //! not take a new one.
+//!
+//! Nor does a backup delay retention. The ledger and the archive are sent in alternation, each from its oldest record, so that the
+//! backup is ahead of both trims as early as possible.
 
 use std::io;
 
@@ -14,10 +17,12 @@ use super::head::{Head, Point};
 use super::record::{Counts, Item, StateHead};
 use crate::host::{Host, ProductionHost};
 use crate::raft::RaftNode;
+use crate::storage::archive::Archive;
+use crate::storage::archive::block::BlockHeader;
 use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
 use crate::storage::snapshot::{Chunks, SnapshotHead};
-use crate::types::LedgerError;
+use crate::types::{ArchiveError, LedgerError};
 
 /// The approximate size of each streamed part, in bytes.
 const PART_BYTES: usize = 1 << 20;
@@ -38,6 +43,9 @@ pub enum BackupError {
     /// This member's ledger cannot supply the required records.
     #[error(transparent)]
     Ledger(#[from] LedgerError),
+    /// This member's archive cannot supply the required records.
+    #[error(transparent)]
+    Archive(#[from] ArchiveError),
     /// The log or the snapshot could not be read.
     #[error("the backup cannot be made: {0}")]
     Disk(#[from] io::Error),
@@ -48,6 +56,7 @@ pub struct Backup<H: Host = ProductionHost> {
     head: Head,
     log: Log<H>,
     ledger: Ledger,
+    archive: Archive,
     state: Option<StateSource<H>>,
     first_entry: u64,
     next: Stage,
@@ -69,8 +78,11 @@ enum Stage {
     Entry(u64),
     State,
     Chunks,
-    /// The ledger blocks after this sequence number.
-    Blocks(Seq),
+    /// The ledger blocks after sequence number `seq`, and the archive blocks after position `archived`.
+    Blocks {
+        seq: Seq,
+        archived: Seq,
+    },
     Done,
 }
 
@@ -78,12 +90,16 @@ impl<H: Host> Backup<H> {
     /// Starts a backup of `node` and fixes the position at which it will end.
     pub(crate) fn begin(node: &RaftNode<H>, since: Option<&str>) -> Result<Self, BackupError> {
         let cluster = node.files.identity.cluster().ok_or(BackupError::NoCluster)?;
-        let (end, at) = node.state.look(|at| {
+        let (end, at, archive_start) = node.state.look(|at| {
             let inventory = &at.inventory;
             let offset = inventory.utc_offset_ms().unwrap_or_default();
             let index = at.last.map_or(0, |last| last.index);
-            let digest = inventory.digest().total();
-            (Point { index, seq: inventory.last_seq(), digest }, inventory.now().to_utc(offset))
+            let (digest, archive) = (inventory.digest().total(), inventory.archive_bounds());
+            (
+                Point { index, seq: inventory.last_seq(), digest, archived: archive.last },
+                inventory.now().to_utc(offset),
+                archive.start,
+            )
         });
         let base =
             since.map(Head::parse).transpose().map_err(|error| BackupError::Base(error.to_string()))?;
@@ -105,6 +121,13 @@ impl<H: Host> Backup<H> {
         if after.next() < ledger_start {
             return Err(LedgerError::Compacted { oldest: ledger_start }.into());
         }
+        if let Some(base) = base.filter(|base| base.archived.next() < archive_start) {
+            let text = format!(
+                "the base backup ends at archived record {}, but the archive now starts at {archive_start}: take a full backup",
+                base.archived
+            );
+            return Err(BackupError::Base(text));
+        }
         let (first_entry, state) = Self::state_for(node, base)?;
         let head = Head {
             cluster,
@@ -113,12 +136,15 @@ impl<H: Host> Backup<H> {
             base,
             has_state: state.is_some(),
             ledger_start,
+            archive_start,
             end,
         };
-        let (log, ledger) = (node.files.log.clone(), node.state.ledger.clone());
+        let (log, ledger, archive) =
+            (node.files.log.clone(), node.state.ledger.clone(), node.state.archive.clone());
         let counts = Counts::default();
-        let backup = Backup { head, log, ledger, state, first_entry, next: Stage::Head, counts };
+        let backup = Backup { head, log, ledger, archive, state, first_entry, next: Stage::Head, counts };
         backup.check_ledger(after)?;
+        backup.check_archive(backup.head.archive_after())?;
         Ok(backup)
     }
 
@@ -169,7 +195,7 @@ impl<H: Host> Backup<H> {
                 Stage::Entry(index) => self.next = self.put_entries(index, &mut out)?,
                 Stage::State => self.next = self.put_state(&mut out),
                 Stage::Chunks => self.next = self.put_chunk(&mut out)?,
-                Stage::Blocks(after) => self.next = self.put_blocks(after, &mut out)?,
+                Stage::Blocks { seq, archived } => self.next = self.put_blocks(seq, archived, &mut out)?,
                 Stage::Done => break,
             }
         }
@@ -228,7 +254,7 @@ impl<H: Host> Backup<H> {
     }
 
     fn blocks(&self) -> Stage {
-        Stage::Blocks(self.after())
+        Stage::Blocks { seq: self.after(), archived: self.head.archive_after() }
     }
 
     /// Returns the sequence number just before the first ledger record that this backup must contain.
@@ -236,11 +262,22 @@ impl<H: Host> Backup<H> {
         self.head.base.map_or(Seq(self.head.ledger_start.0.saturating_sub(1)), |base| base.seq)
     }
 
-    fn put_blocks(&mut self, after: Seq, out: &mut Vec<u8>) -> Result<Stage, BackupError> {
-        let upto = self.head.end.seq;
-        if after >= upto {
+    fn put_blocks(&mut self, seq: Seq, archived: Seq, out: &mut Vec<u8>) -> Result<Stage, BackupError> {
+        if seq >= self.head.end.seq && archived >= self.head.end.archived {
             Item::End(self.counts).put(out);
             return Ok(Stage::Done);
+        }
+        Ok(Stage::Blocks {
+            seq: self.put_ledger_blocks(seq, out)?,
+            archived: self.put_archive_blocks(archived, out)?,
+        })
+    }
+
+    /// Returns the last sequence number that has been sent.
+    fn put_ledger_blocks(&mut self, after: Seq, out: &mut Vec<u8>) -> Result<Seq, BackupError> {
+        let upto = self.head.end.seq;
+        if after >= upto {
+            return Ok(after);
         }
         self.check_ledger(after)?;
         let mut reached = after;
@@ -256,7 +293,44 @@ impl<H: Host> Backup<H> {
         if reached == after {
             return Err(LedgerError::Compacted { oldest: self.ledger.start() }.into());
         }
-        Ok(Stage::Blocks(reached))
+        Ok(reached)
+    }
+
+    /// Returns the last position that has been sent.
+    fn put_archive_blocks(&self, after: Seq, out: &mut Vec<u8>) -> Result<Seq, BackupError> {
+        let upto = self.head.end.archived;
+        if after >= upto {
+            return Ok(after);
+        }
+        let mut reached = after;
+        for (first, bytes) in self.archive.blocks(after, upto, PART_BYTES).map_err(ArchiveError::from)? {
+            let last = BlockHeader::of(&bytes).map_err(ArchiveError::from)?.last;
+            if first > reached.next() || last <= reached {
+                break;
+            }
+            Item::ArchiveBlock(bytes).put(out);
+            reached = last;
+        }
+        if reached == after {
+            self.check_archive(after)?;
+            return Err(ArchiveError::Unreadable(format!("record {} is missing", after.next())).into());
+        }
+        Ok(reached)
+    }
+
+    /// Fails if this member's archive lacks any record that the backup needs after position `after`.
+    fn check_archive(&self, after: Seq) -> Result<(), BackupError> {
+        let upto = self.head.end.archived;
+        if after >= upto {
+            return Ok(());
+        }
+        if after.next() < self.archive.start() {
+            return Err(io::Error::other("the archive was trimmed during the backup: try again").into());
+        }
+        self.archive.check_gap(after.next(), upto).map_err(|error| {
+            let lost = self.archive.lost();
+            lost.map_or_else(|| error.into(), |(first, last)| ArchiveError::Lost { first, last }).into()
+        })
     }
 
     /// Fails if this member's ledger is missing any record with a sequence number above `after`.

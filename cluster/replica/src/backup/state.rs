@@ -6,9 +6,11 @@ use std::iter;
 
 use holdfast_model::{Entry, Frozen, Inventory, Replay, Seq, UtcMillis, codec};
 
+use super::archive_check::ArchiveChecksum;
 use super::chain::{BackupFile, Chain, RestorableRange};
 use super::head::Point;
 use super::invalid_backup;
+use super::partial_entry::apply_prefix;
 use super::record::{self, Item};
 use crate::storage::ledger::Ledger;
 
@@ -40,6 +42,8 @@ pub struct Checked {
     pub orders: u64,
     /// The number of ledger records that were audited.
     pub records: u64,
+    /// The number of records in the archive of the final state.
+    pub archived_records: u64,
     /// A description of each inconsistency that verification found. Empty if the chain is consistent.
     pub violations: Vec<String>,
 }
@@ -52,6 +56,7 @@ pub(super) struct RebuiltState {
     /// A checksum of the replayed ledger records after `checksum_after`. It is compared with the ledger stored in the backups.
     checksum: crc32fast::Hasher,
     checksum_after: Seq,
+    archive_checksum: ArchiveChecksum,
 }
 
 /// The entry at which a replay stopped.
@@ -86,7 +91,9 @@ impl Chain {
             (Target::Seq(seq), Some(StopPoint { index, entry })) => {
                 let mut state = self.load(start)?;
                 self.replay_log(start, &mut state, index, &|_, _| false, &|_| false)?;
-                state.apply_part(index, entry, seq);
+                if let Some(inventory) = apply_prefix(&state.inventory, &entry, seq) {
+                    (state.inventory, state.index) = (inventory, index);
+                }
                 Ok(state)
             }
             // The first entry sets the offset from cluster time to UTC. It is unset, so no entry was applied.
@@ -165,7 +172,14 @@ impl Chain {
         }
         let index = head.index.unwrap_or_default();
         let checksum_after = head.seq.max(Seq(self.ledger_start().0.saturating_sub(1)));
-        Ok(RebuiltState { inventory, index, checksum: crc32fast::Hasher::new(), checksum_after })
+        let archive_checksum = ArchiveChecksum::new(self, inventory.archive_bounds().last);
+        Ok(RebuiltState {
+            inventory,
+            index,
+            checksum: crc32fast::Hasher::new(),
+            checksum_after,
+            archive_checksum,
+        })
     }
 
     /// Replays the log entries that follow the snapshot in the chain's file number `start`. The replay ends before log index `end`,
@@ -207,8 +221,8 @@ impl Chain {
         Ok(None)
     }
 
-    /// Verifies the chain offline. Replaying the log from each snapshot must produce the records in the ledger and the digest
-    /// in each header, and the final state and the ledger must satisfy the invariants.
+    /// Verifies the chain offline. Replaying the log from each snapshot must produce the records in the ledger and the archive
+    /// and the digest in each header, and the final state and the ledger must satisfy the invariants.
     ///
     /// # Errors
     /// Fails if a file cannot be read or is inconsistent with its header.
@@ -220,11 +234,13 @@ impl Chain {
             let mut state = self.load(start)?;
             self.replay_log(start, &mut state, u64::MAX, &|_, _| false, &|_| false)?;
             violations.extend(self.compare(&state)?);
+            violations.extend(state.archive_checksum.compare(self)?);
             last = Some(state);
         }
         let state = last.ok_or_else(|| invalid_target("no backup is given".to_owned()))?;
         let (frozen, at) = (state.inventory.freeze(), at_utc(&state.inventory));
         let audit = self.audit(&frozen, &mut violations)?;
+        let archive = frozen.archive_bounds();
         Ok(Checked {
             end: self.end(),
             at,
@@ -233,6 +249,7 @@ impl Chain {
             holds: audit.holds,
             orders: audit.orders,
             records: audit.movements,
+            archived_records: archive.last.next().0.saturating_sub(archive.start.0),
             violations,
         })
     }
@@ -325,38 +342,17 @@ impl RebuiltState {
         {
             self.checksum.update(&codec::encode(record));
         }
-    }
-
-    /// Applies the longest prefix of a log entry's commands that produces no ledger record after `seq`, found by binary search. The
-    /// hold expiries that run before the commands may themselves produce records after `seq`, in which case nothing is applied.
-    fn apply_part(&mut self, index: u64, entry: Entry, seq: Seq) {
-        let before = self.inventory.freeze();
-        let with = |count: usize| {
-            let mut inventory = Inventory::restore(before.chunks()).expect("a state that was just frozen");
-            inventory.apply_unasked(&Entry { requests: entry.requests[..count].to_vec(), ..entry.clone() });
-            Some(inventory).filter(|inventory| inventory.last_seq() <= seq)
-        };
-        let (mut fits, mut too_many) = (with(0), entry.requests.len());
-        let mut count = 0;
-        while fits.is_some() && count + 1 < too_many {
-            let middle = usize::midpoint(count, too_many);
-            match with(middle) {
-                Some(inventory) => (fits, count) = (Some(inventory), middle),
-                None => too_many = middle,
-            }
-        }
-        // If the prefix only advances the clock, leave the state as it is: that time belongs to what follows the target.
-        let is_part = |made: &Inventory| count > 0 || made.last_seq() > before.last_seq();
-        if let Some(inventory) = fits.filter(is_part) {
-            self.inventory = inventory;
-            self.index = index;
+        for record in self.inventory.archived_after(self.archive_checksum.reached()) {
+            self.archive_checksum.add(record);
         }
     }
 
     /// Checks that this state matches the end position in the file's header.
     fn check(&self, file: &BackupFile) -> io::Result<()> {
-        let end = file.head.end;
-        let is_same = self.inventory.digest().total() == end.digest && self.inventory.last_seq() == end.seq;
+        let (end, archive) = (file.head.end, self.inventory.archive_bounds());
+        let is_same = self.inventory.digest().total() == end.digest
+            && self.inventory.last_seq() == end.seq
+            && (archive.start, archive.last) == (file.head.archive_start, end.archived);
         if is_same {
             return Ok(());
         }

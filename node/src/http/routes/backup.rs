@@ -18,7 +18,7 @@ use tokio::sync::OwnedSemaphorePermit;
 
 use crate::auth::Audited;
 use crate::blocking::blocking;
-use crate::errors::of_ledger_error;
+use crate::errors::{of_archive_error, of_ledger_error};
 use crate::feed::SlowConsumerDetector;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -108,6 +108,7 @@ impl BackupStream {
 fn of_backup_error(error: &BackupError) -> Problem {
     match error {
         BackupError::Ledger(error) => of_ledger_error(error),
+        BackupError::Archive(error) => of_archive_error(error),
         BackupError::Base(detail) => Problem::new(ErrorCode::BackupBase, detail.as_str()),
         BackupError::NoCluster => Problem::new(ErrorCode::NoLeader, error.to_string()),
         BackupError::Disk(_) => Problem::new(ErrorCode::BackupFailed, error.to_string()),
