@@ -74,7 +74,57 @@ tests:
         values: '0x120'
       - series: 'holdfast_refunds_due{job="holdfast-node",instance="n1"}'
         values: '0x120'
+      - series: 'holdfast_disk_headroom_bytes{job="holdfast-node",instance="n1"}'
+        values: '170000-10x120'
+      - series: 'holdfast_disk_capacity_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x120'
+      - series: 'process_resident_memory_bytes{job="holdfast-node",instance="n1"}'
+        values: '780000+10x120'
+      - series: 'holdfast_memory_limit_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x120'
+      - series: 'holdfast_max_connections{job="holdfast-node",instance="n1"}'
+        values: '120x120'
+      - series: 'holdfast_max_commands_queued{job="holdfast-node",instance="n1"}'
+        values: '100000x120'
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="keys"}'
+        values: '690x120'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="keys"}'
+        values: '1000x120'
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="subscriptions"}'
+        values: '7900x120'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="subscriptions"}'
+        values: '10000x120'
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="dead_letter_bytes"}'
+        values: '3400x120'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="dead_letter_bytes"}'
+        values: '10000x120'
+      - series: 'holdfast_archive_index_lag_records{job="holdfast-node",instance="n1"}'
+        values: '19000x120'
+      - series: 'holdfast_archive_missing_records{job="holdfast-node",instance="n1"}'
+        values: '0x107 500 500 500 0x10'
+      - series: 'holdfast_archive_lost_records{job="holdfast-node",instance="n1"}'
+        values: '0x120'
     alert_rule_test:
+      - alertname: HoldfastDiskFilling
+        eval_time: 110m
+      - alertname: HoldfastDiskFullSoon
+        eval_time: 110m
+      - alertname: HoldfastMemoryGrowing
+        eval_time: 110m
+      - alertname: HoldfastMemoryHigh
+        eval_time: 110m
+      - alertname: HoldfastConnectionsHigh
+        eval_time: 110m
+      - alertname: HoldfastDedupTableFilling
+        eval_time: 110m
+      - alertname: HoldfastTableFilling
+        eval_time: 110m
+      - alertname: HoldfastArchiveIndexBehind
+        eval_time: 110m
+      - alertname: HoldfastArchiveGap
+        eval_time: 110m
+      - alertname: HoldfastArchiveLost
+        eval_time: 110m
       - alertname: HoldfastNodeDown
         eval_time: 110m
       - alertname: HoldfastNoLeader
@@ -318,6 +368,330 @@ tests:
               code: key_table_full
             exp_annotations:
               summary: "A replicated table is full: key_table_full."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDiskFilling by its trend
+    interval: 1m
+    input_series:
+      - series: 'holdfast_disk_headroom_bytes{job="holdfast-node",instance="n1"}'
+        values: '900000-200x120'
+      - series: 'holdfast_disk_capacity_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x120'
+    alert_rule_test:
+      - alertname: HoldfastDiskFilling
+        eval_time: 110m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 has less than 15% of its disk space left, or will be low on space within a week."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDiskFilling by its level
+    interval: 1m
+    input_series:
+      - series: 'holdfast_disk_headroom_bytes{job="holdfast-node",instance="n1"}'
+        values: '140000x120'
+      - series: 'holdfast_disk_capacity_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x120'
+    alert_rule_test:
+      - alertname: HoldfastDiskFilling
+        eval_time: 110m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 has less than 15% of its disk space left, or will be low on space within a week."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDiskFullSoon by its trend
+    interval: 1m
+    input_series:
+      - series: 'holdfast_disk_headroom_bytes{job="holdfast-node",instance="n1"}'
+        values: '900000-3000x40'
+      - series: 'holdfast_disk_capacity_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x40'
+    alert_rule_test:
+      - alertname: HoldfastDiskFullSoon
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 has less than 3% of its disk space left, or will be low on space within 6 hours."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDiskFullSoon by its level
+    interval: 1m
+    input_series:
+      - series: 'holdfast_disk_headroom_bytes{job="holdfast-node",instance="n1"}'
+        values: '20000x40'
+      - series: 'holdfast_disk_capacity_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x40'
+    alert_rule_test:
+      - alertname: HoldfastDiskFullSoon
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 has less than 3% of its disk space left, or will be low on space within 6 hours."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastMemoryGrowing
+    interval: 1m
+    input_series:
+      - series: 'process_resident_memory_bytes{job="holdfast-node",instance="n1"}'
+        values: '600000+200x120'
+      - series: 'holdfast_memory_limit_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x120'
+    alert_rule_test:
+      - alertname: HoldfastMemoryGrowing
+        eval_time: 110m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 will reach its memory limit within 3 days."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastMemoryHigh
+    interval: 1m
+    input_series:
+      - series: 'process_resident_memory_bytes{job="holdfast-node",instance="n1"}'
+        values: '810000x20'
+      - series: 'holdfast_memory_limit_bytes{job="holdfast-node",instance="n1"}'
+        values: '1000000x20'
+    alert_rule_test:
+      - alertname: HoldfastMemoryHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 is using more than 80% of its memory limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastConnectionsHigh
+    interval: 1m
+    input_series:
+      - series: 'process_open_fds{job="holdfast-node",instance="n1"}'
+        values: '7000x20'
+      - series: 'holdfast_max_connections{job="holdfast-node",instance="n1"}'
+        values: '8192x20'
+    alert_rule_test:
+      - alertname: HoldfastConnectionsHigh
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 is close to its limit of client connections."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDedupTableFilling by its level
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="events"}'
+        values: '710x30'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="events"}'
+        values: '1000x30'
+    alert_rule_test:
+      - alertname: HoldfastDedupTableFilling
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              table: events
+            exp_annotations:
+              summary: "The table of events is over 70% full or will be full within 6 hours: raise the model version."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastDedupTableFilling by its trend
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="keys"}'
+        values: '100+5x30'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="keys"}'
+        values: '1000x30'
+    alert_rule_test:
+      - alertname: HoldfastDedupTableFilling
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              table: keys
+            exp_annotations:
+              summary: "The table of keys is over 70% full or will be full within 6 hours: raise the model version."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFilling for subscriptions
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="subscriptions"}'
+        values: '8100x20'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="subscriptions"}'
+        values: '10000x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              table: subscriptions
+            exp_annotations:
+              summary: "The table of subscriptions is close to its limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFilling for api_keys
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="api_keys"}'
+        values: '8100x20'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="api_keys"}'
+        values: '10000x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              table: api_keys
+            exp_annotations:
+              summary: "The table of api_keys is close to its limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFilling for groups
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="groups"}'
+        values: '8100x20'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="groups"}'
+        values: '10000x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              table: groups
+            exp_annotations:
+              summary: "The table of groups is close to its limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFilling for dead_letters
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="dead_letters"}'
+        values: '3600x20'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="dead_letters"}'
+        values: '10000x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              table: dead_letters
+            exp_annotations:
+              summary: "The table of dead_letters is close to its limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFilling for dead_letter_bytes
+    interval: 1m
+    input_series:
+      - series: 'holdfast_table_used{job="holdfast-node",instance="n1",table="dead_letter_bytes"}'
+        values: '3600x20'
+      - series: 'holdfast_table_limit{job="holdfast-node",instance="n1",table="dead_letter_bytes"}'
+        values: '10000x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFilling
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              table: dead_letter_bytes
+            exp_annotations:
+              summary: "The table of dead_letter_bytes is close to its limit."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastArchiveIndexBehind
+    interval: 1m
+    input_series:
+      - series: 'holdfast_archive_index_lag_records{job="holdfast-node",instance="n1"}'
+        values: '25000x10'
+    alert_rule_test:
+      - alertname: HoldfastArchiveIndexBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "The archive index on n1 lags by more than 20,000 records."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastArchiveGap
+    interval: 1m
+    input_series:
+      - series: 'holdfast_archive_missing_records{job="holdfast-node",instance="n1"}'
+        values: '7x20'
+    alert_rule_test:
+      - alertname: HoldfastArchiveGap
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 lacks archived records, so the cluster has one copy fewer."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastArchiveLost
+    interval: 1m
+    input_series:
+      - series: 'holdfast_archive_lost_records{job="holdfast-node",instance="n1"}'
+        values: '7x10'
+    alert_rule_test:
+      - alertname: HoldfastArchiveLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+            exp_annotations:
+              summary: "No member has some archived records: requests that need the archive fail."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastQueueLong with a low --max-queue
+    interval: 1m
+    input_series:
+      - series: 'holdfast_commands_queued{job="holdfast-node",instance="n1"}'
+        values: '600x10'
+      - series: 'holdfast_max_commands_queued{job="holdfast-node",instance="n1"}'
+        values: '1000x10'
+    alert_rule_test:
+      - alertname: HoldfastQueueLong
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "600 commands are queued on n1: new commands are rejected when the queue is full."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastTableFull for groups
+    interval: 1m
+    input_series:
+      - series: 'holdfast_refusals_total{job="holdfast-node",instance="n1",code="groups_full"}'
+        values: '0+1x20'
+    alert_rule_test:
+      - alertname: HoldfastTableFull
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              code: groups_full
+            exp_annotations:
+              summary: "A replicated table is full: groups_full."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastExpiryBacklog
     interval: 1m

@@ -34,6 +34,100 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is low on disk space: while it is the leader, reservations and orders are rejected."
           runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastDiskFilling
+        expr: >-
+          holdfast_disk_headroom_bytes / holdfast_disk_capacity_bytes < 0.15
+          or predict_linear(holdfast_disk_headroom_bytes[6h], 7 * 86400) < 0
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.instance }} has less than 15% of its disk space left, or will be low on space within a week."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastDiskFullSoon
+        expr: >-
+          holdfast_disk_headroom_bytes / holdfast_disk_capacity_bytes < 0.03
+          or predict_linear(holdfast_disk_headroom_bytes[1h], 6 * 3600) < 0
+        for: 15m
+        labels:
+          severity: page
+        annotations:
+          summary: "Node {{ $labels.instance }} has less than 3% of its disk space left, or will be low on space within 6 hours."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastMemoryGrowing
+        expr: >-
+          predict_linear(process_resident_memory_bytes[6h], 3 * 86400) > holdfast_memory_limit_bytes
+          and process_resident_memory_bytes / holdfast_memory_limit_bytes > 0.5
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.instance }} will reach its memory limit within 3 days."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastMemoryHigh
+        expr: process_resident_memory_bytes / holdfast_memory_limit_bytes > 0.8
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "Node {{ $labels.instance }} is using more than 80% of its memory limit."
+          runbook: docs/operating/monitoring.md#alerts
+      # Each connection has a file descriptor, so their number is an upper bound.
+      - alert: HoldfastConnectionsHigh
+        expr: process_open_fds / holdfast_max_connections > 0.8
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.instance }} is close to its limit of client connections."
+          runbook: docs/operating/monitoring.md#alerts
+      # Nodes export these two tables only before model version 6. From then on, old records move to the archive.
+      - alert: HoldfastDedupTableFilling
+        expr: >-
+          max by (table) (holdfast_table_used{table=~"keys|events"} / holdfast_table_limit > 0.7
+          or predict_linear(holdfast_table_used{table=~"keys|events"}[1h], 6 * 3600) / holdfast_table_limit > 1)
+        for: 10m
+        labels:
+          severity: page
+        annotations:
+          summary: "The table of {{ $labels.table }} is over 70% full or will be full within 6 hours: raise the model version."
+          runbook: docs/operating/monitoring.md#alerts
+      # One store can use at most half of the dead-letter queue, so that threshold is lower.
+      - alert: HoldfastTableFilling
+        expr: >-
+          max by (table) (holdfast_table_used{table!~"keys|events|dead_letter.*"} / holdfast_table_limit > 0.8
+          or holdfast_table_used{table=~"dead_letter.*"} / holdfast_table_limit > 0.35)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The table of {{ $labels.table }} is close to its limit."
+          runbook: docs/operating/monitoring.md#alerts
+      # Writes wait for the index once it lags by 131,072 records on the leader.
+      - alert: HoldfastArchiveIndexBehind
+        expr: holdfast_archive_index_lag_records > 20000
+        for: 1m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The archive index on {{ $labels.instance }} lags by more than 20,000 records."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastArchiveGap
+        expr: holdfast_archive_missing_records > 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.instance }} lacks archived records, so the cluster has one copy fewer."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastArchiveLost
+        expr: max(holdfast_archive_lost_records) > 0
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "No member has some archived records: requests that need the archive fail."
+          runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastOutcomeUnknown
         expr: sum(increase(holdfast_proposals_total{outcome="unknown"}[10m])) > 0
         labels:
@@ -73,7 +167,7 @@ groups:
           summary: "The p99 heartbeat RTT from {{ $labels.instance }} to member {{ $labels.peer }} exceeds 100 ms: elections may follow."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastQueueLong
-        expr: holdfast_commands_queued > 5000
+        expr: holdfast_commands_queued > 5000 or holdfast_commands_queued > holdfast_max_commands_queued / 2
         for: 1m
         labels:
           severity: ticket
@@ -88,7 +182,7 @@ groups:
           summary: "{{ $labels.instance }} is overloaded and is shedding requests."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastTableFull
-        expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full"}[10m])) > 0
+        expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full|api_keys_full|groups_full"}[10m])) > 0
         labels:
           severity: page
         annotations:

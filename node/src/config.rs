@@ -112,8 +112,8 @@ settings! {
     /// Disk space to keep free in addition to the space for the next snapshot, in MiB. With less, a leader rejects writes that
     /// create something, but holds can still be confirmed and released; 0 disables the check [default: 512]
     [value_name = "MIB"] min_free_mib: u64 = "HOLDFAST_MIN_FREE_MIB";
-    /// Disk space that the log, snapshots and ledger may use before a leader rejects writes that create something, in MiB
-    /// [default: no limit]
+    /// Disk space that the log, snapshots, ledger and archive may use before a leader rejects writes that create something, in
+    /// MiB [default: no limit]
     [value_name = "MIB"] max_data_mib: u64 = "HOLDFAST_MAX_DATA_MIB";
     /// Interval between comparisons of this node's state digest with the other members', in milliseconds; 0 disables the check
     /// [default: 10000]

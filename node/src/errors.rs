@@ -1,7 +1,7 @@
 //! Converts the replica's errors into the problems that clients receive. `http`, `auth` and `feed` call it.
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_replica::{AdminError, LedgerError, ReadError, SubmitError};
+use holdfast_replica::{AdminError, ArchiveError, LedgerError, ReadError, SubmitError};
 
 /// Builds the error response for commands that could not be submitted or whose outcome is unknown.
 pub fn of_submit_error(error: &SubmitError) -> Problem {
@@ -13,6 +13,7 @@ pub fn of_submit_error(error: &SubmitError) -> Problem {
         SubmitError::Overloaded { queued } => {
             Problem::new(ErrorCode::Overloaded, error.to_string()).with("queued", *queued)
         }
+        SubmitError::Archive(error) => of_archive_error(error),
         SubmitError::OutcomeUnknown => Problem::new(ErrorCode::OutcomeUnknown, error.to_string()),
         SubmitError::Stopped(_) => Problem::new(ErrorCode::Stopped, error.to_string()),
     }
@@ -24,6 +25,20 @@ pub fn of_read_error(error: &ReadError) -> Problem {
         ReadError::NoLeader => Problem::new(ErrorCode::NoLeader, error.to_string()),
         ReadError::Stopped(_) => Problem::new(ErrorCode::Stopped, error.to_string()),
     }
+}
+
+/// Builds the error response for an id that could not be looked up in the archive. Nothing was applied.
+///
+/// Any read or write can fail this way, and a released SDK reports a 503 with a new code as an unknown outcome. The response
+/// therefore has the released code for history that a member is still fetching, and its `archive` member names the cause.
+pub fn of_archive_error(error: &ArchiveError) -> Problem {
+    let cause = match error {
+        ArchiveError::TooLarge { .. } => return Problem::new(ErrorCode::TooLarge, error.to_string()),
+        ArchiveError::CatchingUp { .. } => "CATCHING_UP",
+        ArchiveError::Lost { .. } => "LOST",
+        ArchiveError::Unreadable(_) => "UNREADABLE",
+    };
+    Problem::new(ErrorCode::LedgerRebuilding, error.to_string()).with("archive", cause)
 }
 
 /// Builds the error response for a failed ledger read.

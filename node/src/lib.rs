@@ -13,6 +13,7 @@
 //!   disk space; `last_backup` remembers when a backup was last completed.
 //! - `errors` and `blocking` are helpers.
 
+mod audit;
 mod auth;
 mod blocking;
 mod cli;
@@ -22,6 +23,7 @@ mod errors;
 pub mod feed;
 mod http;
 mod last_backup;
+mod memory_limit;
 mod run;
 mod storage;
 

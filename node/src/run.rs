@@ -13,6 +13,7 @@ use tokio::sync::oneshot;
 use crate::auth::Auth;
 use crate::config::Config;
 use crate::http::App;
+use crate::http::limit_metrics::LoadLimits;
 use crate::http::routes::app;
 use crate::last_backup::LastBackup;
 
@@ -67,17 +68,19 @@ pub async fn run(config: Config) -> Outcome {
         "started"
     );
     let timeout = Duration::from_millis(config.request_timeout_ms);
+    let connections = connections_within_reach(config.max_connections);
     let service =
         App::new(replica.clone(), timeout, config.feed, config.address_overrides, tls.clone(), auth)
             .with_sync(config.sync_address)
             .with_last_backup(LastBackup::open(&config.replica.dir))
+            .with_load_limits(LoadLimits { connections, queued_commands: config.replica.max_queue })
             .with_tracer(tracer.clone());
     tokio::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     tokio::spawn(watch_for_keys(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let (stop, stopped) = oneshot::channel::<()>();
     let limits = Limits {
-        connections: connections_within_reach(config.max_connections),
+        connections,
         stall: config.feed.stall * CLOSE_AFTER_STALLS,
         http1_fast_path: config.http1_fast_path,
     };

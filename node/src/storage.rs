@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_replica::Replica;
+use parking_lot::Mutex;
 
 /// How often disk usage is measured. The interval is too short for a node to fill the reserved space between two measurements.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -32,34 +33,54 @@ pub struct Quota {
     pub dir: PathBuf,
     /// Bytes that must stay free in addition to the space for the next snapshot; 0 disables the check.
     pub min_free_bytes: u64,
-    /// Bytes that the log, snapshots and ledger may use, or `None` for no limit.
+    /// Bytes that the log, snapshots, ledger and archive may use, or `None` for no limit.
     pub max_data_bytes: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
 struct DiskUsage {
+    /// The size of the file system.
+    total_bytes: u64,
     free_bytes: u64,
     /// The estimated size of the next snapshot, minus the part that is already written.
     snapshot_bytes: u64,
     used_bytes: u64,
 }
 
-/// A shared flag that is set while disk space is low. Cheap to clone.
+/// How far a node is from running low on disk space, for the metrics.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Headroom {
+    /// Bytes that can be written before space is low or, without limits, before the disk is full.
+    pub bytes: u64,
+    /// The size of the file system, or the limit on data if that is smaller.
+    pub capacity_bytes: u64,
+}
+
+/// The latest measurement of disk space. Cheap to clone.
 #[derive(Debug, Clone, Default)]
-pub struct Storage(Arc<AtomicBool>);
+pub struct Storage(Arc<Measured>);
+
+#[derive(Debug, Default)]
+struct Measured {
+    is_low: AtomicBool,
+    headroom: Mutex<Option<Headroom>>,
+}
 
 impl Storage {
     /// Whether disk space is so low that the leader rejects writes that create something, such as a new hold.
     #[must_use]
     pub fn is_low(&self) -> bool {
-        self.0.load(Ordering::Relaxed)
+        self.0.is_low.load(Ordering::Relaxed)
+    }
+
+    /// The remaining space, or `None` until it has been measured.
+    #[must_use]
+    pub fn headroom(&self) -> Option<Headroom> {
+        *self.0.headroom.lock()
     }
 
     /// Monitors disk usage until the replica stops. A leader that is low on space tries to transfer leadership.
     pub async fn watch(self, replica: Replica, quota: Quota) {
-        if quota.min_free_bytes == 0 && quota.max_data_bytes.is_none() {
-            return;
-        }
         let mut handed_over = None::<Instant>;
         loop {
             match measure(&replica, &quota) {
@@ -85,7 +106,8 @@ impl Storage {
     fn update(&self, quota: &Quota, space: DiskUsage) {
         let DiskUsage { free_bytes, used_bytes, .. } = space;
         let (was_low, is_low) = (self.is_low(), quota.is_low(space, self.is_low()));
-        self.0.store(is_low, Ordering::Relaxed);
+        self.0.is_low.store(is_low, Ordering::Relaxed);
+        *self.0.headroom.lock() = Some(quota.headroom(space));
         match (was_low, is_low) {
             (false, true) => tracing::error!(
                 free_bytes,
@@ -100,11 +122,13 @@ impl Storage {
 
 fn measure(replica: &Replica, quota: &Quota) -> std::io::Result<DiskUsage> {
     let found = rustix::fs::statvfs(&quota.dir)?;
-    let status = replica.status();
+    let (status, archive) = (replica.status(), replica.archive_status());
+    let history_bytes = status.ledger_size_bytes + archive.size_bytes + archive.index_size_bytes;
     Ok(DiskUsage {
+        total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
         free_bytes: found.f_bavail.saturating_mul(found.f_frsize),
         snapshot_bytes: status.snapshot_size_bytes.saturating_sub(partial_snapshot_bytes(&quota.dir)?),
-        used_bytes: status.log_size_bytes + 2 * status.snapshot_size_bytes + status.ledger_size_bytes,
+        used_bytes: status.log_size_bytes + 2 * status.snapshot_size_bytes + history_bytes,
     })
 }
 
@@ -124,6 +148,18 @@ fn partial_snapshot_bytes(dir: &Path) -> std::io::Result<u64> {
 }
 
 impl Quota {
+    fn headroom(&self, space: DiskUsage) -> Headroom {
+        let reserved = match self.min_free_bytes {
+            0 => 0,
+            least => least.saturating_add(space.snapshot_bytes),
+        };
+        let most = self.max_data_bytes.unwrap_or(u64::MAX);
+        Headroom {
+            bytes: space.free_bytes.saturating_sub(reserved).min(most.saturating_sub(space.used_bytes)),
+            capacity_bytes: space.total_bytes.min(most),
+        }
+    }
+
     fn is_low(&self, space: DiskUsage, was_low: bool) -> bool {
         let percent = |bytes: u64, percent: u64| bytes / 100 * percent + bytes % 100 * percent / 100;
         let (free, used) = if was_low { (CLEAR_FREE_PERCENT, CLEAR_USED_PERCENT) } else { (100, 100) };
@@ -146,7 +182,12 @@ mod tests {
     }
 
     fn space(free: u64, snapshot: u64, used: u64) -> DiskUsage {
-        DiskUsage { free_bytes: free * MIB, snapshot_bytes: snapshot * MIB, used_bytes: used * MIB }
+        DiskUsage {
+            total_bytes: 2000 * MIB,
+            free_bytes: free * MIB,
+            snapshot_bytes: snapshot * MIB,
+            used_bytes: used * MIB,
+        }
     }
 
     #[test]
@@ -155,6 +196,18 @@ mod tests {
         assert!(!quota.is_low(space(150, 50, 1000), false));
         assert!(quota.is_low(space(149, 50, 1000), false));
         assert!(!quota.is_low(space(100, 0, 1000), false));
+    }
+
+    #[test]
+    fn headroom_is_the_distance_to_the_nearest_limit() {
+        let headroom = |quota: Quota| {
+            let Headroom { bytes, capacity_bytes } = quota.headroom(space(400, 50, 1000));
+            (bytes / MIB, capacity_bytes / MIB)
+        };
+        assert_eq!(headroom(quota(0, None)), (400, 2000));
+        assert_eq!(headroom(quota(100, None)), (250, 2000));
+        assert_eq!(headroom(quota(100, Some(1100))), (100, 1100));
+        assert_eq!(headroom(quota(500, Some(900))), (0, 900));
     }
 
     #[test]

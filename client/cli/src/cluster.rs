@@ -1,12 +1,14 @@
-//! `holdfast cluster`: manages membership, leadership, snapshots and replicated settings.
+//! `holdfast cluster`: manages membership, leadership, snapshots, the archive and replicated settings.
 
 use clap::Subcommand;
 use comfy_table::Table;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{AddMember, Settings, Status};
+use holdfast_sdk::model::Setting;
 use serde_json::{Value, json};
 
 use crate::CliResult;
+use crate::archive;
 use crate::audit::{Agreement, agree};
 use crate::failure::Failure;
 use crate::members::discover;
@@ -67,6 +69,14 @@ pub enum ClusterCommand {
         #[arg(long, default_value_t = 60, value_name = "SECONDS")]
         within: u64,
     },
+    /// Show each member's copy of the archive of ended holds, orders and transfers, event ids and idempotency keys
+    Archive,
+    /// Give up the archived records that every member has lost, so that the cluster accepts requests again
+    AcceptArchiveLoss {
+        /// Give them up, so that a retry of their requests takes effect again. Without it, only prints what would happen
+        #[arg(long)]
+        accept_data_loss: bool,
+    },
     /// Show or change replicated settings
     #[command(subcommand)]
     Config(ConfigCommand),
@@ -112,6 +122,10 @@ impl ClusterCommand {
             }
             Self::Snapshot { nodes } => return snapshot(client, out, nodes).await,
             Self::Wait { nodes, within } => return wait(client, out, nodes, within).await,
+            Self::Archive => return archive::show(client, out).await,
+            Self::AcceptArchiveLoss { accept_data_loss } => {
+                return archive::accept_loss(client, out, accept_data_loss).await;
+            }
             Self::Config(command) => return command.run(client, out).await,
         };
         out.print(&status, members_table)
@@ -142,6 +156,12 @@ impl ConfigCommand {
 
 fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
     if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
+        if let Some(newer) = Setting::all().find(|setting| setting.name() == unknown) {
+            return Err(Failure::Usage(format!(
+                "{unknown} needs model version {}: upgrade every node, then run `holdfast cluster raise-model-version`",
+                newer.model_version()
+            )));
+        }
         let known: Vec<&str> = all.keys().map(String::as_str).collect();
         return Err(Failure::Usage(format!(
             "unknown setting {unknown:?}; the settings are {}",
@@ -221,6 +241,8 @@ mod tests {
         let all: Settings = [("a".to_owned(), 1), ("b".to_owned(), 2)].into();
         assert_eq!(chosen(all.clone(), &[]).ok(), Some(all.clone()));
         assert_eq!(chosen(all.clone(), &["b".to_owned()]).ok(), Some([("b".to_owned(), 2)].into()));
+        let newer = chosen(all.clone(), &["ledgerRetentionMs".to_owned()]);
+        assert!(newer.is_err_and(|failure| failure.text().contains("needs model version 6")));
         assert!(chosen(all, &["c".to_owned()]).is_err());
     }
 }

@@ -1,6 +1,7 @@
 //! The `holdfast` command-line client, for operators and scripts. This module parses the arguments and dispatches to one module
 //! per subcommand. The client keeps no state, and changes a running cluster only through its HTTP API.
 
+mod archive;
 mod audit;
 mod availability;
 mod backup;

@@ -11,7 +11,9 @@
 //! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
 //! of a hold or receiving *part* of a transfer.
 
+mod archive;
 mod attempt;
+mod audit;
 mod availability;
 mod backup;
 mod batch;

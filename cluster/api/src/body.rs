@@ -391,7 +391,15 @@ impl From<&model::Digest> for Digest {
 /// Converts the model's configuration into settings keyed by their API names.
 #[must_use]
 pub fn settings(config: &Config) -> Settings {
-    Setting::ALL.iter().map(|&setting| (setting.name().to_owned(), config.get(setting))).collect()
+    settings_at_version(config, holdfast_model::MODEL_VERSION)
+}
+
+/// Like [`settings`], but omits the settings that need a later model version. Writing the result back therefore does not raise
+/// the version.
+#[must_use]
+pub fn settings_at_version(config: &Config, model_version: u32) -> Settings {
+    let known = Setting::all().filter(|setting| setting.model_version() <= model_version);
+    known.map(|setting| (setting.name().to_owned(), config.get(setting))).collect()
 }
 
 /// The API name of a hold's status.

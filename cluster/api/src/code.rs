@@ -199,8 +199,9 @@ codes! {
     StorageLow = "storage_low", 503, "Disk space is low";
     /// The cluster has reached its limit of API keys.
     ApiKeysFull = "api_keys_full", 503, "The API key limit has been reached";
-    /// The node is fetching its ledger from other members.
-    LedgerRebuilding = "ledger_rebuilding", 503, "The ledger is being rebuilt";
+    /// The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is
+    /// `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied.
+    LedgerRebuilding = "ledger_rebuilding", 503, "The ledger or the archive is being rebuilt";
     /// The group does not exist.
     UnknownGroup = "unknown_group", 404, "There is no such group";
     /// The order has no refund with this `refundId`.
@@ -233,6 +234,8 @@ codes! {
     GroupSize = "group_size", 422, "The group has too few or too many stores";
     /// An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
     TooManyPairs = "too_many_pairs", 422, "The request covers too many item and store pairs";
+    /// The node knows of no archived records that every member has lost.
+    NoArchiveLoss = "no_archive_loss", 409, "There is no loss of archived records to accept";
 }
 
 impl ErrorCode {
@@ -336,6 +339,7 @@ impl ErrorCode {
             | Self::BatchAborted
             | Self::GroupSize
             | Self::TooManyPairs
+            | Self::NoArchiveLoss
             | Self::LedgerDamaged => false,
         }
     }

@@ -2,6 +2,8 @@
 //! compile against it. This crate does no I/O.
 
 pub mod access;
+mod archive;
+mod audit;
 mod availability;
 mod batch;
 mod body;
@@ -41,6 +43,8 @@ use std::time::Duration;
 /// The version of every Holdfast binary, followed by the commit it was built from if that is known.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERSION_SUFFIX"));
 
+pub use archive::{ArchiveRange, ArchiveStatus};
+pub use audit::{AuditLine, AuditProgress};
 pub use availability::*;
 pub use batch::{
     AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, BatchResult, MAX_BATCH_COMMANDS,
@@ -48,7 +52,7 @@ pub use batch::{
 };
 pub use body::{
     Audit, Digest, Hold, HoldLine, MemberState, Row, RowPage, Settings, Status, Transfer, Violation,
-    hold_json, hold_kind_name, settings, status_name, transfer_status_name,
+    hold_json, hold_kind_name, settings, settings_at_version, status_name, transfer_status_name,
 };
 pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
 pub use cart::*;

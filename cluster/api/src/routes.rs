@@ -229,6 +229,11 @@ route_table! {
             BackupStored: ("POST", "/cluster/backup/stored", ADMIN, AllStores),
             Audit: ("GET", "/audit", ADMIN, AllStores),
         }
+        /// Routes for the responding node's copy of the archive.
+        ArchiveRoute {
+            Status: ("GET", "/archive", READ, NoStore),
+            AcceptLoss: ("POST", "/archive/accept-loss", ADMIN, AllStores),
+        }
         /// Routes that give an operator an overview of the members, the refusals and the stores.
         OverviewRoute {
             Nodes: ("GET", "/cluster/nodes", READ, NoStore),

@@ -11,14 +11,14 @@ use holdfast_replica::Replica;
 use super::Caller;
 use super::jwt::ESCAPED_PREFIX;
 use super::stores::{check_stores, needs_state};
-use crate::errors::of_read_error;
+use crate::errors::{of_archive_error, of_read_error};
 
 /// Checks that the caller is authorized to execute every command in `requests`. Returns the position and the refusal of each
 /// command that must not be proposed although the others may.
 ///
 /// # Errors
-/// Fails if the caller lacks a required role or store, or if the linearizable read that finds the stores does not complete
-/// within `timeout`.
+/// Fails if the caller lacks a required role or store, or if the linearizable read or the archive look-up that finds the
+/// stores does not complete within `timeout`.
 pub async fn check_commands(
     replica: &Replica,
     caller: &Caller,
@@ -40,7 +40,9 @@ pub async fn check_commands(
         let caught_up = replica.read_barrier(timeout).await;
         caught_up.map_err(|error| of_read_error(&error))?;
     }
-    replica.read(|inventory| check_stores(caller.judged(), requests, inventory))
+    let checked = replica.read_history(timeout, |history| check_stores(caller.judged(), requests, history));
+    // Inline, this future would enlarge that of every write, also from unrestricted callers.
+    Box::pin(checked).await.map_err(|error| of_archive_error(&error))?
 }
 
 /// Refuses to create an API key that could share its actor, and so its idempotency keys, with a token's escaped subject.

@@ -5,15 +5,15 @@
 //!
 //! An unknown hold, order or group passes, and the state machine refuses the command as not found. That is also safe if an earlier
 //! command of the batch creates the record: such a caller cannot change groups, and creates holds and orders only in its own stores.
-//! A transfer is different, because it may lead to any store.
+//! A transfer is different, because it may lead to any store. An archived record is not unknown: a command brings it back.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_api::Problem;
 use holdfast_api::access::Judged;
 use holdfast_model::{
-    Command, GroupId, HoldId, Inventory, Line, OrderAction, OrderId, Refusal, Request, Source, StoreId,
-    Target, TransferId,
+    Command, GroupId, History, HoldId, Line, OrderAction, OrderId, OrderView, Refusal, Request, Source,
+    StoreId, Target, TransferId,
 };
 
 use super::visibility::{needs_hold, needs_order};
@@ -41,9 +41,9 @@ pub fn needs_state(command: &Command) -> bool {
 pub fn check_stores(
     caller: Judged<'_>,
     requests: &[Request],
-    inventory: &Inventory,
+    history: &History<'_>,
 ) -> Result<Vec<(usize, Refusal)>, Problem> {
-    let mut check = StoreCheck { caller, inventory, own_groups: BTreeSet::new(), shipped: BTreeMap::new() };
+    let mut check = StoreCheck { caller, history, own_groups: BTreeSet::new(), shipped: BTreeMap::new() };
     let mut refusals = Vec::new();
     for (position, request) in requests.iter().enumerate() {
         refusals.extend(check.command(&request.command)?.map(|refusal| (position, refusal)));
@@ -54,7 +54,7 @@ pub fn check_stores(
 /// Checks the commands of one submission in order.
 struct StoreCheck<'a> {
     caller: Judged<'a>,
-    inventory: &'a Inventory,
+    history: &'a History<'a>,
     /// The groups that have passed. A batch may name a group of a thousand stores on each of its lines.
     own_groups: BTreeSet<&'a GroupId>,
     /// The destinations of the transfers that earlier commands create. If several use one ID, any of them may be the one to succeed.
@@ -79,13 +79,13 @@ impl<'a> StoreCheck<'a> {
             }
             Target::Transfer(transfer) if matches!(command, Command::CancelTransfer { .. }) => {
                 // The source of an expected delivery is its destination.
-                let found = self.inventory.transfer(transfer);
+                let found = self.history.transfer(transfer);
                 found.map_or(Ok(()), |transfer| caller.needs_store(&transfer.from))?;
             }
             Target::Transfer(transfer) => return self.arrival(transfer),
             Target::Order(order) => self.order(order, command)?,
             Target::Subscription(subscription) => {
-                let found = self.inventory.subscription(subscription);
+                let found = self.history.subscription(subscription);
                 found.map_or(Ok(()), |subscription| caller.needs_store(&subscription.store))?;
             }
             Target::ApiKey(_) | Target::Cluster => return Err(caller.in_some_stores()),
@@ -100,7 +100,7 @@ impl<'a> StoreCheck<'a> {
             match &line.source {
                 Source::Store(store) => self.caller.needs_store(store)?,
                 Source::Group { group, .. } if self.own_groups.insert(group) => {
-                    let stores = self.inventory.group(group).unwrap_or_default();
+                    let stores = self.history.group(group).unwrap_or_default();
                     stores.iter().try_for_each(|store| self.caller.needs_store(store))?;
                 }
                 Source::Group { .. } => {}
@@ -113,14 +113,19 @@ impl<'a> StoreCheck<'a> {
         lines.iter().try_for_each(|line| self.caller.needs_store(&line.store))
     }
 
+    /// Looks up an order. One whose ID is yet to be generated is new, so placing it does not wait for the archive.
+    fn find_order(&self, order: OrderId) -> Option<OrderView> {
+        if order.uuid().is_nil() { None } else { self.history.order(order) }
+    }
+
     fn hold(&self, hold: HoldId) -> Result<(), Problem> {
-        self.inventory.hold(hold).map_or(Ok(()), |hold| needs_hold(self.caller, &hold))
+        self.history.hold(hold).map_or(Ok(()), |hold| needs_hold(self.caller, &hold))
     }
 
     /// Checks a command that receives or closes a transfer. An unknown transfer is refused here and not by the state machine.
     /// Otherwise the caller could create it in a concurrent request, and book its arrival in another store.
     fn arrival(&self, transfer: TransferId) -> Result<Option<Refusal>, Problem> {
-        match (self.inventory.transfer(transfer), self.shipped.get(&transfer)) {
+        match (self.history.transfer(transfer), self.shipped.get(&transfer)) {
             (Some(known), _) => self.caller.needs_store(&known.to)?,
             (None, Some(stores)) => stores.iter().try_for_each(|store| self.caller.needs_store(store))?,
             (None, None) => return Ok(Some(Refusal::UnknownTransfer { transfer })),
@@ -153,7 +158,7 @@ impl<'a> StoreCheck<'a> {
             | OrderAction::RefundLines { .. } => {
                 self.lines(lines.unwrap_or_default())?;
                 command.cart().map_or(Ok(()), |cart| self.hold(cart))?;
-                self.inventory.order(order).map_or(Ok(()), |order| needs_hold(self.caller, &order.hold))
+                self.find_order(order).map_or(Ok(()), |order| needs_hold(self.caller, &order.hold))
             }
         }
     }
@@ -161,7 +166,7 @@ impl<'a> StoreCheck<'a> {
     /// Checks a command that ends the `named` units of an order, or else all of its open units.
     fn open_units(&self, order: OrderId, named: Option<&[Line]>) -> Result<(), Problem> {
         self.lines(named.unwrap_or_default())?;
-        let Some(order) = self.inventory.order(order) else { return Ok(()) };
+        let Some(order) = self.find_order(order) else { return Ok(()) };
         // Without this check, the retry of another store's command on an ended order would return that order.
         needs_order(self.caller, &order)?;
         if named.is_some() {

@@ -15,6 +15,7 @@ use super::body_budgets::BodyBudgets;
 use super::count_lookup::LookupLimiter;
 use super::dead_letter_share::DeadLetterShares;
 use super::forward::Forwarder;
+use super::limit_metrics::LoadLimits;
 use super::metrics::Problems;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
@@ -36,12 +37,14 @@ struct Inner {
     request_timeout: Duration,
     bodies: BodyBudgets,
     backups: Arc<Semaphore>,
+    audit_turn: Arc<tokio::sync::Mutex<()>>,
     last_backup: LastBackup,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
     storage: Storage,
     is_draining: AtomicBool,
     problems: Problems,
+    load_limits: Option<LoadLimits>,
     sync: Option<String>,
     tracer: Tracer,
     /// This node's HTTP address as a header value, built once. Responses carry it in the leader header while this node leads.
@@ -74,12 +77,14 @@ impl App {
             request_timeout,
             bodies,
             backups,
+            audit_turn: Arc::default(),
             last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
             storage: Storage::default(),
             is_draining,
             problems,
+            load_limits: None,
             sync: None,
             tracer: Tracer::default(),
             own_address,
@@ -101,6 +106,17 @@ impl App {
     pub(crate) fn with_last_backup(mut self, last_backup: LastBackup) -> Self {
         Arc::get_mut(&mut self.0).expect("nobody has another handle yet").last_backup = last_backup;
         self
+    }
+
+    /// Sets the limits that the metrics report. Panics if the `App` has already been cloned.
+    #[must_use]
+    pub(crate) fn with_load_limits(mut self, limits: LoadLimits) -> Self {
+        Arc::get_mut(&mut self.0).expect("nobody has another handle yet").load_limits = Some(limits);
+        self
+    }
+
+    pub(crate) fn load_limits(&self) -> Option<LoadLimits> {
+        self.0.load_limits
     }
 
     /// Sets the tracer that records a span for each traced request.
@@ -183,6 +199,11 @@ impl App {
     /// When a backup from this node was last completed.
     pub(crate) fn last_backup(&self) -> &LastBackup {
         &self.0.last_backup
+    }
+
+    /// The lock that a running audit holds. Audits run one at a time, because each takes a core and memory for every row.
+    pub(crate) fn audit_turn(&self) -> &Arc<tokio::sync::Mutex<()>> {
+        &self.0.audit_turn
     }
 
     /// Acquires a permit to stream a backup.

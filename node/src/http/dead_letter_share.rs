@@ -11,13 +11,16 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Command, DeadLetterId, Inventory, LetterAction, Refusal, Reply, Request, Seq, StoreId};
+use holdfast_model::{
+    Command, DeadLetterId, History, Inventory, LetterAction, Refusal, Reply, Request, Seq, StoreId,
+};
 use holdfast_replica::Submitted;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use super::write_path::Attempt;
 use super::{App, admin};
+use crate::errors::of_archive_error;
 
 /// The reserved part of the queue is its capacity divided by this.
 const RESERVE_DIVISOR: u64 = 4;
@@ -57,12 +60,17 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
             Attempt::Refused(_) => return busy(),
         }
     }
-    let (verdicts, refusal) = app.replica().read(|inventory| {
-        let mut queue = Projection::new(inventory);
+    let left = deadline.saturating_duration_since(Instant::now());
+    let projected = app.replica().read_history(left, |history| {
+        let mut queue = Projection::new(history);
         let verdicts: Vec<bool> = requests.iter().map(|request| queue.admit(request)).collect();
         let (limit, cap_bytes) = queue.capacity;
         (verdicts, Refusal::DeadLettersFull { limit, cap_bytes })
     });
+    let (verdicts, refusal) = match projected.await {
+        Ok(projected) => projected,
+        Err(error) => return Attempt::Refused(of_archive_error(&error)),
+    };
     let admitted: Vec<Request> = requests
         .into_iter()
         .zip(&verdicts)
@@ -95,7 +103,7 @@ type Usage = (u64, u64);
 
 /// The dead-letter queue as it will be after the commands of a batch that have been admitted so far.
 struct Projection<'a> {
-    inventory: &'a Inventory,
+    inventory: &'a History<'a>,
     capacity: Usage,
     /// The number of stores that have stock rows.
     stores: u64,
@@ -106,7 +114,7 @@ struct Projection<'a> {
 }
 
 impl<'a> Projection<'a> {
-    fn new(inventory: &'a Inventory) -> Self {
+    fn new(inventory: &'a History<'a>) -> Self {
         let config = inventory.config();
         Self {
             inventory,

@@ -3,11 +3,14 @@
 //! `Idempotency-Key: "k1"` and `k1` are the same key. Releases before model version 3 hash the header as it was sent, so the key
 //! table may hold a key under either spelling. A request therefore carries both, and uses the one that is already stored.
 
+use std::time::Duration;
+
 use axum::http::HeaderName;
 use axum::http::request::Parts;
 use holdfast_api::{Problem, header, quote_idempotency_key, unquote_idempotency_key};
 use holdfast_http::response::malformed;
-use holdfast_model::{Actor, Command, Inventory, Key, Request, fingerprint};
+use holdfast_model::{Actor, Command, History, Inventory, Key, Request, fingerprint};
+use holdfast_replica::{ArchiveError, Replica};
 use sha2::{Digest, Sha256};
 use uuid::{Builder, Uuid};
 
@@ -165,15 +168,50 @@ impl Aliases {
 
     /// Gives each request the spelling of its key that the key table holds, or else the one under which new keys are stored.
     pub fn resolve(&self, inventory: &Inventory, requests: &mut [Request]) {
-        let prefers_alias = self.is_quoted && inventory.model_version() >= QUOTED_KEYS_VERSION;
+        let is_stored = |key| inventory.has_idempotency_key(key);
         for &(position, alias) in &self.keys {
             let key = &mut requests[position].key;
-            if (prefers_alias || inventory.has_idempotency_key(alias))
-                && !key.is_some_and(|sent| inventory.has_idempotency_key(sent))
-            {
+            if self.replaces(*key, alias, inventory.model_version(), is_stored) {
                 *key = Some(alias);
             }
         }
+    }
+
+    /// Like [`Self::resolve`], but also finds archived keys. It reads the disk only if something has been archived.
+    ///
+    /// # Errors
+    /// If the archive cannot be searched within `timeout`.
+    pub async fn resolve_in_history(
+        &self,
+        replica: &Replica,
+        requests: &mut [Request],
+        timeout: Duration,
+    ) -> Result<(), ArchiveError> {
+        let choose = |history: &History<'_>| {
+            let is_stored = |key| history.has_idempotency_key(key);
+            let mut chosen = self.keys.clone();
+            chosen.retain(|&(position, alias)| {
+                self.replaces(requests[position].key, alias, history.model_version(), is_stored)
+            });
+            chosen
+        };
+        let chosen = replica.read_history(timeout, choose).await?;
+        for (position, alias) in chosen {
+            requests[position].key = Some(alias);
+        }
+        Ok(())
+    }
+
+    /// Whether a request must use `alias` instead of the key that was `sent`.
+    fn replaces(
+        &self,
+        sent: Option<Key>,
+        alias: Key,
+        model_version: u32,
+        is_stored: impl Fn(Key) -> bool,
+    ) -> bool {
+        let prefers_alias = self.is_quoted && model_version >= QUOTED_KEYS_VERSION;
+        (prefers_alias || is_stored(alias)) && !sent.is_some_and(is_stored)
     }
 }
 

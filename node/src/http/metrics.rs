@@ -8,10 +8,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_metrics::{Text, process};
-use holdfast_model::Stats;
+use holdfast_model::{Inventory, Stats};
 use holdfast_replica::{Role, Status};
 
-use super::App;
+use super::{App, limit_metrics};
 
 /// Counts error responses by error code.
 pub struct Problems(Vec<AtomicU64>);
@@ -45,6 +45,8 @@ pub fn text(app: &App) -> String {
     times(&mut out, app);
     sizes(&mut out, &status);
     state(&mut out, &stats, awaiting_fulfillment);
+    archive(&mut out, app);
+    limit_metrics::write(&mut out, app);
     refusals(&mut out, app);
     feed(&mut out, app, &status);
     backups(&mut out, app, &status);
@@ -63,6 +65,8 @@ fn consensus(out: &mut Text, app: &App, status: &Status) {
     let knows = u8::from(status.leader.is_some());
     out.gauge("holdfast_leader_known", "Whether this node knows of a leader.", knows);
     out.gauge("holdfast_term", "The current Raft term.", status.term);
+    let model_version = app.replica().read(Inventory::model_version);
+    out.gauge("holdfast_model_version", "The version of the state machine's rules.", model_version);
     let changes = app.replica().meters().leader_changes.load(Ordering::Relaxed);
     out.counter("holdfast_leader_changes_total", "Leader changes seen by this node.", changes);
     out.gauge(
@@ -131,16 +135,19 @@ fn sizes(out: &mut Text, status: &Status) {
 
 fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64) {
     out.gauge("holdfast_rows", "Stock rows.", stats.rows);
-    out.gauges("holdfast_holds", "Holds that are open or still retained, by status.")
+    out.gauges("holdfast_holds", "Open and recent holds, by status. Archived ones are not counted.")
         .value(&[("status", "held")], stats.holds_open)
         .value(&[("status", "confirmed")], stats.holds_confirmed)
         .value(&[("status", "released")], stats.holds_released)
         .value(&[("status", "expired")], stats.holds_expired);
     let about = "Open holds whose deadline has passed and that have not been ended yet.";
     out.gauge("holdfast_holds_due", about, stats.holds_due);
-    out.gauges("holdfast_orders", "Retained orders, by whether they can still be paid.")
-        .value(&[("status", "placed")], stats.orders_placed)
-        .value(&[("status", "ended")], stats.orders_ended);
+    out.gauges(
+        "holdfast_orders",
+        "Open and recent orders, by whether they await payment. Archived ones are not counted.",
+    )
+    .value(&[("status", "placed")], stats.orders_placed)
+    .value(&[("status", "ended")], stats.orders_ended);
     for (name, help, value) in [
         (
             "holdfast_orders_awaiting_fulfillment",
@@ -151,11 +158,51 @@ fn state(out: &mut Text, stats: &Stats, awaiting_fulfillment: u64) {
         ("holdfast_transfers_open", "Transfers with goods in transit.", stats.transfers_open),
         ("holdfast_subscriptions", "Webhook subscriptions.", stats.subscriptions),
         ("holdfast_dead_letters", "Dead letters.", stats.dead_letters),
-        ("holdfast_keys", "Retained idempotency keys.", stats.keys),
-        ("holdfast_events", "Store events retained for deduplication.", stats.events),
+        ("holdfast_keys", "Idempotency keys in memory.", stats.keys),
+        ("holdfast_events", "Ids of store events in memory.", stats.events),
     ] {
         out.gauge(name, help, value);
     }
+}
+
+fn archive(out: &mut Text, app: &App) {
+    let (status, recent_bytes) =
+        (app.replica().archive_status(), app.replica().read(Inventory::recent_history_bytes));
+    let last = status.bounds.last.0;
+    out.counter("holdfast_archive_records_total", "Records that the cluster has archived.", last);
+    for (name, help, value) in [
+        (
+            "holdfast_recent_history_bytes",
+            "Memory of the ended holds, orders and transfers, event ids and idempotency keys that are not archived yet.",
+            recent_bytes,
+        ),
+        ("holdfast_archive_size_bytes", "Size of the archive on disk.", status.size_bytes),
+        (
+            "holdfast_archive_index_size_bytes",
+            "Size of the archive's index on disk.",
+            status.index_size_bytes,
+        ),
+        (
+            "holdfast_archive_index_lag_records",
+            "Archived records that this node has not indexed.",
+            last.saturating_sub(status.indexed.0),
+        ),
+        (
+            "holdfast_archive_missing_records",
+            "Archived records that this node lacks and must fetch from other members.",
+            status.gap.map_or(0, |(after, upto)| upto.0.saturating_sub(after.0)),
+        ),
+        (
+            "holdfast_archive_lost_records",
+            "Archived records that no member has, unless their loss was accepted.",
+            status.lost.map_or(0, |(first, last)| last.next().0.saturating_sub(first.0)),
+        ),
+    ] {
+        out.gauge(name, help, value);
+    }
+    out.counters("holdfast_archive_lookups_total", "Ids that this node looked up in its archive, by result.")
+        .value(&[("result", "hit")], status.hits)
+        .value(&[("result", "miss")], status.misses);
 }
 
 /// The number of commands that this node applied and that were refused, by error code. Several kinds of refusal can share a code.

@@ -8,6 +8,7 @@ mod count_lookup;
 mod dead_letter_share;
 mod forward;
 mod idempotency;
+pub(crate) mod limit_metrics;
 mod metrics;
 mod paging;
 mod read_path;

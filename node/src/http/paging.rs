@@ -3,6 +3,9 @@
 //! A reader blocks `apply`, so the model examines a bounded number of records per call. This module releases the lock and yields
 //! between calls. A page of a long list can therefore span several states.
 
+use std::convert::Infallible;
+use std::future::ready;
+
 use holdfast_model::{HoldFilter, Inventory, Scan};
 use tokio::task::yield_now;
 
@@ -19,15 +22,31 @@ pub struct Page<T, C> {
 /// returns at most the given number of records.
 pub async fn read_page<T, C: Copy>(
     app: &App,
-    mut after: Option<C>,
+    after: Option<C>,
     limit: usize,
     scan: impl Fn(&Inventory, Option<C>, usize) -> Scan<T, C>,
 ) -> Page<T, C> {
+    let step = |after, limit| {
+        ready(Ok::<_, Infallible>(app.replica().read(|inventory| scan(inventory, after, limit))))
+    };
+    let Ok(page) = collect_page(after, limit, step).await;
+    page
+}
+
+/// Like [`read_page`], for a `scan` that does I/O.
+///
+/// # Errors
+/// Returns the first error of `scan`.
+pub async fn collect_page<T, C: Copy, E, F: Future<Output = Result<Scan<T, C>, E>>>(
+    mut after: Option<C>,
+    limit: usize,
+    scan: impl Fn(Option<C>, usize) -> F,
+) -> Result<Page<T, C>, E> {
     // An extra record shows that another page follows.
     let wanted = limit + 1;
     let mut found: Vec<(C, T)> = Vec::new();
     loop {
-        let part = app.replica().read(|inventory| scan(inventory, after, wanted - found.len()));
+        let part = scan(after, wanted - found.len()).await?;
         found.extend(part.items);
         after = part.resume;
         if after.is_none() || found.len() >= wanted {
@@ -38,7 +57,7 @@ pub async fn read_page<T, C: Copy>(
     let has_more = found.len() > limit;
     found.truncate(limit);
     let next = found.last().filter(|_| has_more).map(|(cursor, _)| *cursor);
-    Page { items: found.into_iter().map(|(_, item)| item).collect(), next }
+    Ok(Page { items: found.into_iter().map(|(_, item)| item).collect(), next })
 }
 
 /// Counts the holds that match `filter`, on all pages.

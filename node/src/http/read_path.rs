@@ -1,12 +1,14 @@
-//! The steps that the handlers of read requests share: parsing the query, and waiting for the requested consistency.
+//! The steps that the handlers of read requests share: parsing the query, waiting for the requested consistency, and finding
+//! a record by its ID.
 
 use axum::http::Uri;
 use holdfast_api::Problem;
 use holdfast_http::query::{Params, QueryRules};
 use holdfast_http::response::malformed;
+use holdfast_model::History;
 
 use super::App;
-use crate::errors::of_read_error;
+use crate::errors::{of_archive_error, of_read_error};
 
 /// The query rules for the node's read routes: `consistency` is always accepted, and a repeated parameter is an error.
 const RULES: QueryRules =
@@ -38,6 +40,14 @@ pub fn choice<T>(
         known.push(choice);
     }
     Err(malformed(format!("{name} must be one of {}, got {text:?}", known.join(", "))))
+}
+
+/// Reads holds, orders or transfers by ID, whether they are in memory or archived. `look` may run more than once.
+///
+/// # Errors
+/// If the archive cannot be searched within the request timeout.
+pub async fn read_history<T>(app: &App, look: impl Fn(&History<'_>) -> T) -> Result<T, Problem> {
+    app.replica().read_history(app.request_timeout(), look).await.map_err(|error| of_archive_error(&error))
 }
 
 /// Waits until this node may serve the read. A `local` read proceeds at once. A `linearizable` read, the default, waits until the

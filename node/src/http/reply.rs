@@ -1,21 +1,27 @@
 //! Converts the state machine's reply to a command into an HTTP response, for the write path and the routes that build
 //! their own responses.
 
+use std::collections::BTreeMap;
+use std::time::Duration;
+
 use axum::http::{HeaderName, HeaderValue};
 use axum::response::Response;
-use holdfast_api::{AnswerBody, Hold, Problem, header};
+use holdfast_api::{AnswerBody, Hold, Problem, header, settings_at_version};
 use holdfast_http::response::{json, problem};
-use holdfast_model::{HoldId, HoldKind, HoldStatus, Refusal, Reply};
+use holdfast_model::{History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply};
 
 use super::App;
 
 /// Builds the HTTP response for a command's reply. If `created` is true, a success has status 201 unless it is an idempotent
 /// replay.
-pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
+pub fn of_reply(app: &App, reply: &Reply, ended: &EndedHolds, created: bool) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {
+        Ok(Outcome::Configured(config)) => {
+            json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
+        }
         Ok(outcome) => json(status, &AnswerBody::from(outcome)),
-        Err(refusal) => problem(&of_refusal(app, refusal)),
+        Err(refusal) => problem(&ended.problem(refusal)),
     };
     if reply.replayed {
         let name = HeaderName::from_static(header::IDEMPOTENCY_REPLAYED);
@@ -24,22 +30,52 @@ pub fn of_reply(app: &App, reply: &Reply, created: bool) -> Response {
     response
 }
 
-/// Builds the error response for a command that the state machine refused.
+/// The states of the ended holds that refusals name.
 ///
-/// For an ended hold, the `state` field is read from the hold itself. A partly sold hold is `CONFIRMED` even if the rest was released
-/// or expired, and a block is `WRITTEN_OFF` instead. The refusal's encoding, fixed by earlier releases, has no field to say so.
-pub fn of_refusal(app: &App, refusal: &Refusal) -> Problem {
-    let problem = Problem::from(refusal);
-    let find = |hold: &HoldId| app.replica().read(|inventory| inventory.hold(*hold));
-    let ended = match refusal {
-        Refusal::HoldReleased { hold } | Refusal::HoldExpired { hold } => find(hold),
-        Refusal::HoldConfirmed { hold } | Refusal::HoldExists { hold, state: HoldStatus::Confirmed } => {
-            find(hold).filter(|hold| hold.detail.kind == HoldKind::Block)
+/// A partly sold hold is `CONFIRMED` even if the rest was released or expired, and a block is `WRITTEN_OFF` instead. The refusal's
+/// encoding, fixed by earlier releases, has no field to say so, so the state is read from the hold itself.
+#[derive(Default)]
+pub struct EndedHolds(BTreeMap<HoldId, (HoldKind, String)>);
+
+impl EndedHolds {
+    /// Whether any of `replies` needs the state of a hold.
+    pub fn are_needed(replies: &[Reply]) -> bool {
+        named_holds(replies).next().is_some()
+    }
+
+    /// Reads the holds that `replies` name, from memory or the archive.
+    pub async fn read(app: &App, replies: &[Reply]) -> Self {
+        let look = |history: &History<'_>| {
+            let holds = named_holds(replies).filter_map(|hold| history.hold(hold));
+            Self(holds.map(|hold| (hold.hold, (hold.detail.kind, Hold::from(&hold).status))).collect())
+        };
+        // The commands have been applied, so their response must neither fail nor wait. Each refusal has a coarser state of its own.
+        app.replica().read_history(Duration::ZERO, look).await.unwrap_or_default()
+    }
+
+    /// Builds the error response for a command that the state machine refused.
+    pub fn problem(&self, refusal: &Refusal) -> Problem {
+        let problem = Problem::from(refusal);
+        let is_confirmed = matches!(refusal, Refusal::HoldConfirmed { .. } | Refusal::HoldExists { .. });
+        match ended_hold(refusal).and_then(|hold| self.0.get(&hold)) {
+            Some((kind, state)) if !is_confirmed || *kind == HoldKind::Block => {
+                problem.with("state", state.as_str())
+            }
+            _ => problem,
         }
+    }
+}
+
+fn named_holds(replies: &[Reply]) -> impl Iterator<Item = HoldId> {
+    replies.iter().filter_map(|reply| ended_hold(reply.result.as_ref().err()?))
+}
+
+fn ended_hold(refusal: &Refusal) -> Option<HoldId> {
+    match refusal {
+        Refusal::HoldReleased { hold }
+        | Refusal::HoldExpired { hold }
+        | Refusal::HoldConfirmed { hold }
+        | Refusal::HoldExists { hold, state: HoldStatus::Confirmed } => Some(*hold),
         _ => None,
-    };
-    match ended {
-        Some(hold) => problem.with("state", Hold::from(&hold).status),
-        None => problem,
     }
 }

@@ -24,11 +24,11 @@ use uuid::Uuid;
 use super::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
 pub use super::idempotency::keyed;
 use super::idempotency::{Aliases, Submission};
-use super::reply::of_reply;
+use super::reply::{EndedHolds, of_reply};
 use super::withheld::Withheld;
 use super::{App, admin, count_lookup, dead_letter_share, unicode_ids};
 use crate::auth::{Audited, Principal, check_commands, needs_admin, restrict_replies};
-use crate::errors::{of_admin_error, of_read_error, of_submit_error};
+use crate::errors::{of_admin_error, of_archive_error, of_read_error, of_submit_error};
 
 /// Header names, built at compile time so that they are not parsed for each request.
 const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
@@ -136,7 +136,10 @@ pub async fn execute(
     submission: Submission,
     created: bool,
 ) -> Response {
-    execute_all(app, buffered, submission, |submitted| of_reply(app, &submitted.replies[0], created)).await
+    execute_all(app, buffered, submission, |submitted, ended| {
+        of_reply(app, &submitted.replies[0], ended, created)
+    })
+    .await
 }
 
 /// Executes commands in one log entry and builds the response with `answer`. Requests with admin-only commands are written to the
@@ -145,7 +148,7 @@ pub async fn execute_all(
     app: &App,
     buffered: &BufferedRequest,
     submission: Submission,
-    answer: impl FnOnce(Submitted) -> Response,
+    answer: impl FnOnce(Submitted, &EndedHolds) -> Response,
 ) -> Response {
     let is_audited = submission.requests.iter().any(|request| needs_admin(&request.command));
     let audited = is_audited.then(|| Audited::new(&buffered.parts));
@@ -160,7 +163,7 @@ async fn authorize_and_execute(
     app: &App,
     buffered: &BufferedRequest,
     mut submission: Submission,
-    answer: impl FnOnce(Submitted) -> Response,
+    answer: impl FnOnce(Submitted, &EndedHolds) -> Response,
 ) -> Response {
     let caller = Principal::of(&buffered.parts);
     let mut refusals = Vec::new();
@@ -188,7 +191,7 @@ async fn authorize_and_execute(
     let withheld = match Withheld::take(&mut submission, refusals) {
         Some(all) if submission.requests.is_empty() => {
             let nothing = Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() };
-            return answer(all.merge(nothing));
+            return answer(all.merge(nothing), &EndedHolds::default());
         }
         some => some,
     };
@@ -238,10 +241,15 @@ async fn authorize_and_execute(
             if let Some(stores) = caller.and_then(|caller| caller.stores.as_deref()) {
                 restrict_replies(&mut submitted.replies, stores);
             }
-            answer(match withheld {
+            let mut ended = EndedHolds::default();
+            if EndedHolds::are_needed(&submitted.replies) {
+                ended = Box::pin(EndedHolds::read(app, &submitted.replies)).await;
+            }
+            let submitted = match withheld {
                 Some(withheld) => withheld.merge(submitted),
                 None => submitted,
-            })
+            };
+            answer(submitted, &ended)
         }
         Err(response) => response,
     }
@@ -264,7 +272,14 @@ async fn admit_and_submit(
     if let Some(failed) = catch_up_as_leader(app, deadline).await {
         return failed;
     }
-    app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
+    if aliases.is_quoted() {
+        let left = deadline.saturating_duration_since(Instant::now());
+        if let Err(error) = aliases.resolve_in_history(app.replica(), &mut requests, left).await {
+            return Attempt::Refused(of_archive_error(&error));
+        }
+    } else {
+        app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
+    }
     if requests.iter().any(dead_letter_share::stores_letter) {
         dead_letter_share::submit(app, requests, deadline).await
     } else {

@@ -38,8 +38,14 @@ async fn show() -> Response {
 }
 
 /// Error codes of any operation that calls the cluster.
-const CLUSTER: &[Code] =
-    &[Code::Overloaded, Code::NoLeader, Code::OutcomeUnknown, Code::Stopped, Code::LedgerDamaged];
+const CLUSTER: &[Code] = &[
+    Code::Overloaded,
+    Code::NoLeader,
+    Code::OutcomeUnknown,
+    Code::Stopped,
+    Code::LedgerRebuilding,
+    Code::LedgerDamaged,
+];
 
 fn document() -> Document {
     let about = "Maintains a view of the stock, pushes movements to stores and accepts their events.";

@@ -7,8 +7,8 @@ use super::answers::{LedgerStart, SnapshotTaken};
 use super::{Document, LEDGER};
 use crate::routes::{ClusterRoute, DashboardRoute, OverviewRoute, Route, SettingsRoute};
 use crate::{
-    AddMember, Audit, ErrorCode as Code, Nodes, OCTET_STREAM, RaiseModelVersion, Refusals, Status,
-    TransferLeadership, TrimLedger,
+    AddMember, Audit, AuditLine, ErrorCode as Code, NDJSON, Nodes, OCTET_STREAM, RaiseModelVersion, Refusals,
+    Status, TransferLeadership, TrimLedger,
 };
 
 /// Error codes of a membership or leadership change.
@@ -21,15 +21,24 @@ pub fn describe_settings(document: &mut Document) {
     document.tag("Settings");
     for &route in SettingsRoute::ALL {
         match route {
-            SettingsRoute::Get => document
-                .operation(route, "settings", "Get the cluster settings")
-                .looks()
-                .answers_schema(200, "All settings.", "application/json", settings(true)),
+            SettingsRoute::Get => {
+                document.operation(route, "settings", "Get the cluster settings").looks().answers_schema(
+                    200,
+                    "All settings of the cluster's model version.",
+                    "application/json",
+                    settings(true),
+                )
+            }
             SettingsRoute::Configure => document
                 .operation(route, "configure", "Update cluster settings")
                 .takes_schema(false, settings(false))
                 .changes()
-                .answers_schema(200, "All settings.", "application/json", settings(true))
+                .answers_schema(
+                    200,
+                    "All settings of the cluster's model version.",
+                    "application/json",
+                    settings(true),
+                )
                 .refuses(&[Code::SettingOutOfRange]),
             SettingsRoute::TrimLedger => document
                 .operation(route, "trimLedger", "Delete the oldest ledger records")
@@ -41,13 +50,13 @@ pub fn describe_settings(document: &mut Document) {
     }
 }
 
-/// The schema of the settings, each with its range. With `is_whole`, every setting is required.
+/// The schema of the settings, each with its range. With `is_whole`, those that every model version has are required.
 fn settings(is_whole: bool) -> Value {
     let property = |setting: Setting| {
         let (least, most) = setting.range();
         (setting.name().to_owned(), json!({"type": "integer", "minimum": least, "maximum": most}))
     };
-    let properties: Map<String, Value> = Setting::ALL.into_iter().map(property).collect();
+    let properties: Map<String, Value> = Setting::all().map(property).collect();
     let required = if is_whole { Setting::ALL.map(Setting::name).to_vec() } else { Vec::new() };
     json!({"type": "object", "properties": properties, "required": required, "additionalProperties": false})
 }
@@ -109,9 +118,11 @@ pub fn describe_cluster(document: &mut Document) {
                 .answers_any(200, "Whether the time was recorded for the metrics.", "application/json"),
             ClusterRoute::Audit => document
                 .operation(route, "audit", "Check the invariants against the state and the ledger")
+                .query::<bool>("progress", "Stream progress lines and then the report, as NDJSON.")
                 .answers::<Audit>(200, "The audit report.")
+                .answers_lines::<AuditLine>(200, "The audit report, or NDJSON with `progress`.", NDJSON)
                 .refuses(LEDGER)
-                .refuses(&[Code::Malformed]),
+                .refuses(&[Code::Malformed, Code::Stopped]),
         };
     }
     for &route in OverviewRoute::ALL {

@@ -370,7 +370,7 @@ impl OperationBuilder<'_> {
         });
         self.parameter(key)
             .refuses(&[ErrorCode::IdempotencyKeyReused, ErrorCode::KeyTableFull, ErrorCode::StorageLow])
-            .refuses(&[ErrorCode::ModelVersion])
+            .refuses(&[ErrorCode::ModelVersion, ErrorCode::LedgerRebuilding])
             .is_done_by_the_leader()
     }
 

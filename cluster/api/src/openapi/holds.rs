@@ -90,13 +90,13 @@ pub fn describe_holds(document: &mut Document) {
                 .query_of("kind", &["RESERVATION", "COMMITTED", "BLOCK"], "Filter by kind.")
                 .query::<String>("after", "The `next` value of the previous page.")
                 .pages()
-                .answers::<HoldList>(200, "A page of holds.")
+                .answers::<HoldList>(200, "A page of open and recent holds. Archived ones are not listed.")
                 .refuses(&[Code::Overloaded]),
             HoldRoute::Get => document
                 .operation(route, "hold", "Get a hold")
                 .looks()
                 .answers::<Hold>(200, "The hold.")
-                .refuses(&[Code::UnknownHold]),
+                .refuses(&[Code::UnknownHold, Code::LedgerRebuilding]),
             HoldRoute::Confirm => document
                 .operation(route, "confirmHold", "Confirm a hold as sold, fully or partially")
                 .may_take::<ConfirmHold>()
@@ -188,13 +188,16 @@ pub(super) fn describe_transfers(document: &mut Document) {
                 .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<TransferPage>(200, "A page of transfers.")
+                .answers::<TransferPage>(
+                    200,
+                    "A page of open and recent transfers. Archived ones are not listed.",
+                )
                 .refuses(&[Code::Overloaded]),
             TransferRoute::Get => document
                 .operation(route, "transfer", "Get a transfer")
                 .looks()
                 .answers::<Transfer>(200, "The transfer.")
-                .refuses(&[Code::UnknownTransfer]),
+                .refuses(&[Code::UnknownTransfer, Code::LedgerRebuilding]),
             TransferRoute::Receive => document
                 .operation(route, "receiveTransfer", "Receive a transfer, fully or partially")
                 .may_take::<ReceiveTransfer>()

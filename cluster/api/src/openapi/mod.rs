@@ -4,6 +4,7 @@
 //! Each service assembles its document from the route groups that it serves.
 
 mod answers;
+mod archive;
 mod availability;
 mod batch;
 mod cluster;
@@ -57,6 +58,7 @@ pub fn node() -> Document {
     describe_ledger(&mut document);
     describe_settings(&mut document);
     describe_cluster(&mut document);
+    archive::describe_archive(&mut document);
     describe_keys(&mut document);
     describe_tickets(&mut document);
     tickets::describe_ticket_check(&mut document);

@@ -39,17 +39,23 @@ pub fn describe_orders(document: &mut Document) {
                 )
                 .query::<StoreId>("storeId", "Only orders with a line in this store.")
                 .query::<ItemId>("itemId", "Only orders with a line of this item.")
-                .query::<Reference>("reference", "Only orders with this external reference.")
+                .query::<Reference>(
+                    "reference",
+                    "Only orders with this external reference, including archived ones.",
+                )
                 .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()
-                .answers::<OrderPage>(200, "A page of orders.")
-                .refuses(&[Code::Overloaded]),
+                .answers::<OrderPage>(
+                    200,
+                    "A page of open and recent orders. Archived ones are listed only with `reference`.",
+                )
+                .refuses(&[Code::Overloaded, Code::LedgerRebuilding]),
             OrderRoute::Get => document
                 .operation(route, "order", "Get an order")
                 .looks()
                 .answers::<Order>(200, "The order.")
-                .refuses(&[Code::UnknownOrder]),
+                .refuses(&[Code::UnknownOrder, Code::LedgerRebuilding]),
             OrderRoute::ReplaceLines => document
                 .operation(route, "replaceOrderLines", "Replace an order's lines")
                 .takes::<NewOrderLines>()

@@ -19,7 +19,7 @@ use super::calls::calls;
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::idempotency::{KeyText, Submission};
-use crate::http::reply::of_refusal;
+use crate::http::reply::EndedHolds;
 use crate::http::write_path::{BufferedRequest, execute_all, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
@@ -78,12 +78,12 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     check_batchable(&commands, is_atomic)?;
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
-    let respond = |replies| answer(&app, encoding, is_atomic, &created, replies);
+    let respond = |replies, ended: &EndedHolds| answer(ended, encoding, is_atomic, &created, replies);
     let submission = submission_of(commands, is_atomic, &buffered.parts)?;
     if created.is_empty() {
         buffered.validate_routing_headers(&app)?;
         let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect()));
+        return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect(), &EndedHolds::default()));
     }
     // A small body can need much more memory while it is queued and applied, so that is charged to the budget too.
     let requests = &submission.requests;
@@ -99,7 +99,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         )
         .into());
     };
-    Ok(execute_all(&app, &buffered, submission, |submitted| respond(submitted.replies)).await)
+    Ok(execute_all(&app, &buffered, submission, |submitted, ended| respond(submitted.replies, ended)).await)
 }
 
 /// Removes the marker from the start of a binary batch, and returns whether there was one.
@@ -193,31 +193,37 @@ fn too_many_commands() -> Problem {
 }
 
 /// Builds the response. The replies to an atomic batch start with that to its marker, which `created` does not cover.
-fn answer(app: &App, encoding: Encoding, is_atomic: bool, created: &[bool], replies: Vec<Reply>) -> Response {
+fn answer(
+    ended: &EndedHolds,
+    encoding: Encoding,
+    is_atomic: bool,
+    created: &[bool],
+    replies: Vec<Reply>,
+) -> Response {
     match (encoding, replies.split_first()) {
         (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
         (Encoding::Detailed, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
-            Ok(_) => outcomes(app, created, rest),
-            Err(_) => aborted(app, rest),
+            Ok(_) => outcomes(ended, created, rest),
+            Err(_) => aborted(ended, rest),
         },
-        (Encoding::Json, _) => outcomes(app, created, &replies),
+        (Encoding::Json, _) => outcomes(ended, created, &replies),
     }
 }
 
-fn aborted(app: &App, replies: &[Reply]) -> Response {
+fn aborted(ended: &EndedHolds, replies: &[Reply]) -> Response {
     let failures = replies.iter().enumerate().filter_map(|(place, reply)| match &reply.result {
         Ok(_) | Err(Refusal::BatchAborted) => None,
-        Err(refusal) => Some((place, of_refusal(app, refusal))),
+        Err(refusal) => Some((place, ended.problem(refusal))),
     });
     problem(&aborted_batch(failures))
 }
 
-fn outcomes(app: &App, created: &[bool], replies: &[Reply]) -> Response {
+fn outcomes(ended: &EndedHolds, created: &[bool], replies: &[Reply]) -> Response {
     let outcomes = replies.iter().zip(created).map(|(reply, &created)| {
         let mut outcome = BatchOutcome::of(reply, created);
         if let Err(refusal) = &reply.result {
-            outcome.body = AnswerBody::Problem(of_refusal(app, refusal));
+            outcome.body = AnswerBody::Problem(ended.problem(refusal));
         }
         outcome
     });

@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{count_holds, read_page};
-use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The values of `status` in `GET /holds`, each with the model's status and whether it selects written-off blocks. The model counts
@@ -113,7 +113,7 @@ async fn hold(
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
-    let found = app.replica().read(|inventory| inventory.hold(hold));
+    let found = read_history(&app, |history| history.hold(hold)).await?;
     let found =
         found.ok_or_else(|| Problem::new(ErrorCode::UnknownHold, format!("there is no hold {hold}")))?;
     principal.may_see_hold(&found)?;

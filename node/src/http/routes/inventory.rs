@@ -22,7 +22,7 @@ use crate::auth::Principal;
 use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::paging::read_page;
-use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::read_path::{await_consistency, parse_query, read_history};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes for stock rows and for holds on a single row.
@@ -129,7 +129,7 @@ async fn orders_at_risk(
     let mut query = OrderQuery::default();
     query.selection = OrderSelection::Open;
     (query.stores, query.item) = (Some(std::slice::from_ref(&store)), Some(&item));
-    let page = order_page(&app, &principal, &query, after, limit).await;
+    let page = order_page(&app, &principal, &query, after, limit).await?;
     Ok(json(200, &OrdersAtRisk::new(short_by, page.orders, page.next)))
 }
 
@@ -209,19 +209,18 @@ async fn lines_on(
         return Ok(Some(vec![Line { store: store.clone(), item: item.clone(), qty }]));
     }
     let replica = app.replica();
-    let check =
-        || replica.read(|inventory| inventory.hold(hold)).map(|hold| check_only_row(&hold, store, item));
-    let may_be_stale = match check() {
+    let check = |hold: HoldView| check_only_row(&hold, store, item);
+    let may_be_stale = match replica.read(|inventory| inventory.hold(hold)).map(check) {
         Some(Ok(())) => false,
         // This node may not have applied the replacement of the hold's lines yet.
         Some(Err(_)) => true,
-        // A follower leaves an unknown hold to the leader. A newly elected leader may not have applied the hold yet.
+        // A follower leaves an unknown hold to the leader. It may be archived, or a newly elected leader may not have applied it.
         None => replica.leading().is_none_or(|leader| leader.id == replica.me().id),
     };
     if may_be_stale {
         let barrier = replica.read_barrier(app.request_timeout()).await;
         barrier.map_err(|error| of_read_error(&error))?;
-        check().transpose()?;
+        Box::pin(read_history(app, |history| history.hold(hold))).await?.map(check).transpose()?;
     }
     Ok(None)
 }

@@ -61,9 +61,9 @@ async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let made = MadeApiKey { name: body.name.clone(), secret: generated };
     let command = body.into_command(secret).map_err(malformed)?;
     let request = keyed(command, "keys", &buffered.parts)?;
-    let response = execute_all(&app, &buffered, request, |submitted| match &submitted.replies[0] {
+    let response = execute_all(&app, &buffered, request, |submitted, ended| match &submitted.replies[0] {
         reply if reply.result.is_ok() && !reply.replayed => json(201, &made),
-        reply => of_reply(&app, reply, true),
+        reply => of_reply(&app, reply, ended, true),
     });
     Ok(response.await)
 }

@@ -1,5 +1,7 @@
 //! The route handlers, one file per family of routes, and the router that `dispatch` calls.
 
+mod archive;
+mod audit;
 mod availability;
 mod backup;
 mod batch;
@@ -45,6 +47,7 @@ fn all() -> Routes<App> {
         .merge(feed::routes())
         .merge(settings::routes())
         .merge(cluster::routes())
+        .merge(archive::routes())
         .merge(nodes::routes())
         .merge(dashboard::routes())
         .merge(keys::routes())

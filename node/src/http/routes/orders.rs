@@ -15,9 +15,10 @@ use serde::de::DeserializeOwned;
 
 use super::holds::refresh_expiry;
 use crate::auth::Principal;
+use crate::errors::of_archive_error;
 use crate::http::App;
-use crate::http::paging::read_page;
-use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::paging::{collect_page, read_page};
+use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that take an order from checkout to fulfillment and return.
@@ -53,23 +54,36 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     (query.selection, query.reference) = (selection, reference.as_ref());
     (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
-    Ok(json(200, &order_page(&app, &principal, &query, after, limit).await))
+    Ok(json(200, &order_page(&app, &principal, &query, after, limit).await?))
 }
 
-/// Reads a page of the orders that match `query`, each with only the caller's lines.
+/// Reads a page of the orders that match `query`, each with only the caller's lines. Only a query by reference finds archived
+/// orders.
+///
+/// # Errors
+/// If the archive cannot be searched within the request timeout.
 pub async fn order_page(
     app: &App,
     principal: &Principal,
     query: &OrderQuery<'_>,
     after: Option<u64>,
     limit: usize,
-) -> OrderPage {
-    let page =
-        read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(query, after, limit))
-            .await;
+) -> Result<OrderPage, Problem> {
+    let page = match query.reference {
+        Some(reference) => {
+            let (replica, timeout) = (app.replica(), app.request_timeout());
+            let scan =
+                |after, limit| replica.scan_orders_by_reference(reference, query, after, limit, timeout);
+            collect_page(after, limit, scan).await.map_err(|error| of_archive_error(&error))?
+        }
+        None => {
+            read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(query, after, limit))
+                .await
+        }
+    };
     let now = app.replica().cluster_time();
     let orders = page.items.into_iter().map(|order| body_for(principal, order, now)).collect();
-    OrderPage { orders, next: page.next }
+    Ok(OrderPage { orders, next: page.next })
 }
 
 async fn order(
@@ -82,7 +96,7 @@ async fn order(
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
     let now = app.replica().cluster_time();
-    let found = app.replica().read(|inventory| inventory.order(order));
+    let found = read_history(&app, |history| history.order(order)).await?;
     let unknown = || Problem::new(ErrorCode::UnknownOrder, format!("there is no order {order}"));
     let found = found.ok_or_else(unknown)?;
     principal.may_see_order(&found)?;

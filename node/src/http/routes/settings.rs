@@ -3,7 +3,7 @@
 use axum::extract::{Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::SettingsRoute;
-use holdfast_api::{Problem, Settings, TrimLedger, settings as settings_body};
+use holdfast_api::{Problem, Settings, TrimLedger, settings_at_version};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, ConfigChange, Seq, Setting};
@@ -24,7 +24,9 @@ pub fn routes() -> Routes<App> {
 async fn config(State(app): State<App>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
-    Ok(json(200, &app.replica().read(|inventory| settings_body(inventory.config()))))
+    let settings =
+        app.replica().read(|inventory| settings_at_version(inventory.config(), inventory.model_version()));
+    Ok(json(200, &settings))
 }
 
 async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
@@ -36,8 +38,8 @@ async fn configure(State(app): State<App>, request: Request) -> HandlerResult {
 
 fn changes(body: &Settings) -> Result<Vec<ConfigChange>, Problem> {
     let change = |(name, &value): (&String, &u64)| {
-        let setting = Setting::ALL.into_iter().find(|setting| setting.name() == name);
-        let known = || Setting::ALL.map(Setting::name).join(", ");
+        let setting = Setting::all().find(|setting| setting.name() == name);
+        let known = || Setting::all().map(Setting::name).collect::<Vec<_>>().join(", ");
         let setting = setting
             .ok_or_else(|| malformed(format!("there is no setting {name:?}; there are {}", known())))?;
         Ok(ConfigChange { setting, value })

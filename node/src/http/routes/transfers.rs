@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::read_page;
-use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 const STATUSES: [TransferStatus; 3] =
@@ -69,7 +69,7 @@ async fn transfer(
     let transfer: TransferId = id(&transfer)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
-    let found = app.replica().read(|inventory| inventory.transfer(transfer)).ok_or_else(|| {
+    let found = read_history(&app, |history| history.transfer(transfer)).await?.ok_or_else(|| {
         Problem::new(ErrorCode::UnknownTransfer, format!("there is no transfer {transfer}"))
     })?;
     principal.may_see_transfer(&found)?;

@@ -4,17 +4,47 @@ use std::path::Path;
 
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::compat::fixture::Fixture;
-use holdfast_e2e::{Caller, Cli, Cluster, Http, eventually};
+use holdfast_e2e::{ADMIN_KEY, Caller, Cli, Cluster, Http, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
 /// Starts a node on a data directory of release 42a3f96, which is at model version 2.
 pub async fn upgraded_cluster() -> (Fixture, Cluster) {
-    let fixture = Fixture::unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures/42a3f96"));
-    let mut cluster = fixture.prepare_cluster();
-    std::fs::rename(fixture.dir().join("node"), &cluster.nodes[0].dir).expect("the data moves into place");
+    let (fixture, mut cluster) = recorded_cluster();
     cluster.start_node(0);
     cluster.leader().await;
+    (fixture, cluster)
+}
+
+fn recorded_cluster() -> (Fixture, Cluster) {
+    let fixture = Fixture::unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures/42a3f96"));
+    let cluster = fixture.prepare_cluster();
+    std::fs::rename(fixture.dir().join("node"), &cluster.nodes[0].dir).expect("the data moves into place");
+    (fixture, cluster)
+}
+
+/// Starts two nodes at model version 5, the last one at which the key table can be full.
+async fn cluster_at_version_5() -> (Fixture, Cluster) {
+    let (fixture, mut cluster) = recorded_cluster();
+    // Recovery replaces the recorded addresses, at which a second member could not reach the first.
+    let (peer, address) = (cluster.nodes[0].peer_address.clone(), cluster.nodes[0].http_address.clone());
+    let dir = cluster.nodes[0].dir.to_str().expect("a UTF-8 path");
+    let recover =
+        ["recover", "--id", "1", "--dir", dir, "--peer", &peer, "--http", &address, "--accept-data-loss"];
+    Cli::new(&current_bin(), &cluster, fixture.dir()).text(&recover).await;
+    cluster.start_node(0);
+    let raised = cluster.leader_http().await.post("/cluster/model-version", json!({"to": 5})).await;
+    assert_eq!(raised.expect(200).body["modelVersion"], 5);
+
+    let second = cluster.add_node(2);
+    let key_flag = format!("--admin-key-file={}", fixture.dir().join("admin-key").display());
+    cluster.nodes[second].show(ADMIN_KEY);
+    cluster.nodes[second].start(&["--join", &peer, &key_flag]);
+    let http = cluster.http(second);
+    eventually("the second node votes", || async {
+        (http.get("/cluster").await.body["role"] == "FOLLOWER").then_some(())
+    })
+    .await;
     (fixture, cluster)
 }
 
@@ -75,8 +105,8 @@ async fn run_remedies_on_a_full_key_table(http: &Http, cli: &Cli) {
 
 #[tokio::test]
 async fn a_full_key_table_does_not_block_administrative_commands() {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
-    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let (fixture, mut cluster) = cluster_at_version_5().await;
+    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
     run_remedies_on_a_full_key_table(&cluster.follower_http().await, &cli).await;
     cluster.equal_digests().await;
 }

@@ -96,6 +96,11 @@ async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
         "holdfast_log_size_bytes",
         "process_resident_memory_bytes",
         "process_open_fds",
+        "holdfast_memory_limit_bytes",
+        "holdfast_disk_capacity_bytes",
+        "holdfast_max_connections",
+        "holdfast_recent_history_bytes",
+        "holdfast_table_limit{table=\"groups\"}",
     ] {
         assert!(number(&text, name) > 0.0, "{name}: {text}");
     }

@@ -3,6 +3,8 @@
 use holdfast_e2e::{Cluster, Http, SmallDisk, eventually};
 use serde_json::json;
 
+use crate::archive::metric;
+
 const DISK_MIB: u32 = 40;
 
 async fn reserve(http: &Http) -> holdfast_e2e::Answer {
@@ -60,6 +62,7 @@ async fn the_data_of_a_node_can_be_limited() {
         async move { (http.post("/batch", body).await.code() == "storage_low").then_some(()) }
     })
     .await;
+    assert_eq!(metric(&http, "holdfast_disk_capacity_bytes").await, Some(1 << 20));
 }
 
 #[tokio::test]

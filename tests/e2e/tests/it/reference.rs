@@ -245,7 +245,7 @@ async fn configuration_page_is_current() {
     let mut cluster = Cluster::start(3).await;
     let defaults = cluster.leader_http().await.get("/config").await.expect(200).body;
     let source = std::fs::read_to_string(root().join("cluster/model/src/config.rs")).expect("it can be read");
-    let rows = Setting::ALL.map(|setting| {
+    let rows = Setting::all().map(|setting| {
         let (min, max) = setting.range();
         let default = defaults[setting.name()].as_u64().expect("every setting has a value");
         let description = setting_description(&source, setting);

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use comfy_table::Table;
-use futures_util::TryStreamExt;
-use holdfast_sdk::Client;
-use holdfast_sdk::api::{HoldLine, Order, Row, order_status_name};
+use futures_util::{StreamExt, TryStreamExt, stream};
+use holdfast_sdk::api::{ErrorCode, HoldLine, Order, Row, order_status_name};
 use holdfast_sdk::model::{OrderId, OrderStatus};
+use holdfast_sdk::{Client, Error};
 use serde_json::{Map, Value, json};
 
 use super::Units;
@@ -17,6 +17,9 @@ use crate::CliResult;
 use crate::failure::Failure;
 use crate::replay::reconcile::{MAX_LISTED_ROWS, fetch_rows};
 use crate::tables::{numbers, one_row, table};
+
+/// How many archived orders are requested concurrently.
+const CONCURRENT_READS: usize = 32;
 
 /// A line of the account, in the order of the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,8 +94,11 @@ impl Account {
                 account.add_order(&id.to_string(), &units, Some(&order));
             }
         }
+        // The list omits archived orders.
+        let ids: Vec<OrderId> = unseen.keys().copied().collect();
+        let mut found = stream::iter(ids).map(|id| find_order(client, id)).buffered(CONCURRENT_READS);
         for (id, units) in &unseen {
-            account.add_order(&id.to_string(), units, None);
+            account.add_order(&id.to_string(), units, found.try_next().await?.flatten().as_ref());
         }
         account.replay.insert(Figure::Refused, tally.units_refused.cast_signed());
         Ok(account)
@@ -187,6 +193,13 @@ impl Account {
             "the replay does not balance: {corrected} units corrected by counts, {oversold} oversold, {unaccounted} unaccounted for{}",
             listed.concat()
         )))
+    }
+}
+
+async fn find_order(client: &Client, id: OrderId) -> Result<Option<Order>, Error> {
+    match client.get_order(id).await {
+        Err(Error::Refused(problem)) if problem.code == ErrorCode::UnknownOrder => Ok(None),
+        found => found.map(Some),
     }
 }
 

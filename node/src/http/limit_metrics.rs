@@ -1,0 +1,73 @@
+//! Exports the limits at which a node refuses work or stops, so that alerts can fire before one is reached. `metrics` calls it.
+
+use holdfast_metrics::Text;
+use holdfast_model::{ARCHIVE_VERSION, Inventory, MAX_API_KEYS, MAX_GROUPS};
+
+use super::App;
+use crate::memory_limit::memory_limit_bytes;
+
+/// The bytes that an idempotency key or an event id counts against the cap of its table.
+const DEDUP_RECORD_BYTES: u64 = 64;
+
+/// The limits above which this node sheds load.
+#[derive(Debug, Clone, Copy)]
+pub struct LoadLimits {
+    pub connections: usize,
+    pub queued_commands: usize,
+}
+
+/// A replicated table that refuses new records at its limit.
+struct BoundedTable {
+    name: &'static str,
+    used: u64,
+    limit: u64,
+}
+
+pub fn write(out: &mut Text, app: &App) {
+    let tables = app.replica().read(bounded_tables);
+    let mut used = out.gauges("holdfast_table_used", "Use of a replicated table, in the unit of its limit.");
+    for table in &tables {
+        used.value(&[("table", table.name)], table.used);
+    }
+    let about = "Use at which a replicated table refuses new records. Keys and events have a limit only before model version 6.";
+    let mut limit = out.gauges("holdfast_table_limit", about);
+    for table in &tables {
+        limit.value(&[("table", table.name)], table.limit);
+    }
+    if let Some(LoadLimits { connections, queued_commands }) = app.load_limits() {
+        out.gauge(
+            "holdfast_max_connections",
+            "Client connections above which new ones are rejected.",
+            connections,
+        );
+        let about = "Queued commands above which new ones are rejected.";
+        out.gauge("holdfast_max_commands_queued", about, queued_commands);
+    }
+    if let Some(headroom) = app.storage().headroom() {
+        let about = "Bytes that can be written before disk space is low and new data is rejected.";
+        out.gauge("holdfast_disk_headroom_bytes", about, headroom.bytes);
+        let about = "Size of the data directory's file system, or the limit on data if that is smaller.";
+        out.gauge("holdfast_disk_capacity_bytes", about, headroom.capacity_bytes);
+    }
+    if let Some(bytes) = memory_limit_bytes() {
+        let about = "Memory of the machine, or the limit of the node's control group if that is lower.";
+        out.gauge("holdfast_memory_limit_bytes", about, bytes);
+    }
+}
+
+fn bounded_tables(inventory: &Inventory) -> Vec<BoundedTable> {
+    let (stats, config) = (inventory.stats(), inventory.config());
+    let table = |name, used, limit| BoundedTable { name, used, limit };
+    let mut tables = vec![
+        table("subscriptions", stats.subscriptions, config.max_subscriptions),
+        table("dead_letters", stats.dead_letters, config.max_dead_letters),
+        table("dead_letter_bytes", inventory.dead_letter_usage(None).1, config.dead_letter_cap_bytes),
+        table("api_keys", inventory.api_keys().len() as u64, MAX_API_KEYS),
+        table("groups", inventory.groups(None).count() as u64, MAX_GROUPS),
+    ];
+    if inventory.model_version() < ARCHIVE_VERSION {
+        tables.push(table("keys", stats.keys, config.key_table_cap_bytes / DEDUP_RECORD_BYTES));
+        tables.push(table("events", stats.events, config.event_table_cap_bytes / DEDUP_RECORD_BYTES));
+    }
+    tables
+}
