@@ -1,10 +1,13 @@
 //! Tests of what is on disk beside the log: snapshots, ledger, identity; the consensus library's own of all of it; and of
 //! connections between members.
 
+mod archive;
 mod files;
 pub(crate) mod fuzz;
 mod ledger;
+mod migration;
 mod recover;
+mod segments;
 mod suite;
 mod tcp;
 

@@ -1,6 +1,6 @@
 //! A survivor becomes a cluster of its own, from what its files say.
 
-use holdfast_model::{Seq, codec};
+use holdfast_model::{Entry, Seq, codec};
 use openraft::EntryPayload;
 use openraft::alias::EntryOf;
 use openraft::entry::RaftEntry;
@@ -18,24 +18,29 @@ use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
 use crate::types::{ClusterId, LogIdRecord, Member, Proposal, StartError, Types, VoteRecord};
 
-/// A row's entry in the log.
-fn logged(row: u64) -> EntryOf<Types<ProductionHost>> {
-    let proposal = Proposal { bytes: codec::encode(&entry(row)).into(), entry: None };
-    let id = LogIdRecord { term: 1, index: row - 1 }.log_id::<ProductionHost>();
+fn logged((index, entry): (u64, Entry)) -> EntryOf<Types<ProductionHost>> {
+    let proposal = Proposal { bytes: codec::encode(&entry).into(), entry: None };
+    let id = LogIdRecord { term: 1, index }.log_id::<ProductionHost>();
     RaftEntry::new(id, EntryPayload::Normal(proposal))
 }
 
-/// The directory of a member with so many rows in its log and in its ledger, and no snapshot.
-async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
+/// The directory of a member that has only a log.
+pub(super) async fn with_log(entries: Vec<Entry>) -> TempDir {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     Identity::open_or_create(disk.clone(), 1, 7).unwrap().found(ClusterId(9)).unwrap();
     let mut log = Log::<ProductionHost>::open(disk).unwrap();
     log.save_vote(&VoteRecord { term: 1, node: 1, committed: true }.vote::<ProductionHost>()).await.unwrap();
     let (sender, durable) = Types::<ProductionHost>::oneshot();
-    let entries: Vec<_> = (1..=in_log).map(logged).collect();
+    let entries: Vec<_> = (0..).zip(entries).map(logged).collect();
     log.append(entries, IOFlushed::signal(sender)).await.unwrap();
     durable.await.unwrap().unwrap();
+    dir
+}
+
+/// The directory of a member with so many rows in its log and in its ledger, and no snapshot.
+async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
+    let dir = with_log((1..=in_log).map(entry).collect()).await;
     let (ledger, _) = Ledger::open(&dir.path().join(LEDGER_DIR)).unwrap();
     for records in inventory(in_ledger).1 {
         ledger.append(&records).unwrap();
@@ -44,7 +49,7 @@ async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
     dir
 }
 
-fn recover(dir: &TempDir) -> Result<String, StartError> {
+pub(super) fn recover(dir: &TempDir) -> Result<String, StartError> {
     let (peer, http) = ("127.0.0.1:1".to_owned(), "127.0.0.1:2".to_owned());
     force_new_cluster(dir.path(), &Member { id: 1, peer, http })
 }

@@ -12,6 +12,7 @@ use crate::host::file_disk::FileDisk;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::state_machine::Machine;
 use crate::storage::applied_state::{At, State};
+use crate::storage::archive::Archive;
 use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
 use crate::storage::snapshot::Snapshots;
@@ -30,10 +31,11 @@ impl StoreBuilder<Types<ProductionHost>, Log<ProductionHost>, Machine<Production
         let dir = TempDir::with_prefix("holdfast-suite-").unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
+        let (archive, _) = Archive::open(dir.path()).unwrap();
         let at = At::new(Inventory::new(), None, MembershipRecord::default());
         let log = Log::open(disk.clone()).unwrap();
         let machine = Machine {
-            state: Arc::new(State::new(at, ledger, None)),
+            state: Arc::new(State::new(at, ledger, archive, None)),
             clock: Arc::new(Clock::starting_at(ClusterTime(0))),
             snapshots: Arc::new(Snapshots::open(FileDisk::open(self.shared.path()).unwrap()).unwrap()),
             disk,

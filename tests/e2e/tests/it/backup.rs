@@ -28,7 +28,7 @@ async fn holdfast_with(variables: &Variables, endpoints: &[&str], args: &[&str])
     (output.status.code().expect("it was not ended by a signal"), text)
 }
 
-async fn done(args: &[&str]) -> Value {
+pub async fn done(args: &[&str]) -> Value {
     done_with(&[], args).await
 }
 
@@ -39,20 +39,20 @@ async fn done_with(variables: &Variables, args: &[&str]) -> Value {
 }
 
 /// A shop whose cluster is saved.
-struct Shop {
-    cluster: Cluster,
+pub struct Shop {
+    pub cluster: Cluster,
     dir: TempDir,
     /// What its backups need to be found.
     variables: Vec<(&'static str, String)>,
 }
 
 impl Shop {
-    async fn open() -> Self {
+    pub async fn open() -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         Self { cluster: Cluster::start(3).await, dir, variables: Vec::new() }
     }
 
-    fn path(&self, name: &str) -> String {
+    pub fn path(&self, name: &str) -> String {
         self.dir.path().join(name).display().to_string()
     }
 
@@ -79,7 +79,7 @@ impl Shop {
         assert_eq!(failed, None);
     }
 
-    async fn seq(&mut self) -> u64 {
+    pub async fn seq(&mut self) -> u64 {
         self.cluster.leader_http().await.get("/cluster").await.body["appliedSeq"].as_u64().expect("a number")
     }
 
@@ -87,7 +87,7 @@ impl Shop {
         self.cluster.nodes.iter().map(|node| node.http_address.as_str()).collect()
     }
 
-    async fn back_up(&mut self, name: &str, more: &[&str]) -> Value {
+    pub async fn back_up(&mut self, name: &str, more: &[&str]) -> Value {
         let (nodes, path) = (self.nodes(), self.path(name));
         let (code, text) = holdfast(&nodes, &[&["-o", "json", "backup", &path], more].concat()).await;
         assert_eq!(code, 0, "{text}");
@@ -95,7 +95,7 @@ impl Shop {
     }
 
     /// Restores into a cluster of three and starts it.
-    async fn restore(&self, into: &str, files: &[&str], more: &[&str]) -> (Cluster, Value) {
+    pub async fn restore(&self, into: &str, files: &[&str], more: &[&str]) -> (Cluster, Value) {
         let mut cluster = Cluster::prepare(3, &[]);
         let path = |file: &&str| if file.contains(':') { (*file).to_owned() } else { self.path(file) };
         let files: Vec<String> = files.iter().map(path).collect();

@@ -10,7 +10,8 @@ use std::time::Duration;
 
 use holdfast_model::{Replay, Seq, UtcMillis};
 use holdfast_replica::host::disk::Disk;
-use holdfast_replica::storage::ledger::SledLocation;
+use holdfast_replica::storage::archive::MemoryIndex;
+use holdfast_replica::storage::block_log::DirLocation;
 use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{LedgerError, Member, Options, Parts, Replica, StartError, Timing};
 use tempfile::TempDir;
@@ -50,7 +51,9 @@ async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>
     let last = AtomicU64::new(0);
     let parts = Parts {
         disk: disk.clone(),
-        ledger: Arc::new(SledLocation::new(ledger_dir)),
+        ledger: Arc::new(DirLocation::new(ledger_dir)),
+        archive: Arc::new(DirLocation::new(&ledger_dir.with_extension("archive"))),
+        archive_index: Arc::new(MemoryIndex::default()),
         log_limits: Limits::default(),
         snapshot_part_bytes: 1 << 20,
         network: NoNetwork,

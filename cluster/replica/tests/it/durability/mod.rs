@@ -2,6 +2,9 @@
 //! acknowledged, and what could not be finished leaves nothing behind.
 
 mod acknowledgements;
+mod archive;
+mod archive_backup;
+mod archiving;
 mod digests;
 mod distance;
 mod expiry;

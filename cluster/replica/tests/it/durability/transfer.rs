@@ -23,7 +23,7 @@ async fn filled() -> Three {
 
 impl Three {
     /// A follower misses so much that the others have cut it from their logs.
-    async fn leave_one_behind(&mut self) -> usize {
+    pub async fn leave_one_behind(&mut self) -> usize {
         let leader = self.leader().await;
         let behind = (leader + 1) % 3;
         self.exchange().away.insert(member(behind as u64 + 1).peer);

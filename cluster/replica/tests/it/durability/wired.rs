@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use holdfast_model::{Command, ItemId, Request, StoreId, UtcMillis, codec};
-use holdfast_replica::storage::ledger::SledLocation;
+use holdfast_replica::storage::archive::LsmIndex;
+use holdfast_replica::storage::block_log::DirLocation;
 use holdfast_replica::storage::log::Limits;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::{Member, Options, Parts, Replica, Timing};
@@ -175,7 +176,7 @@ pub struct Three {
     pub disks: Vec<MemoryDisk>,
     /// Rows that were made.
     pub rows: u64,
-    dir: TempDir,
+    dir: Arc<TempDir>,
 }
 
 /// Member `id` as the others know it.
@@ -188,7 +189,9 @@ async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exch
     let last = AtomicU64::new(0);
     let parts = Parts {
         disk: disk.clone(),
-        ledger: Arc::new(SledLocation::new(&dir.join(id.to_string()))),
+        ledger: Arc::new(DirLocation::new(&dir.join(format!("ledger-{id}")))),
+        archive: Arc::new(DirLocation::new(&dir.join(format!("archive-{id}")))),
+        archive_index: Arc::new(LsmIndex::open(&dir.join(format!("archive-index-{id}"))).unwrap()),
         log_limits: Limits::default(),
         snapshot_part_bytes: 1 << 20,
         network: Wires { me: me.peer.clone(), exchange: exchange.clone() },
@@ -238,7 +241,12 @@ impl Drop for Three {
 impl Three {
     /// Starts them on disks that have `rows` rows already.
     pub async fn start(disks: &[MemoryDisk; 3], rows: u64, exchange: Exchange) -> Self {
-        let (dir, exchange) = (TempDir::new().unwrap(), Arc::new(Mutex::new(exchange)));
+        Self::start_in(Arc::new(TempDir::new().unwrap()), disks, rows, exchange).await
+    }
+
+    /// Like [`Self::start`], with the ledgers, archives and indexes in `dir`: `ledger-ID`, `archive-ID` and `archive-index-ID`.
+    pub async fn start_in(dir: Arc<TempDir>, disks: &[MemoryDisk; 3], rows: u64, exchange: Exchange) -> Self {
+        let exchange = Arc::new(Mutex::new(exchange));
         let mut members = Vec::new();
         for (id, disk) in (1..).zip(disks) {
             members.push(start(id, disk, dir.path(), &exchange).await);
@@ -282,8 +290,13 @@ impl Three {
     }
 }
 
+/// The item of row `number`, counted from 0, in store `S1`.
+pub fn item(number: u64) -> ItemId {
+    ItemId::new(format!("{number:0>NAME$}")).unwrap()
+}
+
 fn long_named(number: u64) -> Request {
-    let item = ItemId::new(format!("{number:0>NAME$}")).unwrap();
+    let item = item(number);
     let command = Command::CreateSku { store: StoreId::new("S1").unwrap(), item, opening: number };
     Request { command, key: None, actor: None }
 }

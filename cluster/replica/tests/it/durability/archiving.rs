@@ -1,0 +1,173 @@
+//! Drives wired members that archive every ended hold at once, for the tests of the archive and of its backups.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_model::{Command, ConfigChange, HoldId, Line, Quantity, Request, Seq, Setting, StoreId};
+use holdfast_replica::{Replica, SubmitError, Submitted};
+use tempfile::TempDir;
+use uuid::Uuid;
+
+use super::wired::{Exchange, Three, Wired, item, live, until};
+use super::{CRASHES, MemoryDisk};
+
+/// Long enough for an election, and for a member to fetch and index a small archive.
+pub const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The id has no timestamp, so only a look-up can show that it is new.
+pub fn hold(number: u64) -> HoldId {
+    HoldId::from_uuid(Uuid::from_u128(number.into()))
+}
+
+pub fn line(row: u64) -> Line {
+    Line { store: StoreId::new("S1").unwrap(), item: item(row), qty: Quantity::new(1).unwrap() }
+}
+
+pub fn reserve_lines(number: u64, lines: Vec<Line>) -> Command {
+    Command::Reserve { hold: hold(number), lines, ttl_ms: None, allow_partial: false, owner: None }
+}
+
+pub fn reserve(number: u64) -> Command {
+    reserve_lines(number, vec![line(1)])
+}
+
+pub fn release(number: u64) -> Command {
+    Command::Release { hold: hold(number), lines: None, reason: None }
+}
+
+pub fn configure(setting: Setting, value: u64) -> Command {
+    Command::Configure { changes: vec![ConfigChange { setting, value }] }
+}
+
+pub async fn submit(
+    to: &Replica<Wired>,
+    commands: Vec<Command>,
+    timeout: Duration,
+) -> Result<Submitted, SubmitError> {
+    let mut requests =
+        commands.into_iter().map(|command| Request { command, key: None, actor: None }).collect();
+    to.submit(&mut requests, timeout).await
+}
+
+pub async fn has_hold(member: &Replica<Wired>, number: u64) -> bool {
+    member.read_history(TIMEOUT, |history| history.hold(hold(number)).is_some()).await.unwrap()
+}
+
+impl Three {
+    /// Starts a new cluster whose row 1 has one unit, and that keeps no ended record in memory.
+    pub async fn archiving() -> Self {
+        let mut three = Self::start(&Default::default(), 0, Exchange::default()).await;
+        three.begin_archiving().await;
+        three
+    }
+
+    async fn begin_archiving(&mut self) {
+        self.write(2).await;
+        self.apply(vec![configure(Setting::RecentHistoryBytes, 0)]).await;
+    }
+
+    pub async fn leading(&self) -> &Replica<Wired> {
+        &self.members[self.leader().await]
+    }
+
+    /// Applies commands that must all succeed in one entry, and returns the ledger's last sequence number.
+    pub async fn apply(&self, commands: Vec<Command>) -> Seq {
+        let submitted = submit(self.leading().await, commands, TIMEOUT).await.unwrap();
+        assert!(submitted.replies.iter().all(|reply| reply.result.is_ok()), "{:?}", submitted.replies);
+        submitted.applied_seq
+    }
+
+    /// Creates and ends these holds, which takes two ledger records each.
+    pub async fn end_holds(&self, numbers: RangeInclusive<u64>) -> Seq {
+        self.apply(numbers.flat_map(|number| [reserve(number), release(number)]).collect()).await
+    }
+
+    /// Like [`Self::end_holds`], and waits until they are only on disk.
+    pub async fn archive_holds(&self, numbers: RangeInclusive<u64>) {
+        self.end_holds(numbers).await;
+        self.drain_memory().await;
+    }
+
+    /// Proposes entries until every ended record has left the state of every reachable member.
+    pub async fn drain_memory(&self) {
+        let leader = self.leading().await;
+        let is_drained = |member: &Replica<Wired>| {
+            member.read(|state| {
+                state.recent_history_bytes() == 0
+                    && state.archive_bounds().covered == state.archive_bounds().last
+            })
+        };
+        while !is_drained(leader) {
+            self.apply(vec![Command::Tick]).await;
+            until("the index has caught up", || {
+                leader.archive_status().indexed >= leader.archive_status().bounds.last
+            })
+            .await;
+        }
+        for index in (0..3).filter(|&index| !self.is_away(index)) {
+            self.members[index].read_barrier(TIMEOUT).await.unwrap();
+        }
+    }
+
+    /// Asserts that every member finds the hold, and that a retry of its reservation moves no stock.
+    pub async fn assert_remembers(&self, number: u64) {
+        for member in &self.members {
+            member.read_barrier(TIMEOUT).await.unwrap();
+            assert!(has_hold(member, number).await, "member {} lacks hold {number}", member.me().id);
+        }
+        let before = self.leading().await.applied_seq();
+        assert_eq!(self.apply(vec![reserve(number)]).await, before, "hold {number} was reserved again");
+    }
+}
+
+/// The files of a stopped cluster. Holds 1 to [`Self::IN_SNAPSHOT`] were archived before its snapshots, and ten more after them.
+pub struct Stopped {
+    dir: Arc<TempDir>,
+    disks: [MemoryDisk; 3],
+}
+
+impl Stopped {
+    /// Enough for the index to have files.
+    pub const IN_SNAPSHOT: u64 = 1100;
+
+    pub fn new() -> Self {
+        let stopped = Self { dir: Arc::new(TempDir::new().unwrap()), disks: Default::default() };
+        live(async {
+            let mut three = stopped.start(Exchange::default()).await;
+            three.begin_archiving().await;
+            three.archive_holds(1..=Self::IN_SNAPSHOT).await;
+            for member in &three.members {
+                member.snapshot(TIMEOUT).await.unwrap();
+            }
+            three.archive_holds(Self::IN_SNAPSHOT + 1..=Self::IN_SNAPSHOT + 10).await;
+        });
+        for disk in &stopped.disks {
+            disk.crash(CRASHES[0]);
+        }
+        stopped
+    }
+
+    pub fn delete(&self, name: &str) {
+        std::fs::remove_dir_all(self.dir.path().join(name)).unwrap();
+    }
+
+    pub async fn start(&self, exchange: Exchange) -> Three {
+        Three::start_in(self.dir.clone(), &self.disks, 0, exchange).await
+    }
+
+    /// Starts the members without their archives, and waits until each knows that the records before its snapshot are lost.
+    pub async fn start_after_loss(&self) -> Three {
+        (1..=3).for_each(|id| self.delete(&format!("archive-{id}")));
+        (1..=3).for_each(|id| self.delete(&format!("archive-index-{id}")));
+        let three = self.start(Exchange::default()).await;
+        for member in &three.members {
+            member.read_barrier(TIMEOUT).await.unwrap();
+            until("the loss is known", || {
+                member.archive_status().lost == Some((Seq(1), Seq(Self::IN_SNAPSHOT)))
+            })
+            .await;
+        }
+        three
+    }
+}
