@@ -7,6 +7,8 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+const ARCHIVE_INDEX: &str = "archive-index";
+
 /// What is damaged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Damage {
@@ -20,22 +22,34 @@ pub enum Damage {
     BothVotes,
     /// The newest snapshot.
     Snapshot,
-    /// The ledger's database.
+    /// The ledger's segments, or its sled database.
     Ledger,
+    /// The archive's segments.
+    Archive,
+    /// Every file of the archive's index.
+    ArchiveIndex,
 }
 
 impl Damage {
     /// Every kind.
-    pub const ALL: [Self; 6] =
-        [Self::LogMiddle, Self::LogTail, Self::OneVote, Self::BothVotes, Self::Snapshot, Self::Ledger];
+    pub const ALL: [Self; 8] = [
+        Self::LogMiddle,
+        Self::LogTail,
+        Self::OneVote,
+        Self::BothVotes,
+        Self::Snapshot,
+        Self::Ledger,
+        Self::Archive,
+        Self::ArchiveIndex,
+    ];
 
-    /// What the node must say of it when it starts; nothing where a copy makes good for it, nor of the ledger, which is read
-    /// a page at a time.
+    /// What the node must say of it when it starts; nothing where a copy makes good for it, nor of the ledger, the archive
+    /// and its index, where corruption is found when it is read.
     #[must_use]
     pub const fn complaint(self) -> Option<&'static str> {
         match self {
             Self::LogMiddle | Self::LogTail => Some("the log is damaged"),
-            Self::OneVote | Self::Ledger => None,
+            Self::OneVote | Self::Ledger | Self::Archive | Self::ArchiveIndex => None,
             Self::BothVotes => Some("the vote is damaged"),
             Self::Snapshot => Some("a snapshot is damaged"),
         }
@@ -73,7 +87,10 @@ pub fn inflict(dir: &Path, damage: Damage) -> io::Result<Vec<Spared>> {
         Damage::OneVote => (vec![dir.join("vote-a")], middle),
         Damage::BothVotes => (vec![dir.join("vote-a"), dir.join("vote-b")], middle),
         Damage::Snapshot => (newest("snapshot-")?.into_iter().collect(), middle),
-        Damage::Ledger => (vec![dir.join("ledger/db")], everywhere),
+        Damage::Ledger if has_sled_ledger(dir) => (vec![dir.join("ledger/db")], everywhere),
+        Damage::Ledger => (segments(&dir.join("ledger"))?, everywhere),
+        Damage::Archive => (segments(&dir.join("archive"))?, everywhere),
+        Damage::ArchiveIndex => (files_under(&dir.join(ARCHIVE_INDEX))?, everywhere),
     };
     let mut spared = Vec::new();
     for path in paths {
@@ -90,7 +107,37 @@ pub fn inflict(dir: &Path, damage: Damage) -> io::Result<Vec<Spared>> {
         write_durably(&path, &after)?;
         spared.push(Spared { path, bytes: before });
     }
+    if damage == Damage::Archive && !spared.is_empty() && dir.join(ARCHIVE_INDEX).exists() {
+        // Rebuilding the index reads the whole archive. Otherwise undetected corruption could pile up on every member's copy
+        // of a record, which nothing can repair.
+        fs::remove_dir_all(dir.join(ARCHIVE_INDEX))?;
+        fs::File::open(dir)?.sync_all()?;
+    }
     Ok(spared)
+}
+
+/// Whether the node's ledger is still in the format of earlier releases.
+#[must_use]
+pub fn has_sled_ledger(dir: &Path) -> bool {
+    dir.join("ledger/db").exists()
+}
+
+fn segments(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut found = files_under(&dir.join("segments"))?;
+    found.retain(|path| path.extension().is_some_and(|extension| extension == "seg"));
+    Ok(found)
+}
+
+/// Lists the files in a directory and its subdirectories. A missing directory has none.
+fn files_under(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    if dir.exists() {
+        for entry in fs::read_dir(dir)? {
+            let path = entry?.path();
+            found.extend(if path.is_dir() { files_under(&path)? } else { vec![path] });
+        }
+    }
+    Ok(found)
 }
 
 /// What is on the disk stays there, also when the power goes later.

@@ -16,7 +16,9 @@ use tempfile::TempDir;
 
 use super::{entry, inventory};
 use crate::storage::applied_state::{At, State};
-use crate::storage::ledger::{Blocks, Ledger, SledLocation, Store, StoreLocation};
+use crate::storage::archive::{Archive, MemoryIndex};
+use crate::storage::block_log::{Blocks, DirLocation, SledLocation, Store, StoreLocation};
+use crate::storage::ledger::Ledger;
 use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
 
 fn filled(dir: &TempDir, count: u64) -> Ledger {
@@ -26,6 +28,18 @@ fn filled(dir: &TempDir, count: u64) -> Ledger {
         ledger.append(&movements).unwrap();
     }
     ledger
+}
+
+/// Like `filled`, in the format of earlier releases.
+fn filled_in_sled(dir: &TempDir, count: u64) -> Ledger {
+    drop(SledLocation::new(&dir.path().join("ledger")).open().unwrap());
+    filled(dir, count)
+}
+
+fn state_with(ledger: Ledger, dir: &TempDir) -> State {
+    let location = DirLocation::new(&dir.path().join("archive"));
+    let (archive, _) = Archive::open_at(&location, Arc::new(MemoryIndex::default())).unwrap();
+    State::new(At::new(Inventory::new(), None, MembershipRecord::default()), ledger, archive, None)
 }
 
 fn seqs(records: &[Record]) -> Vec<u64> {
@@ -113,7 +127,7 @@ proptest! {
                     let last = blocks.last_key_value().map_or(0, |(Seq(last), _)| *last);
                     let first = Seq(if first > 1000 { last + first - 1000 } else { first });
                     let block = Bytes::from(vec![first.0.to_le_bytes()[0]; bytes]);
-                    store.insert(first, &block).unwrap();
+                    store.insert(first..=first, &block).unwrap();
                     blocks.insert(first, block);
                 }
                 Step::Remove(firsts) => {
@@ -128,7 +142,7 @@ proptest! {
                 }
             }
             let all = || blocks.iter().map(|(first, block)| (*first, block.clone()));
-            prop_assert_eq!(store.first().unwrap(), all().next());
+            prop_assert_eq!(store.first().unwrap(), all().next().map(|(first, _)| first));
             for seq in [0, 1, 50, 199, 400, u64::MAX].map(Seq) {
                 prop_assert_eq!(store.upto(seq).unwrap(), all().rfind(|(first, _)| *first <= seq));
                 let from: Vec<_> = store.from(seq).collect::<io::Result<_>>().unwrap();
@@ -169,7 +183,7 @@ fn a_ledger_of_the_release_before_is_read_and_stays_as_that_reads_it() {
 #[test]
 fn a_large_entry_leaves_nothing_where_a_flush_does_not_reach() {
     let dir = TempDir::new().unwrap();
-    let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
+    let ledger = filled_in_sled(&dir, 0);
     let movements: Vec<_> = inventory(10_000).1.into_iter().flatten().collect();
     ledger.append(&movements).unwrap();
     ledger.flush().unwrap();
@@ -261,7 +275,7 @@ fn a_trim_into_a_gap_leaves_one_that_can_be_filled() {
 #[test]
 fn what_is_trimmed_is_dropped_afterwards_and_never_all_at_once() {
     let dir = TempDir::new().unwrap();
-    let ledger = filled(&dir, 2_500);
+    let ledger = filled_in_sled(&dir, 2_500);
     ledger.trim(Seq(2_401)).unwrap();
     assert!(matches!(ledger.movements(Seq(2_399), 1), Err(LedgerError::Compacted { oldest: Seq(2_401) })));
     // Whoever applies entries waits for a trim, and for one such step at most.
@@ -365,7 +379,7 @@ fn a_member_that_lacks_what_it_is_asked_for_says_what_it_has_after_it() {
 #[test]
 fn a_ledger_that_will_not_open_is_set_aside() {
     let dir = TempDir::new().unwrap();
-    let ledger = filled(&dir, 10);
+    let ledger = filled_in_sled(&dir, 10);
     ledger.flush().unwrap();
     drop(ledger);
     let path = dir.path().join("ledger");
@@ -404,7 +418,7 @@ fn a_ledger_that_is_let_go_of_a_moment_later_is_waited_for() {
 #[test]
 fn a_ledger_that_opens_empty_after_damage_is_rebuilt() {
     let dir = TempDir::new().unwrap();
-    drop(filled(&dir, 10));
+    drop(filled_in_sled(&dir, 10));
     let db = dir.path().join("ledger").join("db");
     let size = std::fs::metadata(&db).unwrap().len();
     std::fs::write(&db, vec![0x5a; usize::try_from(size).unwrap()]).unwrap();
@@ -417,7 +431,7 @@ fn a_ledger_that_opens_empty_after_damage_is_rebuilt() {
 #[test]
 fn a_ledger_of_which_bits_have_turned_gives_its_beginning_or_an_error() {
     let dir = TempDir::new().unwrap();
-    let whole = filled(&dir, 1000);
+    let whole = filled_in_sled(&dir, 1000);
     whole.flush().unwrap();
     let records = whole.movements(Seq(0), 1000).unwrap();
     drop(whole);
@@ -448,7 +462,7 @@ fn a_ledger_that_was_found_damaged_while_it_was_in_use_is_set_aside_at_the_next_
     let dir = TempDir::new().unwrap();
     // Enough for several pages.
     const MANY: usize = 12_000;
-    let ledger = filled(&dir, MANY as u64);
+    let ledger = filled_in_sled(&dir, MANY as u64);
     ledger.flush().unwrap();
     let path = dir.path().join("ledger");
     // sled reads a page when it needs it, once its memory has forgotten it.
@@ -480,7 +494,7 @@ impl StoreLocation for Full {
 }
 
 impl Store for Full {
-    fn first(&self) -> io::Result<Option<(Seq, Bytes)>> {
+    fn first(&self) -> io::Result<Option<Seq>> {
         Ok(None)
     }
 
@@ -492,7 +506,7 @@ impl Store for Full {
         Box::new(std::iter::empty())
     }
 
-    fn insert(&self, _: Seq, _: &[u8]) -> io::Result<()> {
+    fn insert(&self, _: RangeInclusive<Seq>, _: &[u8]) -> io::Result<()> {
         full()
     }
 
@@ -521,8 +535,8 @@ impl Store for Full {
 #[test]
 fn a_member_whose_ledger_fails_knows_how_far_its_state_is() {
     let (ledger, _) = Ledger::open_at(&Full).unwrap();
-    let at = At::new(Inventory::new(), None, MembershipRecord::default());
-    let state = State::new(at, ledger, None);
+    let dir = TempDir::new().unwrap();
+    let state = state_with(ledger, &dir);
     let last = LogIdRecord { term: 1, index: 1 };
     let applied = state.apply(last, &entry(1), (0, true));
     assert!(matches!(applied, Err(LedgerError::Full(_))), "{applied:?}");
@@ -541,7 +555,7 @@ fn a_large_entry_is_in_the_same_blocks_though_it_was_written_in_parts() {
     let (at_once, in_parts) = (open("at once"), open("in parts"));
     let records = Inventory::new().apply(&large).records;
     at_once.append(&records).unwrap();
-    let state = State::new(At::new(Inventory::new(), None, MembershipRecord::default()), in_parts, None);
+    let state = state_with(in_parts, &dir);
     state.apply(LogIdRecord { term: 1, index: 1 }, &large, (0, false)).unwrap();
     let blocks = |ledger: &Ledger| ledger.blocks(Seq(0), Seq(ROWS), usize::MAX).unwrap();
     assert!(blocks(&at_once).len() > 10);

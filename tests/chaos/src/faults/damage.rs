@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
 use super::{Fault, Nemesis, PATIENCE, last_lines};
-use crate::damage::{Damage, Spared, inflict};
+use crate::damage::{Damage, Spared, has_sled_ledger, inflict};
 use crate::site::MEMBERS;
 use crate::wire::LEDGER_DAMAGED;
 
@@ -58,11 +58,12 @@ impl Nemesis<'_> {
     /// Waits until a node that was harmed has caught up, and its audit has read all of its ledger; false when it ends instead,
     /// since it cannot recover by itself, and tells who started it what to do. `said` is how much it had written before.
     ///
-    /// Damage to the ledger that was not seen at the start is seen by the audit, or stops the node when it writes there. Then
-    /// it is started again, once: it has another ledger from then on.
+    /// The audit finds corruption of the ledger that the start did not. Segments are repaired while the node runs. With a sled
+    /// ledger the node is restarted once, which replaces that ledger.
     pub(super) async fn comes_back(&mut self, node: usize, mut said: usize) -> Result<bool, String> {
         let deadline = Instant::now() + PATIENCE;
         let mut was_damaged = false;
+        let needs_restart = self.site.dir(node).is_some_and(|dir| has_sled_ledger(&dir));
         while Instant::now() < deadline {
             let told = self.site.web.look(node, "/audit", PATIENCE).await.map(|got| got.body);
             let told = told.unwrap_or_default();
@@ -79,7 +80,8 @@ impl Nemesis<'_> {
                 let as_asked = || format!("node {} ended as if it had been asked to", node + 1);
                 return if is_failure { Ok(false) } else { Err(as_asked()) };
             }
-            let is_damaged = told["code"] == LEDGER_DAMAGED || output[said..].contains(CANNOT_USE_LEDGER);
+            let is_damaged = needs_restart
+                && (told["code"] == LEDGER_DAMAGED || output[said..].contains(CANNOT_USE_LEDGER));
             if is_damaged && !was_damaged {
                 was_damaged = true;
                 self.site.kill(node).await;

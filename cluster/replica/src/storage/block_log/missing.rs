@@ -16,6 +16,9 @@ const GAP: &str = "gap";
 /// The key of the metadata value (note) that stores the log's first sequence number.
 const START: &str = "start";
 
+/// The names of all notes.
+pub(super) const NOTES: [&str; 2] = [GAP, START];
+
 /// The most blocks that one step deletes or skips. A concurrent trim waits for the step, which takes a few milliseconds.
 const BLOCKS_PER_STEP: usize = 1000;
 
@@ -40,12 +43,27 @@ impl MissingRanges {
         Ok(Self { start: start.unwrap_or(Seq(1)), gap })
     }
 
+    fn write(self, store: &dyn Store) -> io::Result<()> {
+        store.put_notes(&[(GAP, codec::encode(&self.gap)), (START, codec::encode(&self.start))])
+    }
+
     /// Advances the log's first sequence number to `start`, never backward, and removes any earlier records from the range to fetch.
     fn starting_at(self, start: Seq) -> Self {
         let start = self.start.max(start);
         let gap = self.gap.map(|(after, upto)| (after.max(before(start)), upto));
         Self { start, gap: gap.filter(|(after, upto)| after < upto) }
     }
+}
+
+/// Reads the start of a store that no `BlockLog` has opened.
+pub(super) fn start_of(store: &dyn Store) -> io::Result<Seq> {
+    Ok(MissingRanges::read(store)?.start)
+}
+
+/// Replaces the start and the gap of a store that no `BlockLog` has opened.
+pub(super) fn overwrite(store: &dyn Store, start: Seq, gap: Option<RangeInclusive<Seq>>) -> io::Result<()> {
+    let gap = gap.map(|gap| (before(*gap.start()), *gap.end()));
+    MissingRanges { start, gap }.starting_at(start).write(store)
 }
 
 fn before(seq: Seq) -> Seq {
@@ -92,8 +110,7 @@ impl BlockLog {
     }
 
     fn save_missing(&self, missing: MissingRanges) -> Result<(), LedgerError> {
-        let notes = [(GAP, codec::encode(&missing.gap)), (START, codec::encode(&missing.start))];
-        self.store.put_notes(&notes).map_err(failed)?;
+        missing.write(&*self.store).map_err(failed)?;
         *self.missing.lock() = missing;
         Ok(())
     }
@@ -245,12 +262,19 @@ impl BlockLog {
     /// # Errors
     /// Fails if the database cannot be read or written.
     pub fn drop_trimmed(&self) -> Result<bool, LedgerError> {
-        let _turn = self.changing.lock();
-        self.drop_before(self.start(), BLOCKS_PER_STEP)
+        let turn = self.changing.lock();
+        let has_more = self.drop_before(self.start(), BLOCKS_PER_STEP)?;
+        // A trim on the apply path must not wait for an fsync.
+        drop(turn);
+        self.store.reclaim().map_err(failed)?;
+        Ok(has_more)
     }
 
     /// Deletes up to `max_blocks` blocks that lie entirely before `start`. Returns whether more may remain.
     fn drop_before(&self, start: Seq, max_blocks: usize) -> Result<bool, LedgerError> {
+        if let Some(removed) = self.store.remove_before(start) {
+            return removed.map(|()| false).map_err(failed);
+        }
         let (mut last, mut count) = (None, 0);
         for entry in self.store.from(Seq(0)).take(max_blocks) {
             let (first, bytes) = entry.map_err(failed)?;

@@ -5,8 +5,10 @@
 //! most one gap that is being filled: see `missing`.
 
 mod location;
+mod migration;
 mod missing;
 mod packed;
+mod segments;
 mod sled_store;
 mod store;
 
@@ -68,14 +70,26 @@ impl BlockLog {
             let missing = Arc::new(Mutex::new(MissingRanges::read(&*store)?));
             Ok(Self { store, format, missing, changing: Arc::default() })
         };
-        match open() {
-            Ok(log) => Ok((log, None)),
-            Err(error) if !is_corrupt(&error) => Err(failed(error)),
+        let (log, aside) = match open() {
+            Ok(log) => (log, None),
+            Err(error) if !is_corrupt(&error) => return Err(failed(error)),
             Err(error) => {
                 let aside = place.set_aside().map_err(|second| damaged(format!("{error}; {second}")))?;
-                Ok((open().map_err(failed)?, Some(format!("{aside} ({error})"))))
+                (open().map_err(failed)?, Some(format!("{aside} ({error})")))
             }
+        };
+        // Start-up reads the last block, so corruption there has to become a gap first.
+        while log.last_seq().is_err()
+            && let Some(lost) = log.reopen_damaged()?
+        {
+            let (first, last) = (lost.start().0, lost.end().0);
+            tracing::warn!(
+                first,
+                last,
+                "stored records are corrupt and will be fetched from the other members"
+            );
         }
+        Ok((log, aside))
     }
 
     /// Writes the block with these records without making it durable.

@@ -1,4 +1,4 @@
-//! The production `Store` below `Ledger`: a sled database, plus the fsyncs that sled omits.
+//! The `Store` of a ledger that an earlier release wrote, until its `migration`: a sled database, plus the fsyncs that sled omits.
 //!
 //! Consecutive blocks are written as one group, which makes batches about 13 % faster and single reservations on a few
 //! connections about 9 % faster.
@@ -29,8 +29,8 @@ const GROUP_BYTES: usize = 12 << 10;
 
 /// How many times to try sled's file lock, and the pause between tries: 2 s in total. sled's background threads release the
 /// lock shortly after its last handle is dropped, and a killed process shortly after the signal.
-const LOCK_TRIES: u32 = 200;
-const LOCK_PAUSE: Duration = Duration::from_millis(10);
+pub(super) const LOCK_TRIES: u32 = 200;
+pub(super) const LOCK_PAUSE: Duration = Duration::from_millis(10);
 
 /// A marker file in the database's directory, written when corruption is found at run time. A marked database is never opened
 /// again.
@@ -322,6 +322,42 @@ impl Store for SledStore {
     fn size_bytes(&self) -> u64 {
         self.db.size_on_disk().unwrap_or_default()
     }
+}
+
+/// Whether `dir` has a database.
+pub(super) fn exists(dir: &Path) -> io::Result<bool> {
+    dir.join("db").try_exists()
+}
+
+/// Applies `dispose` to each of sled's files in `dir`. The main file goes first, so that a crash leaves all of the database or none.
+fn dispose_of_files(dir: &Path, dispose: impl Fn(&Path) -> io::Result<()>) -> io::Result<()> {
+    if exists(dir)? {
+        dispose(&dir.join("db"))?;
+        sync(dir)?;
+    }
+    for entry in std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()? {
+        let is_of_sled =
+            |name: &str| matches!(name, "conf" | "blobs" | CORRUPTION_MARKER) || name.starts_with("snap.");
+        if entry.file_name().to_str().is_some_and(is_of_sled) {
+            dispose(&entry.path())?;
+        }
+    }
+    Ok(())
+}
+
+/// Deletes the database in `dir`, and leaves other files.
+pub(super) fn delete_files(dir: &Path) -> io::Result<()> {
+    dispose_of_files(dir, |path| {
+        if path.is_dir() { std::fs::remove_dir_all(path) } else { std::fs::remove_file(path) }
+    })
+}
+
+/// Moves the database in `dir` into a new subdirectory, and returns that.
+pub(super) fn set_files_aside(dir: &Path) -> io::Result<PathBuf> {
+    let aside = free_name(&dir.join("sled"));
+    std::fs::create_dir(&aside)?;
+    dispose_of_files(dir, |path| std::fs::rename(path, aside.join(path.file_name().unwrap_or_default())))?;
+    Ok(aside)
 }
 
 /// Fsyncs a file or a directory, if it exists.

@@ -1,5 +1,5 @@
 //! The storage interface below `BlockLog`: blocks keyed by their first sequence number, plus a few metadata values called notes.
-//! Production uses sled, and the simulator substitutes a store that loses and corrupts data.
+//! Production uses segment files, and the simulator substitutes a store that loses and corrupts data.
 
 use std::io;
 use std::ops::RangeInclusive;
@@ -35,11 +35,25 @@ pub trait Store: Send + Sync {
     /// Fails if the database cannot be written.
     fn insert(&self, seqs: RangeInclusive<Seq>, block: &[u8]) -> io::Result<()>;
 
-    /// Removes the blocks that start in a range. The newest go first, so that a crash leaves no gap after the earlier blocks.
+    /// Removes the blocks that start in a range. A crash leaves no gap after the earlier blocks.
     ///
     /// # Errors
     /// Fails if the database cannot be read or written.
     fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()>;
+
+    /// Removes the blocks that end before `start`, without visiting each. Returns `None` if the store does not know where blocks
+    /// end.
+    fn remove_before(&self, _start: Seq) -> Option<io::Result<()>> {
+        None
+    }
+
+    /// Frees the disk space of removed blocks, if that takes a flush. Does blocking I/O.
+    ///
+    /// # Errors
+    /// See [`Self::flush`].
+    fn reclaim(&self) -> io::Result<()> {
+        Ok(())
+    }
 
     /// Reads the metadata value (note) with this name, or returns `None` if there is none.
     ///

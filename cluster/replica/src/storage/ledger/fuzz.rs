@@ -7,7 +7,8 @@ use holdfast_model::Seq;
 use proptest::prelude::*;
 use tempfile::TempDir;
 
-use super::{Ledger, block, missing::MissingRanges};
+use super::{Ledger, block};
+use crate::storage::block_log::{DirLocation, StoreLocation};
 use crate::tests::inventory;
 
 /// The bytes of memory that decoding may allocate per byte of a block.
@@ -24,7 +25,7 @@ fn filled() -> (TempDir, Ledger) {
 }
 
 fn bytes_of(ledger: &Ledger, seq: u64) -> Vec<u8> {
-    ledger.store.upto(Seq(seq)).unwrap().unwrap().1.to_vec()
+    ledger.block_upto(Seq(seq)).unwrap().unwrap().to_vec()
 }
 
 proptest! {
@@ -44,9 +45,15 @@ proptest! {
 
     #[test]
     fn whatever_a_block_holds_the_ledger_answers(edits in edits(), place in 1..=20_u64) {
-        let (_dir, ledger) = filled();
+        let (dir, ledger) = filled();
         let bytes = damaged(&bytes_of(&ledger, place), &edits);
-        ledger.store.insert(Seq(place), &bytes).unwrap();
+        drop(ledger);
+        let location = DirLocation::new(&dir.path().join("ledger"));
+        let store = location.open().unwrap();
+        store.remove(Seq(place)..=Seq(place)).unwrap();
+        store.insert(Seq(place)..=Seq(place), &bytes).unwrap();
+        drop(store);
+        let (ledger, _) = Ledger::open_at(&location).unwrap();
         let _ = ledger.last_seq();
         for seq in [1, place, 20].map(Seq) {
             let _ = (ledger.movement(seq), ledger.movements(Seq(seq.0 - 1), 30), ledger.history(seq, 10));
@@ -78,12 +85,16 @@ proptest! {
 
     #[test]
     fn damaged_notes_are_refused_or_read(edits in edits()) {
-        let (_dir, ledger) = filled();
+        let (dir, ledger) = filled();
         ledger.note_snapshot(Seq(30), Seq(2)).unwrap();
+        drop(ledger);
+        let location = DirLocation::new(&dir.path().join("ledger"));
+        let store = location.open().unwrap();
         for name in ["gap", "start"] {
-            let bytes = damaged(&ledger.store.note(name).unwrap().unwrap(), &edits);
-            ledger.store.put_notes(&[(name, bytes)]).unwrap();
+            let bytes = damaged(&store.note(name).unwrap().unwrap(), &edits);
+            store.put_notes(&[(name, bytes)]).unwrap();
         }
-        let _ = MissingRanges::read(&*ledger.store);
+        drop(store);
+        prop_assert!(Ledger::open_at(&location).is_ok());
     }
 }

@@ -1,0 +1,28 @@
+//! A large ledger in sled and in segment files, without a cluster: write rate, memory, open time, read latency and the disk space
+//! that trimming frees. It runs only when named, because it takes minutes and `--ledger-gb` of disk space.
+
+mod probe;
+
+pub use self::probe::run_step_if_child;
+use super::{Figures, Part};
+use crate::failure::{During, Result};
+use crate::room::Room;
+use crate::rounds::{Sample, Series};
+
+const STORES: [&str; 2] = ["sled", "segments"];
+
+/// Measures each store once.
+pub async fn measure(room: &Room) -> Result<Figures> {
+    let mut series = Vec::new();
+    for store in STORES {
+        let (bytes, dir) = (room.ledger_gb * 1_000_000_000, room.dir.join(store));
+        let steps = tokio::task::spawn_blocking(move || probe::measure(store, bytes, &dir).during(store));
+        for figure in steps.await.during(store)?? {
+            let samples = vec![Sample::of(figure.value)];
+            series.push(Series { samples, ..Series::new(figure.name, figure.unit) });
+        }
+    }
+    let check =
+        format!("each store grew to {} GB on disk, and every random read found its block", room.ledger_gb);
+    Ok(Figures::new(Part::Ledger, series, vec![check]))
+}
