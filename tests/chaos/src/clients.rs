@@ -1,5 +1,5 @@
 //! The load: clients that ask for operations on a few shelves at a time, at any node, and repeat what may not have been
-//! done.
+//! done. They also retry and read what was done long ago, which is archived by then.
 
 use std::iter;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 
 use crate::history::{End, History};
-use crate::op::{Lines, Op};
+use crate::op::{Lines, Op, Reply};
 use crate::web::Web;
 
 /// Clients for each shelf in use: more than one, so that they meet, but few, or a search for an order takes long.
@@ -35,6 +35,9 @@ const PAST_RECORDS: u64 = 500;
 
 /// Times that one operation is asked for, at most.
 const ATTEMPTS: u32 = 3;
+
+/// One step in this many goes back to an earlier operation.
+const STEPS_PER_LATE_RETRY: u32 = 12;
 
 /// A hold that clients act on, and what may be done to it only once: then the ledger tells what was done.
 #[derive(Clone)]
@@ -71,6 +74,8 @@ struct Shared {
     web: Arc<Web>,
     history: Arc<History>,
     shelves: Vec<Mutex<Arc<Shelf>>>,
+    /// The acknowledged operations that have an id or a key, each with its shelf, oldest first.
+    done: Mutex<Vec<(u64, Op)>>,
     numbers: AtomicU64,
     /// The last movement that any answer told of.
     reached: AtomicU64,
@@ -91,7 +96,8 @@ impl Clients {
         let shelves = (0..shelves).map(|_| Mutex::new(Arc::new(Shelf::used_up()))).collect();
         let (numbers, reached, stop) = (AtomicU64::new(1), AtomicU64::new(0), AtomicBool::new(false));
         let (web, history) = (web.clone(), history.clone());
-        let shared = Arc::new(Shared { web, history, shelves, numbers, reached, stop });
+        let shared =
+            Arc::new(Shared { web, history, shelves, done: Mutex::default(), numbers, reached, stop });
         let pause = Duration::from_secs(1) * count / rate;
         let mut tasks = JoinSet::new();
         for _ in 0..count {
@@ -175,6 +181,24 @@ fn part(lines: Lines, item: usize) -> Option<u64> {
     (most > 0).then(|| fastrand::u64(1..=most))
 }
 
+/// Whether an operation would take effect again if the cluster forgot its id or key.
+const fn has_id_or_key(op: &Op) -> bool {
+    matches!(
+        op,
+        Op::Reserve { .. }
+            | Op::Place { .. }
+            | Op::Pay { .. }
+            | Op::Send { .. }
+            | Op::Sale { .. }
+            | Op::Receive { .. }
+            | Op::Count { .. }
+            | Op::Adjust { .. }
+            | Op::ConfirmPart { .. }
+            | Op::ReleasePart { .. }
+            | Op::ArrivePart { .. }
+    )
+}
+
 fn ttl_seconds() -> Option<u64> {
     (fastrand::u32(..4) == 0).then(|| fastrand::u64(1..=3))
 }
@@ -182,6 +206,12 @@ fn ttl_seconds() -> Option<u64> {
 impl Shared {
     /// One request, a new shelf, or nothing while another client makes one; returns how many turns that took.
     async fn step(&self) -> usize {
+        if fastrand::u32(..STEPS_PER_LATE_RETRY) == 0
+            && let Some((shelf, op)) = self.late_retry()
+        {
+            self.ask(shelf, &op).await;
+            return 1;
+        }
         let place = fastrand::usize(..self.shelves.len());
         if let Some(shelf) = self.use_shelf(place) {
             return match fastrand::u32(..16) {
@@ -206,6 +236,21 @@ impl Shared {
         }
         *self.shelves[place].lock().expect("no client panics") = Arc::new(new);
         3
+    }
+
+    /// Takes an operation from the older half of those that were done, or sometimes a read of its record. Each is taken only once,
+    /// which bounds the length of a shelf's history.
+    fn late_retry(&self) -> Option<(u64, Op)> {
+        let mut done = self.done.lock().expect("no client panics");
+        let place = fastrand::choice(0..done.len() / 2)?;
+        let ((shelf, op), is_read) = (done.remove(place), fastrand::u32(..4) == 0);
+        let op = match op {
+            Op::Reserve { hold, .. } if is_read => Op::ReadHold { hold },
+            Op::Place { order, .. } | Op::Pay { order, .. } if is_read => Op::ReadOrder { order },
+            Op::Send { transfer, .. } if is_read => Op::ReadTransfer { transfer },
+            op => op,
+        };
+        Some((shelf, op))
     }
 
     fn shelf(&self, place: usize) -> Arc<Shelf> {
@@ -364,7 +409,15 @@ impl Shared {
     /// Asks for an operation, again when it may not have been done, and now and then once more when it was.
     async fn perform(&self, shelf: u64, op: &Op) {
         for _ in 0..ATTEMPTS {
-            let is_repeated = match self.ask(shelf, op).await {
+            let end = self.ask(shelf, op).await;
+            if let End::Answered { answer, .. } = &end
+                && !answer.repeated
+                && !matches!(answer.reply, Reply::Refused(_) | Reply::Short(_))
+                && has_id_or_key(op)
+            {
+                self.done.lock().expect("no client panics").push((shelf, op.clone()));
+            }
+            let is_repeated = match end {
                 End::Answered { .. } => fastrand::u32(..20) == 0,
                 End::NotDone(_) => fastrand::u32(..2) == 0,
                 End::Unknown => fastrand::u32(..3) > 0,

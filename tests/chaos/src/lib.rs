@@ -6,6 +6,7 @@
 //! to `check`, which can be run again on the files of a round that failed. `probes` adds light traffic through the SDK, the
 //! order service and the sync service.
 
+mod archive;
 pub mod check;
 mod clients;
 pub mod consumer;

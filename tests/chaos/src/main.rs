@@ -254,7 +254,10 @@ fn findings(done: Result<Outcome, String>, tally: &mut Tally) -> Vec<String> {
 
 fn describe(outcome: &Outcome) -> String {
     let load = Load(outcome.report.operations(), outcome.worked);
-    let mut text = format!("{load}; {}; faults: {}", outcome.report, outcome.made);
+    let mut text = format!(
+        "{load}; {}; {} archive hits; faults: {}",
+        outcome.report, outcome.archive_hits, outcome.made
+    );
     let mut outages = outcome.outages.clone();
     outages.sort_unstable();
     if let Some(most) = outages.last() {

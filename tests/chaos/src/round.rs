@@ -12,6 +12,7 @@ use serde_json::Value;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep};
 
+use crate::archive::{self, HitCounter};
 use crate::check::{Report, check};
 use crate::clients::Clients;
 use crate::consumer::{Consumer, Way};
@@ -30,6 +31,9 @@ const PAGE: Duration = Duration::from_secs(60);
 
 /// Records on one page.
 const PAGE_RECORDS: u64 = 5000;
+
+/// A round at least this long fails unless a look-up has found an archived record.
+const MIN_LENGTH_FOR_HITS: Duration = Duration::from_secs(10);
 
 /// The file of the history.
 pub const HISTORY: &str = "history.jsonl";
@@ -67,6 +71,8 @@ pub struct Outcome {
     pub made: Made,
     /// How long no write was answered after each kill of a leader.
     pub outages: Vec<Duration>,
+    /// A lower bound on the look-ups that found an archived record.
+    pub archive_hits: u64,
 }
 
 /// Runs a round in a directory, and adds its faults to those of the run. None when its ground cannot be had here.
@@ -78,7 +84,7 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     let history = History::create(&dir.join(HISTORY), plan.seed).map_err(|error| error.to_string())?;
     let history = Arc::new(history);
     let web = site.web.clone();
-    let started = match await_all(&web, "the new cluster", "/readyz").await {
+    let started = match prepare(&web, plan).await {
         Ok(()) => Probes::start(&site, &history, dir, RECOVERY).await,
         Err(why) => Err(why),
     };
@@ -100,7 +106,7 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     };
     history.flush();
     let judged = match settled {
-        Ok(()) => judge(dir, &site, outcome).await,
+        Ok(()) => judge(dir, &site, plan, outcome).await,
         Err(why) => Err(why),
     };
     let passed = judged.as_ref().is_ok_and(|outcome| outcome.report.violations.is_empty());
@@ -108,11 +114,25 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     judged.map(Some)
 }
 
+/// Waits for the new cluster and configures it. A round that measures failover keeps the default settings.
+async fn prepare(web: &Web, plan: &Plan) -> Result<(), String> {
+    await_all(web, "the new cluster", "/readyz").await?;
+    if plan.kills.is_none() {
+        archive::shrink_recent_history(web, plan.seed, RECOVERY).await?;
+    }
+    Ok(())
+}
+
 /// Checks what was seen, and what the nodes wrote.
-async fn judge(dir: &Path, site: &Site, mut outcome: Outcome) -> Result<Outcome, String> {
+async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Result<Outcome, String> {
     let seen = dir.to_owned();
     let checked = spawn_blocking(move || recheck(&seen)).await;
     outcome.report = checked.map_err(|error| error.to_string())??;
+    if outcome.archive_hits == 0 && plan.kills.is_none() && plan.length >= MIN_LENGTH_FOR_HITS {
+        outcome
+            .report
+            .violation("archive", "no look-up found an archived record, so the archive was not tested");
+    }
     for node in 0..MEMBERS {
         let output = site.output(node);
         // A damaged ledger makes its library panic, which the node catches, and says each time.
@@ -139,6 +159,7 @@ async fn live_through(
     outcome: &mut Outcome,
 ) -> Result<(), String> {
     let begun = Instant::now();
+    let hits = HitCounter::start(&nemesis.site().web);
     let clients = Clients::start(&nemesis.site().web.clone(), history, plan.clients, plan.rate);
     let raged = match plan.kills {
         Some(count) => {
@@ -152,6 +173,7 @@ async fn live_through(
         Err(why) => Err(why),
     };
     let panicked = clients.stop().await;
+    outcome.archive_hits = hits.total();
     outcome.worked = begun.elapsed();
     outcome.made = std::mem::take(&mut nemesis.made);
     let probed = probes.stop().await;
@@ -249,6 +271,7 @@ async fn settle(web: &Web, mut readers: Readers, history: &History, dir: &Path) 
             return Err(format!("the audit of node {}: {}", node + 1, audit["violations"]));
         }
     }
+    archive::await_complete(web, RECOVERY).await?;
     compare_ledgers(web, last, dir).await
 }
 

@@ -26,6 +26,7 @@ pub struct Tally {
     worked: Duration,
     linearizable: usize,
     undecided: usize,
+    archive_hits: u64,
     /// The outages of each probe, by the name of the isolated fault.
     outages: BTreeMap<String, BTreeMap<Probe, Vec<Duration>>>,
 }
@@ -49,6 +50,7 @@ impl Tally {
         self.operations += outcome.report.operations();
         self.worked += outcome.worked;
         self.linearizable += outcome.report.linearizable;
+        self.archive_hits += outcome.archive_hits;
         self.undecided += outcome.report.undecided;
         for outage in &outcome.report.outages {
             let of_fault = self.outages.entry(outage.fault.clone()).or_default();
@@ -75,8 +77,8 @@ impl fmt::Display for Tally {
         let (found, undecided) = (self.linearizable, self.undecided);
         writeln!(
             f,
-            "in all, {load}; {found} shelves linearizable, {undecided} undecided; faults: {}",
-            self.made
+            "in all, {load}; {found} shelves linearizable, {undecided} undecided; {} archive hits; faults: {}",
+            self.archive_hits, self.made
         )?;
         write!(f, "in all, done+refused: {}", self.kinds)?;
         if !self.outages.is_empty() {

@@ -83,6 +83,11 @@ pub async fn write(shop: &Shop, name: &str, requests: &[Request], mut place: usi
                 Fate::Known
             }
             Err(SubmitError::OutcomeUnknown) => Fate::Unknown,
+            Err(SubmitError::Archive(error)) => {
+                shop.oracle.not_applied(&actor);
+                shop.oracle.archive_unavailable(&error);
+                Fate::NotDone
+            }
             Err(error) => {
                 if let SubmitError::Overloaded { .. } = error {
                     shop.world.cover(|coverage| coverage.count("overloaded", 1));

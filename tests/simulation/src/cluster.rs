@@ -17,10 +17,11 @@ use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 use parking_lot::Mutex;
 
+use crate::archive_index::IndexDisk;
+use crate::block_store::{BlockDisk, Holds, SimStore};
 use crate::coverage::Fault;
 use crate::disk::{Ills, Machine, SimDisk};
 use crate::host::SimHost;
-use crate::ledger::{LedgerDisk, LedgerLocation};
 use crate::log_file::{LOG, LogOnDisk};
 use crate::memory_disk::Crash;
 use crate::network::{Net, SimNetwork};
@@ -63,7 +64,9 @@ struct Slot {
     /// It was given its number by the list that founded the cluster.
     is_founder: bool,
     machine: Machine,
-    ledger: LedgerDisk,
+    ledger: BlockDisk,
+    archive: BlockDisk,
+    index: IndexDisk,
     wall_offset_ms: Arc<AtomicI64>,
     drift_ppm: i64,
     life: Option<Life>,
@@ -129,7 +132,9 @@ impl Cluster {
             id,
             is_founder: true,
             machine: Machine::default(),
-            ledger: LedgerDisk::default(),
+            ledger: BlockDisk::new(Holds::Ledger),
+            archive: BlockDisk::new(Holds::Archive),
+            index: IndexDisk::default(),
             wall_offset_ms: Arc::default(),
             drift_ppm: 0,
             life: None,
@@ -247,13 +252,14 @@ impl Cluster {
 
     fn parts(&self, slot: &Slot, process: &Arc<Process>) -> Parts<SimHost> {
         let world = self.0.world.clone();
+        let store = |disk: &BlockDisk| {
+            Arc::new(SimStore { disk: disk.clone(), process: process.clone(), world: world.clone() })
+        };
         Parts {
             disk: SimDisk::new(slot.machine.clone(), process.clone(), world.clone()),
-            ledger: Arc::new(LedgerLocation {
-                disk: slot.ledger.clone(),
-                process: process.clone(),
-                world: world.clone(),
-            }),
+            ledger: store(&slot.ledger),
+            archive: store(&slot.archive),
+            archive_index: Arc::new(slot.index.open(process.clone(), world.clone())),
             log_limits: self.0.sizes.log,
             snapshot_part_bytes: self.0.sizes.snapshot_part_bytes,
             network: SimNetwork { net: self.0.net.clone(), me: slot.id },
@@ -308,6 +314,7 @@ impl Cluster {
         let (id, kept) = (slot.id, self.0.world.draw(|rng| rng.u8(..)));
         if let Some(life) = &life {
             slot.ledger.crash(kept);
+            slot.archive.crash(self.0.world.draw(|rng| rng.u8(..)));
             slot.machine.files.revive();
             *slot.machine.ills.lock() = Ills::default();
             life.process.kill();
@@ -351,9 +358,26 @@ impl Cluster {
     }
 
     /// A machine's disk and ledger.
-    pub fn disks(&self, place: usize) -> (Machine, LedgerDisk) {
+    pub fn disks(&self, place: usize) -> (Machine, BlockDisk) {
         let slots = self.0.slots.lock();
         (slots[place].machine.clone(), slots[place].ledger.clone())
+    }
+
+    /// A machine's archive and its index.
+    pub fn archive(&self, place: usize) -> (BlockDisk, IndexDisk) {
+        let slots = self.0.slots.lock();
+        (slots[place].archive.clone(), slots[place].index.clone())
+    }
+
+    /// A machine's ledger and archive.
+    pub fn stores(&self, place: usize) -> [BlockDisk; 2] {
+        [self.disks(place).1, self.archive(place).0]
+    }
+
+    /// Whether the member on a machine has every retained record that it has archived, intact.
+    pub fn has_whole_archive(&self, place: usize) -> bool {
+        !self.archive(place).0.is_damaged()
+            && self.replica(place).is_some_and(|(_, replica)| replica.archive_status().gap.is_none())
     }
 
     /// The log of a machine as it would be if its power went now.
@@ -380,6 +404,8 @@ impl Cluster {
         let slot = &mut slots[place];
         slot.machine = Machine::default();
         slot.ledger.wipe();
+        slot.archive.wipe();
+        slot.index = IndexDisk::default();
         slot.said = None;
         slot.role = "Waiting".to_owned();
         if is_renamed {

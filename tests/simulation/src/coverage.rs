@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::chain::SITUATIONS;
+use crate::oracle::RETRIES;
 
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -71,6 +72,26 @@ pub enum Fault {
     LedgerWriteFailed,
     /// What was written to the ledger could not be made durable.
     LedgerFlushFailed,
+    /// The archive would not open.
+    ArchiveBroken,
+    /// The archive had lost its newest blocks.
+    ArchiveShortened,
+    /// A block of the archive could not be read while it was in use.
+    ArchiveBlockDamaged,
+    /// A write to the archive found no room.
+    ArchiveFull,
+    /// A write to the archive failed.
+    ArchiveWriteFailed,
+    /// A flush of the archive failed.
+    ArchiveFlushFailed,
+    /// A restart lost the whole archive index.
+    IndexLost,
+    /// A restart lost the newest part of the archive index.
+    IndexShortened,
+    /// A look-up found the archive index corrupt.
+    IndexCorrupt,
+    /// A write to the archive index failed.
+    IndexWriteFailed,
     /// Files of two members of five were damaged at the same time.
     MinorityDamaged,
     /// A write found no room.
@@ -111,7 +132,7 @@ pub enum Fault {
 
 impl Fault {
     /// All of them.
-    pub const ALL: [Self; 50] = [
+    pub const ALL: [Self; 60] = [
         Self::MessageLost,
         Self::MessageReplayed,
         Self::MessageReordered,
@@ -144,6 +165,16 @@ impl Fault {
         Self::LedgerFull,
         Self::LedgerWriteFailed,
         Self::LedgerFlushFailed,
+        Self::ArchiveBroken,
+        Self::ArchiveShortened,
+        Self::ArchiveBlockDamaged,
+        Self::ArchiveFull,
+        Self::ArchiveWriteFailed,
+        Self::ArchiveFlushFailed,
+        Self::IndexLost,
+        Self::IndexShortened,
+        Self::IndexCorrupt,
+        Self::IndexWriteFailed,
         Self::MinorityDamaged,
         Self::DiskFull,
         Self::ReadOrWriteError,
@@ -240,9 +271,33 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters that read by a lease"];
 
+/// Counts the archived records that leaders attached to entries.
+pub const ARCHIVE_ATTACHED: &str = "archive: records attached to entries";
+/// Counts the archive blocks that were stored in front of later ones.
+pub const ARCHIVE_GAP_FILLED: &str = "archive: blocks fetched into a gap";
+/// Counts the requests and reads that timed out because the member's index was behind.
+pub const ARCHIVE_CATCHING_UP: &str = "archive: look-ups refused while catching up";
+/// Counts the leadership transfers that followed a check of the target's archive.
+pub const ARCHIVE_HANDOVERS: &str = "archive: leadership handovers";
+/// Counts the entries that moved the start of the archive.
+pub const ARCHIVE_TRIMS: &str = "archive: trims";
+/// Counts the linearizable reads of holds, orders and transfers.
+pub const RECORD_READS: &str = "archive: record reads checked";
+
+/// The counters of the archive that a run must have raised, besides [`RETRIES`].
+const ARCHIVE: [&str; 6] = [
+    ARCHIVE_ATTACHED,
+    ARCHIVE_GAP_FILLED,
+    ARCHIVE_CATCHING_UP,
+    ARCHIVE_HANDOVERS,
+    ARCHIVE_TRIMS,
+    RECORD_READS,
+];
+
 /// Refusals that a run must have seen: all that there are but `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
-/// `TooManyPairs`, whose limits no run reaches, and `RefundExceedsPayment`, because the storefront states no amounts.
-pub const REFUSALS: [&str; 61] = [
+/// `TooManyPairs`, whose limits no run reaches, `RefundExceedsPayment`, because the storefront states no amounts, and
+/// `KeyTableFull` and `EventTableFull`, which the current model version never gives.
+pub const REFUSALS: [&str; 59] = [
     "ApiKeyExists",
     "BatchAborted",
     "BelowZero",
@@ -251,7 +306,6 @@ pub const REFUSALS: [&str; 61] = [
     "DeadLetterTooLarge",
     "DeadLettersFull",
     "EventExists",
-    "EventTableFull",
     "EventTooOld",
     "ExceedsHold",
     "ExceedsOrder",
@@ -266,7 +320,6 @@ pub const REFUSALS: [&str; 61] = [
     "ItemRetired",
     "KeyRequired",
     "KeyReused",
-    "KeyTableFull",
     "ModelVersion",
     "NoLines",
     "NotABlock",
@@ -372,7 +425,8 @@ impl Coverage {
             .iter()
             .flat_map(|name| ["accepted", "refused"].map(|verdict| format!("{name} {verdict}")))
             .filter(|verdict| !self.verdicts.contains_key(verdict));
-        let counts = CLUSTERS.iter().chain(&SITUATIONS).filter(|kind| !self.counts.contains_key(**kind));
+        let counts = CLUSTERS.iter().chain(&SITUATIONS).chain(&ARCHIVE).chain(&RETRIES);
+        let counts = counts.filter(|kind| !self.counts.contains_key(**kind));
         let names = roles.chain(refusals).chain(feed).chain(commands).chain(counts).map(ToString::to_string);
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(verdicts).collect()
     }
@@ -380,7 +434,7 @@ impl Coverage {
     /// All counts, for people.
     pub fn report(&self) -> String {
         fn list<K>(counts: &BTreeMap<K, u64>, name: impl Fn(&K) -> String) -> String {
-            let lines = counts.iter().map(|(key, count)| format!("  {:<42} {count:>12}\n", name(key)));
+            let lines = counts.iter().map(|(key, count)| format!("  {:<48} {count:>12}\n", name(key)));
             lines.collect()
         }
         [

@@ -1,10 +1,12 @@
 //! Whole clusters of Holdfast in one thread, in virtual time, on a network and on disks that fail as a seed says.
 //!
-//! The members are the real ones: consensus, log, snapshots, ledger, model. Below them is what is simulated: tasks and
-//! clocks (`process`, `runtime`), files (`disk`), the ledger's database (`ledger`), messages (`network`). `nemesis` makes
-//! trouble, `client` and `consumer` do the work, and `oracle` watches; none of these knows of the others' plans. The same
-//! seed is the same run, step by step.
+//! The members are the real ones: consensus, log, snapshots, ledger, archive, model. Below them is what is simulated:
+//! tasks and clocks (`process`, `runtime`), files (`disk`, `block_store`, `archive_index`) and messages (`network`). `nemesis`
+//! injects faults, `client`, `returning_client` and `consumer` do the work, and `oracle` watches; none of these knows of the
+//! others' plans. The same seed is the same run, step by step.
 
+mod archive_index;
+mod block_store;
 #[path = "../../../cluster/model/tests/it/chain/mod.rs"]
 #[allow(dead_code, reason = "only the storefront is used here, not the stores' late reports")]
 mod chain;
@@ -17,7 +19,6 @@ mod coverage;
 mod disk;
 mod feed_text;
 mod host;
-mod ledger;
 mod log_file;
 mod many;
 #[path = "../../../cluster/replica/tests/it/memory_disk.rs"]
@@ -32,6 +33,8 @@ mod nemesis;
 mod network;
 mod oracle;
 mod process;
+mod retention;
+mod returning_client;
 mod run;
 mod runtime;
 #[path = "../../../cluster/model/tests/it/sequence/mod.rs"]

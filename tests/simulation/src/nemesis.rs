@@ -12,11 +12,11 @@ use holdfast_replica::{NodeId, Replica};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 
+use crate::block_store::{BlockDisk, Holds, StoreIlls};
 use crate::cluster::{Cluster, HOUR_MS, Standing};
 use crate::coverage::Fault;
 use crate::disk::Ills;
 use crate::host::SimHost;
-use crate::ledger::LedgerIlls;
 use crate::memory_disk::Crash;
 use crate::network::{Net, Weather};
 use crate::oracle::Oracle;
@@ -113,7 +113,9 @@ impl Nemesis {
             Kind::CutLogEnd => self.cut_log_end(),
             Kind::DamageVote => self.damage_vote(),
             Kind::DamageSnapshot => self.damage_snapshot(),
-            Kind::DamageLedger => self.damage_ledger(),
+            Kind::DamageLedger => self.damage_store(Holds::Ledger),
+            Kind::DamageArchive => self.damage_store(Holds::Archive),
+            Kind::DamageIndex => self.damage_index(),
             Kind::FullDisk => self.full_disk(),
             Kind::Errors => self.errors(),
             Kind::FailedSync => self.failed_sync(),
@@ -141,6 +143,9 @@ impl Nemesis {
             self.cluster.reap(place);
             if self.world.chance(60) {
                 self.restart_if_told(place);
+            }
+            if self.world.chance(30) {
+                self.cluster.archive(place).0.scrub();
             }
             match self.cluster.standing(place) {
                 Standing::Up if self.cluster.replica(place).is_some() => {
@@ -316,32 +321,43 @@ impl Nemesis {
     }
 
     fn full_disk(&self) {
-        let (machine, ledger) = self.cluster.disks(self.any());
-        let (room, for_ledger) = self.world.draw(|rng| (rng.usize(0..20_000), rng.usize(0..10_000)));
-        machine.files.limit_room(Some(room));
-        ledger.ail(|ills| ills.room = Some(for_ledger));
+        let place = self.any();
+        let ((machine, _), stores) = (self.cluster.disks(place), self.cluster.stores(place));
+        machine.files.limit_room(Some(self.world.draw(|rng| rng.usize(0..20_000))));
+        for store in &stores {
+            let room = self.world.draw(|rng| rng.usize(0..10_000));
+            store.ail(|ills| ills.room = Some(room));
+        }
         self.later(self.world.micros(500_000, 6_000_000), move || {
             machine.files.limit_room(None);
-            ledger.ail(|ills| ills.room = None);
+            for store in &stores {
+                store.ail(|ills| ills.room = None);
+            }
         });
+    }
+
+    /// The ledger or the archive of a machine.
+    fn any_store(&self, place: usize) -> BlockDisk {
+        let [ledger, archive] = self.cluster.stores(place);
+        if self.world.chance(50) { ledger } else { archive }
     }
 
     fn errors(&self) {
         let place = self.any();
-        if self.world.chance(30) {
+        if self.world.chance(40) {
             let writes = self.world.draw(|rng| rng.u64(0..10));
-            let (_, ledger) = self.cluster.disks(place);
-            return ledger.ail(|ills| ills.fail_write_after = Some(writes));
+            return self.any_store(place).ail(|ills| ills.fail_write_after = Some(writes));
         }
         let accesses = self.world.draw(|rng| rng.u64(0..80));
         self.cluster.ail(place, |ills| ills.fail_after = Some(accesses));
     }
 
     fn failed_sync(&self) {
-        let (machine, ledger) = self.cluster.disks(self.any());
-        if self.world.chance(40) {
+        let place = self.any();
+        let (machine, _) = self.cluster.disks(place);
+        if self.world.chance(50) {
             let flushes = self.world.draw(|rng| rng.u64(0..3));
-            return ledger.ail(|ills| ills.fail_flush_after = Some(flushes));
+            return self.any_store(place).ail(|ills| ills.fail_flush_after = Some(flushes));
         }
         machine.files.fail_sync_after(self.world.draw(|rng| rng.u64(0..10)));
     }
@@ -448,9 +464,12 @@ impl Nemesis {
         self.net.mend();
         self.net.set_weather(Weather::CALM);
         for place in 0..self.cluster.len() {
-            let (machine, ledger) = self.cluster.disks(place);
+            let (machine, _) = self.cluster.disks(place);
             machine.files.revive();
-            ledger.ail(|ills| *ills = LedgerIlls::default());
+            for store in self.cluster.stores(place) {
+                store.ail(|ills| *ills = StoreIlls::default());
+            }
+            self.cluster.archive(place).1.set_unwritable(false);
             *machine.ills.lock() = Ills::default();
             self.cluster.set_drift(place, 0);
             if let Some((process, _)) = self.cluster.replica(place) {
@@ -464,6 +483,7 @@ impl Nemesis {
         for place in 0..self.cluster.len() {
             self.cluster.reap(place);
             self.restart_if_told(place);
+            self.cluster.archive(place).0.scrub();
             match self.cluster.standing(place) {
                 Standing::Up => {}
                 Standing::Stopped(said) if is_final(&said) => {
@@ -485,7 +505,7 @@ fn is_final(said: &str) -> bool {
 /// Whether a machine's member has made good what it lost.
 fn is_whole(cluster: &Cluster, place: usize, floor: u64) -> bool {
     let Some((_, replica)) = cluster.replica(place) else { return false };
-    if cluster.disks(place).1.is_damaged() {
+    if cluster.disks(place).1.is_damaged() || !cluster.has_whole_archive(place) {
         return false;
     }
     let status = replica.status();

@@ -18,6 +18,8 @@ use crate::nemesis::{Nemesis, operate};
 use crate::network::Net;
 use crate::oracle::Oracle;
 use crate::process::sim_nanos;
+use crate::retention;
+use crate::returning_client;
 use crate::storefront;
 use crate::workload::Workload;
 use crate::world::{Finding, World};
@@ -97,7 +99,9 @@ fn size_in_words(members: u64) -> &'static str {
 }
 
 async fn simulate(seed: u64, world: World) -> Duration {
-    let oracle = Oracle::new(world.clone(), storefront::shelves(seed));
+    let shelves = storefront::shelves(seed);
+    let has_storefront = shelves.is_some();
+    let oracle = Oracle::new(world.clone(), shelves);
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {
@@ -121,6 +125,8 @@ async fn simulate(seed: u64, world: World) -> Duration {
         is_closing: Arc::default(),
     };
     if await_work(&shop, "founded").await {
+        retention::configure(&shop).await;
+        drop(SimRuntime::spawn(returning_client::run(shop.clone(), !has_storefront)));
         let (callers, think_micros) = world.draw(|rng| (rng.u64(2..6), rng.u64(60_000..600_000)));
         for number in 0..callers {
             drop(SimRuntime::spawn(client::run(shop.clone(), number, think_micros)));
@@ -135,6 +141,13 @@ async fn simulate(seed: u64, world: World) -> Duration {
         if world.finding().is_none() {
             nemesis.heal().await;
             end(&shop, &mut nemesis).await;
+        }
+        if world.finding().is_none() && retention::trims_archive(seed) {
+            if retention::await_archive_trim(&shop, liveness_bound()).await {
+                end(&shop, &mut nemesis).await;
+            } else {
+                world.report("liveness", "the archive is not trimmed");
+            }
         }
     }
     shop.cluster.let_go();
@@ -184,7 +197,7 @@ async fn end(shop: &Shop, nemesis: &mut Nemesis) {
         }
         rounds += 1;
         // Callers go on for a while, and what they began before they stop comes to an end.
-        shop.is_closing.store(rounds >= 4, Ordering::Relaxed);
+        shop.is_closing.fetch_or(rounds >= 4, Ordering::Relaxed);
         if rounds >= 6 && works(shop, &format!("healed-{rounds}")).await {
             World::sleep(Duration::from_millis(300)).await;
             if are_all_alike(shop) {
@@ -211,8 +224,12 @@ fn standing(shop: &Shop) -> String {
                 .map(|it| format!("{}{}", it.member.id, if it.voter { "" } else { "(learner)" }))
                 .collect();
             format!(
-                "n{} {:?} at {} of term {}, with a log up to {logged}, in {members:?} ledger {lacks:?}",
-                status.me.id, status.role, status.applied_index, status.term
+                "n{} {:?} at {} of term {}, with a log up to {logged}, in {members:?} ledger {lacks:?} {:?}",
+                status.me.id,
+                status.role,
+                status.applied_index,
+                status.term,
+                replica.archive_status()
             )
         }
         None => format!("machine {place} {:?}", shop.cluster.standing(place)),
@@ -225,7 +242,7 @@ fn standing(shop: &Shop) -> String {
     )
 }
 
-/// Whether every member has applied everything, and has it in its log, and has the whole ledger.
+/// Whether every member has applied everything, and has it in its log, and has the whole ledger and archive.
 fn are_all_alike(shop: &Shop) -> bool {
     let (index, _) = shop.oracle.last();
     // Damage is judged by what the simulator reads of a log itself: so it must be able to.
@@ -236,6 +253,9 @@ fn are_all_alike(shop: &Shop) -> bool {
     for (id, digest, records) in found {
         shop.oracle.at_end(id, digest, &records);
     }
+    let start = shop.oracle.look(|inventory, _| inventory.archive_bounds().start);
+    let blocks = |place| (shop.cluster.id(place), shop.cluster.archive(place).0.blocks_from(start));
+    shop.oracle.archives_at_end(&Vec::from_iter((0..shop.cluster.len()).map(blocks)));
     true
 }
 
@@ -244,7 +264,7 @@ fn are_alike_but_for_logs(shop: &Shop) -> bool {
     all_alike(shop).is_some()
 }
 
-/// Number, digest and ledger of each member, once every one has applied everything and has the whole ledger.
+/// Number, digest and ledger of each member, once every one has applied everything and has the whole ledger and archive.
 fn all_alike(shop: &Shop) -> Option<Vec<(NodeId, Digest, Vec<Record>)>> {
     let (index, _) = shop.oracle.last();
     let mut found = Vec::new();
@@ -256,6 +276,10 @@ fn all_alike(shop: &Shop) -> Option<Vec<(NodeId, Digest, Vec<Record>)>> {
         let after = Seq(replica.ledger_start().0.saturating_sub(1));
         let records = replica.movements(after, usize::MAX).ok()?;
         if !is_voter || !is_alone || status.applied_index < index || status.stopped.is_some() {
+            return None;
+        }
+        let archive = replica.archive_status();
+        if !shop.cluster.has_whole_archive(place) || archive.indexed < archive.bounds.covered {
             return None;
         }
         found.push((status.me.id, status.digest, records));

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use holdfast_model::{
-    Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey, Setting,
+    Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
 };
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
@@ -14,11 +14,6 @@ use uuid::Uuid;
 use crate::oracle::Oracle;
 use crate::sequence::{Scale, Step, Writer, rows, steps};
 use crate::storefront::Trade;
-
-/// A table of at most so many bytes is small,
-const SMALL_TABLE_BYTES: u64 = 4096;
-/// and is made so many times as large.
-const ROOM: u64 = 20;
 
 /// A hold that was drawn to last no longer than this, in milliseconds,
 const LONGEST_HOLD_MS: u64 = 30_000;
@@ -111,10 +106,7 @@ impl Workload {
         loop {
             if let Some(step) = inner.steps.pop_front() {
                 let mut requests = inner.writer.entry(&step, inventory, ledger).requests;
-                for request in &mut requests {
-                    give_room(request);
-                    hurry(request);
-                }
+                requests.iter_mut().for_each(hurry);
                 if !requests.is_empty() {
                     return requests;
                 }
@@ -129,17 +121,6 @@ impl Workload {
                 drawn.remove(0);
             }
             inner.steps.extend(drawn);
-        }
-    }
-}
-
-/// Tables are drawn so small that they are always full: most of them get room for what a simulation asks.
-fn give_room(request: &mut Request) {
-    let Command::Configure { changes } = &mut request.command else { return };
-    for change in changes {
-        let is_table = matches!(change.setting, Setting::KeyTableCapBytes | Setting::EventTableCapBytes);
-        if is_table && change.value % 256 != 0 && change.value < SMALL_TABLE_BYTES {
-            change.value *= ROOM;
         }
     }
 }

@@ -26,7 +26,9 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         Bug::DamageTakenForTorn | Bug::LeaderRestored => {
             &["agreement", "acknowledged", "votes", "real_time", "feed"]
         }
-        Bug::DuplicateKeyApplied => &["replies", "invariants"],
+        Bug::DuplicateKeyApplied => &["one_effect", "replies", "invariants"],
+        Bug::ArchivedIdTakenForNew => &["one_effect"],
+        Bug::ArchiveGapIgnored => &["one_effect", "archive"],
         Bug::ConfirmedAfterExpiry
         | Bug::LostLine
         | Bug::RefusedForAHoldThatIsOver

@@ -246,10 +246,13 @@ impl Filesystem for Mounted {
             Ok(names) => names,
             Err(no) => return reply.error(no.into()),
         };
-        for (index, (name, inside)) in names.iter().enumerate().skip(place(offset)) {
+        // An entry's offset is its inode number, so that deleting entries during a listing does not skip others.
+        let mut rest: Vec<_> = names.iter().filter(|(_, inside)| **inside > offset).collect();
+        rest.sort_unstable_by_key(|(_, inside)| **inside);
+        for (name, inside) in rest {
             let is_file = state.tree.bytes(*inside).is_ok();
             let kind = if is_file { FileType::RegularFile } else { FileType::Directory };
-            if reply.add(INodeNo(*inside), index as u64 + 1, kind, name) {
+            if reply.add(INodeNo(*inside), *inside, kind, name) {
                 break;
             }
         }

@@ -136,3 +136,31 @@ fn a_stalled_fsync_comes_back_when_it_is_let() {
     assert!(putting.join().expect("it does not panic"));
     assert!(!may_be_lost(&disk, || !dir.path().join("late").exists()));
 }
+
+#[test]
+fn a_mounted_disk_supports_the_operations_of_segment_files_and_the_archive_index() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let Ok(disk) = LossyDisk::mount(dir.path()) else {
+        return eprintln!("skipped: no file system of this process can be mounted here");
+    };
+    let (index, tables) = (dir.path().join("index"), dir.path().join("index/tables"));
+    fs::create_dir_all(&tables).expect("nested directories");
+    let path = tables.join("segment");
+    let mut file = OpenOptions::new().create(true).read(true).append(true).open(&path).expect("a file");
+    file.write_all(b"first torn").expect("an append");
+    file.set_len(6).expect("a truncation");
+    file.write_all(b"second").expect("an append");
+    fs::remove_file(&path).expect("an unlink");
+    File::open(&tables).and_then(|dir| dir.sync_all()).expect("a sync of the directory");
+    let mut read = [0; 12];
+    file.read_exact_at(&mut read, 0).expect("an open file outlives its name");
+    assert_eq!(&read, b"first second");
+
+    // More entries than one listing returns, so that some are deleted between two.
+    for number in 0..300 {
+        File::create(tables.join(format!("{number:0>200}"))).expect("a file");
+    }
+    fs::remove_dir_all(&index).expect("the directory is deleted");
+    assert!(!index.exists());
+    drop((file, disk));
+}

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use holdfast_replica::types::LogIdRecord;
 
 use super::Nemesis;
+use crate::block_store::{BlockDisk, Holds};
 use crate::coverage::Fault;
 use crate::log_file::{LOG, whole_bytes};
 use crate::memory_disk::Crash;
@@ -239,33 +240,52 @@ impl Nemesis {
         older.max(received).max(self.begins_after.get(&place).copied().unwrap_or(0))
     }
 
-    /// Damages the ledger, which the others make whole.
-    pub(super) fn damage_ledger(&mut self) {
+    /// Damages the ledger or the archive, which the other members then repair.
+    pub(super) fn damage_store(&mut self, holds: Holds) {
         if self.world.chance(50) {
-            return self.spoil_ledger();
+            return self.spoil_block(holds);
         }
         let Some(place) = self.take_down_to_hurt() else { return };
-        let (_, ledger) = self.cluster.disks(place);
+        let store = self.store(place, holds);
         if self.world.chance(50) {
-            ledger.break_it();
-            self.world.fault(Fault::LedgerBroken);
+            store.break_it();
+            self.world.fault(holds.fault(Fault::LedgerBroken, Fault::ArchiveBroken));
         } else {
-            ledger.shorten(self.world.draw(|rng| rng.u8(..)));
-            self.world.fault(Fault::LedgerShortened);
+            store.shorten(self.world.draw(|rng| rng.u8(..)));
+            self.world.fault(holds.fault(Fault::LedgerShortened, Fault::ArchiveShortened));
         }
         self.must_start.insert(place);
         self.hurt(place, true);
     }
 
-    /// Spoils one of the newest blocks of a ledger while it is in use: whoever reads it next notices that.
-    fn spoil_ledger(&mut self) {
+    /// Corrupts one of the newest blocks while it is in use. Only a ledger can be in sled, which cannot repair a single block.
+    fn spoil_block(&mut self, holds: Holds) {
         let place = self.any();
         if self.lost.contains(&place) || !self.may_hurt(place) {
             return;
         }
-        let (_, ledger) = self.cluster.disks(place);
-        if ledger.spoil(self.world.draw(|rng| rng.usize(0..8))) {
+        let is_repairable = holds == Holds::Archive || self.world.chance(50);
+        if self.store(place, holds).spoil(self.world.draw(|rng| rng.usize(0..8)), is_repairable) {
             self.hurt(place, true);
+        }
+    }
+
+    fn store(&self, place: usize, holds: Holds) -> BlockDisk {
+        match holds {
+            Holds::Ledger => self.cluster.disks(place).1,
+            Holds::Archive => self.cluster.archive(place).0,
+        }
+    }
+
+    /// Corrupts the leader's index and delays its rebuild. Sometimes it hits every member, so that none can take over. An index is
+    /// derived from the blocks, so this loses no data.
+    pub(super) fn damage_index(&self) {
+        let (leader, hits_all) = (self.cluster.leader().unwrap_or_else(|| self.any()), self.world.chance(25));
+        for place in (0..self.cluster.len()).filter(|place| hits_all || *place == leader) {
+            let (_, index) = self.cluster.archive(place);
+            index.corrupt();
+            index.set_unwritable(true);
+            self.later(self.world.micros(300_000, 5_000_000), move || index.set_unwritable(false));
         }
     }
 }

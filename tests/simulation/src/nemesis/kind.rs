@@ -31,6 +31,10 @@ pub enum Kind {
     DamageSnapshot,
     /// The ledger is damaged.
     DamageLedger,
+    /// The archive is damaged.
+    DamageArchive,
+    /// The archive's index is corrupt, and cannot be rebuilt for a while.
+    DamageIndex,
     /// A disk is full.
     FullDisk,
     /// A disk gives errors.
@@ -54,7 +58,7 @@ pub enum Kind {
 }
 
 /// All of them.
-pub const KINDS: [Kind; 24] = [
+pub const KINDS: [Kind; 26] = [
     Kind::Storm,
     Kind::Partition,
     Kind::OneWay,
@@ -69,6 +73,8 @@ pub const KINDS: [Kind; 24] = [
     Kind::DamageVote,
     Kind::DamageSnapshot,
     Kind::DamageLedger,
+    Kind::DamageArchive,
+    Kind::DamageIndex,
     Kind::FullDisk,
     Kind::Errors,
     Kind::FailedSync,
@@ -84,6 +90,13 @@ pub const KINDS: [Kind; 24] = [
 impl Kind {
     /// Whether it damages files.
     pub fn is_damage(self) -> bool {
-        matches!(self, Self::DamageLog | Self::DamageVote | Self::DamageSnapshot | Self::DamageLedger)
+        matches!(
+            self,
+            Self::DamageLog
+                | Self::DamageVote
+                | Self::DamageSnapshot
+                | Self::DamageLedger
+                | Self::DamageArchive
+        )
     }
 }

@@ -15,6 +15,8 @@ struct Attempt {
     floor: u64,
     /// The entry that it is in, and what was answered there.
     place: Option<(u64, Vec<Reply>)>,
+    /// The caller was told that nothing was applied.
+    is_refused: bool,
 }
 
 /// All attempts, by the name that their requests carry.
@@ -28,7 +30,7 @@ pub struct Attempts {
 impl Attempts {
     /// An attempt begins.
     pub fn invoked(&mut self, actor: &str) {
-        let attempt = Attempt { began: sim_nanos(), floor: self.floor, place: None };
+        let attempt = Attempt { began: sim_nanos(), floor: self.floor, place: None, is_refused: false };
         self.all.insert(actor.to_owned(), attempt);
     }
 
@@ -47,6 +49,9 @@ impl Attempts {
             let Some(attempt) = self.all.get_mut(actor.as_str()) else {
                 return Err(format!("{actor} is committed and was never sent"));
             };
+            if attempt.is_refused {
+                return Err(format!("{actor} is at {index}, and was told that nothing was applied"));
+            }
             if index <= attempt.floor {
                 let floor = attempt.floor;
                 return Err(format!("{actor} is at {index}, and {floor} was complete before it began"));
@@ -58,6 +63,16 @@ impl Attempts {
             told.push(reply);
         }
         Ok(())
+    }
+
+    /// An attempt was told that nothing was applied.
+    pub fn not_applied(&mut self, actor: &str) -> Result<(), String> {
+        let attempt = self.all.get_mut(actor).ok_or_else(|| format!("{actor} was never sent"))?;
+        attempt.is_refused = true;
+        match &attempt.place {
+            Some((index, _)) => Err(format!("{actor} is at {index}, and was told that nothing was applied")),
+            None => Ok(()),
+        }
     }
 
     /// An attempt was answered.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_model::{Applied, Digest, Entry, Inventory, Movement, Record, RowKey, RowView};
+use holdfast_model::{Applied, ArchivedRecord, Digest, Entry, Fetched, History, Inventory, Movement, Record, RowKey, RowView};
 use holdfast_replica::types::LogIdRecord;
 
 /// An entry, and what came of it here.
@@ -19,6 +19,10 @@ pub struct Committed {
     pub inventory: Inventory,
     pub movements: Vec<Movement>,
     pub records: Vec<Record>,
+    /// Every evicted record, in order.
+    pub archived: Vec<ArchivedRecord>,
+    /// The newest version of each evicted record.
+    newest: Fetched,
     pub steps: BTreeMap<u64, Step>,
     /// The first and the last entry after which the state had a digest.
     pub by_digest: BTreeMap<Vec<u8>, (u64, u64)>,
@@ -50,7 +54,12 @@ impl Committed {
 
     /// The next entry; returns what it does here.
     pub fn take(&mut self, at: LogIdRecord, entry: &Entry) -> Applied {
+        let last_archived = self.inventory.archive_bounds().last;
         let applied = self.inventory.apply(entry);
+        for record in self.inventory.archived_after(last_archived) {
+            self.newest.extend(record.ids().map(|id| (id, Some(record.clone()))));
+            self.archived.push(record.clone());
+        }
         let digest = self.inventory.digest();
         self.movements.extend(applied.movements().cloned());
         self.records.extend(applied.records.iter().cloned());
@@ -69,6 +78,11 @@ impl Committed {
         range.1 = at.index;
         self.steps.insert(at.index, Step { at, entry: entry.clone(), applied: applied.clone(), digest });
         applied
+    }
+
+    /// The state together with the whole archive.
+    pub fn history(&self) -> History<'_> {
+        self.inventory.history(&self.newest)
     }
 
     /// A row after an entry.

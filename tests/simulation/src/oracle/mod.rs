@@ -5,9 +5,12 @@
 
 mod acknowledged;
 mod agreement;
+mod archive;
 mod committed;
 mod feed;
 mod invariants;
+mod lookup;
+mod one_effect;
 mod real_time;
 mod replies;
 mod sequence;
@@ -18,26 +21,34 @@ mod votes;
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use holdfast_model::{
-    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply,
+    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply, Request,
     RowKey, RowView, Seq,
 };
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
-use holdfast_replica::{ApplyObserver, NodeId};
+use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
 use parking_lot::Mutex;
 
 use crate::chain::Shelf;
+use crate::coverage::{ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, RECORD_READS};
 use crate::process::sim_nanos;
 use crate::world::World;
 use acknowledged::Attempts;
+pub use archive::{RecordRead, RecordView};
 use committed::Committed;
 use invariants::Invariants;
+use one_effect::OneEffect;
+pub use one_effect::RETRIES;
 use replies::Replies;
 pub use shelf::Shelves;
 use storefront_ledger::StorefrontLedger;
 use time::Time;
 use votes::Votes;
+
+/// A leadership transfer this soon after a check of the target's archive counts as a handover.
+const HANDOVER_NANOS: u64 = 200_000_000;
 
 /// The checks of one simulation. Cheap to clone: a handle.
 #[derive(Clone)]
@@ -46,6 +57,7 @@ pub struct Oracle(Arc<Inner>);
 struct Inner {
     world: World,
     committed: Mutex<Committed>,
+    one_effect: Mutex<OneEffect>,
     replies: Mutex<Replies>,
     invariants: Mutex<Invariants>,
     shelves: Option<Mutex<Shelves>>,
@@ -53,6 +65,8 @@ struct Inner {
     attempts: Mutex<Attempts>,
     votes: Mutex<Votes>,
     time: Mutex<Time>,
+    /// The last member that was found to have a complete archive, and when, in nanoseconds.
+    ready_successor: Mutex<Option<(NodeId, u64)>>,
 }
 
 /// What a read saw.
@@ -71,6 +85,7 @@ impl Oracle {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
+one_effect: Mutex::default(),
             replies: Mutex::default(),
             invariants: Mutex::default(),
             shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
@@ -78,6 +93,7 @@ impl Oracle {
             attempts: Mutex::default(),
             votes: Mutex::default(),
             time: Mutex::default(),
+ready_successor: Mutex::default(),
         }))
     }
 
@@ -118,6 +134,43 @@ impl Oracle {
         let committed = self.0.committed.lock();
         let checked = self.0.attempts.lock().acknowledged(&committed, actor, replies, applied_seq);
         self.judge("acknowledged", checked);
+    }
+
+    /// A caller was told that none of its requests was applied.
+    pub fn not_applied(&self, actor: &str) {
+        self.judge("acknowledged", self.0.attempts.lock().not_applied(actor));
+    }
+
+    /// A member could not look up an id. The nemesis always leaves a copy of each record, so that must be temporary.
+    pub fn archive_unavailable(&self, error: &ArchiveError) {
+        if let ArchiveError::CatchingUp { .. } = error {
+            self.0.world.cover(|coverage| coverage.count(ARCHIVE_CATCHING_UP, 1));
+        } else if !error.is_transient() {
+            self.0.world.report("archive", error.to_string());
+        }
+    }
+
+    /// Any request that has taken effect and is safe to retry.
+    pub fn old_request(&self) -> Option<Request> {
+        self.0.world.draw(|rng| self.0.one_effect.lock().any_request(rng))
+    }
+
+    /// Picks a record that a linearizable read must find from now on.
+    pub fn begin_record_read(&self) -> Option<RecordRead> {
+        let floor = self.read_began();
+        let id = self.0.world.draw(|rng| self.0.one_effect.lock().any_record(floor, rng))?;
+        Some(RecordRead { id, digest: self.last().1 })
+    }
+
+    /// That read saw `view` in a state with `digest`.
+    pub fn record_read(&self, read: &RecordRead, digest: Digest, view: Option<&RecordView>) {
+        self.0.world.cover(|coverage| coverage.count(RECORD_READS, 1));
+        self.judge("archive", archive::read(&self.0.committed.lock(), read, digest, view));
+    }
+
+    /// Checks each member's retained archive blocks after healing.
+    pub fn archives_at_end(&self, members: &[(NodeId, Vec<Bytes>)]) {
+        self.judge("archive", archive::at_end(&self.0.committed.lock(), members));
     }
 
     /// A read begins: what it must see at least.
@@ -170,6 +223,20 @@ impl Oracle {
     pub fn heard(&self, to: NodeId, before: u64, envelope: &Envelope, answer: &PeerResponse) {
         let checked = self.0.votes.lock().heard(to, before, envelope, answer);
         self.judge("votes", checked);
+        self.count_handover(to, answer);
+    }
+
+    fn count_handover(&self, member: NodeId, answer: &PeerResponse) {
+        let mut ready = self.0.ready_successor.lock();
+        match answer {
+            PeerResponse::ArchiveHealth(health) if health.is_ready => *ready = Some((member, sim_nanos())),
+            PeerResponse::TransferTaken
+                if ready.take().is_some_and(|(to, at)| to == member && sim_nanos() - at < HANDOVER_NANOS) =>
+            {
+                self.0.world.cover(|coverage| coverage.count(ARCHIVE_HANDOVERS, 1));
+            }
+            _ => {}
+        }
     }
 
     /// A member has lost a part of its log that may have been acknowledged: it must not vote before it has caught up with
@@ -205,8 +272,24 @@ impl Oracle {
             let checked = agreement::again(&committed, member, at, entry, applied, state);
             return self.judge("agreement", checked);
         }
+        let bounds = committed.inventory.archive_bounds();
         let own = committed.take(at, entry);
         self.judge("agreement", agreement::first(&committed, member, &own, applied, state));
+        let is_stale = lookup::is_stale(entry, bounds.covered);
+        self.judge("archive", lookup::check(entry, applied, is_stale));
+        let attached = lookup::of(entry).map_or(0, |lookup| lookup.found.len());
+        let (entry, applied) = &lookup::strip(entry, applied, is_stale);
+        let retried = self.0.one_effect.lock().check((at.index, committed.inventory.now()), entry, applied);
+        self.0.world.cover(|coverage| {
+            if attached > 0 {
+                coverage.count(ARCHIVE_ATTACHED, attached as u64);
+                retried.iter().flatten().for_each(|kind| coverage.count(kind, 1));
+            }
+            if committed.inventory.archive_bounds().start > bounds.start {
+                coverage.count(ARCHIVE_TRIMS, 1);
+            }
+        });
+        self.judge("one_effect", retried.map(drop));
         if let Some(shelves) = &self.0.shelves {
             // The naive model has no storefront commands, so the goods judge the replies.
             let mut shelves = shelves.lock();
@@ -220,8 +303,8 @@ impl Oracle {
         }
         self.judge("sequence", sequence::check(&committed, &own));
         let invariants = match self.0.shelves {
-            Some(_) => self.0.storefront_ledger.lock().check(&committed.inventory, &own),
-            None => self.0.invariants.lock().check(&committed.inventory, entry, &own),
+            Some(_) => self.0.storefront_ledger.lock().check(&committed.history(), applied),
+            None => self.0.invariants.lock().check(&committed.inventory, entry, applied),
         };
         self.judge("invariants", invariants);
         let mut attempts = self.0.attempts.lock();

@@ -1,7 +1,12 @@
-//! Replies are those of a single-threaded model that replays the committed order: not the real one, but the naive one that
-//! shares no code with it.
+//! Replies and records are those of the naive model, which shares no code with the real one, replaying the committed order.
+//!
+//! The naive model stops at model version 5 and has no archive. With unbounded dedup tables it remembers every id for at least a
+//! minute, which is longer than clients run, so the archive must make no difference to any reply.
 
-use holdfast_model::{Applied, Entry};
+use holdfast_model::{
+    ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Outcome, Refusal, Reply,
+    Setting,
+};
 
 use crate::naive::Naive;
 
@@ -15,11 +20,14 @@ impl Default for Replies {
 }
 
 impl Replies {
-    /// The next entry of the committed order.
+    /// Checks the next entry of the committed order.
     pub fn check(&mut self, entry: &Entry, applied: &Applied) -> Result<(), String> {
-        let expected = self.0.apply(entry);
-        let replies = applied.replies.iter().zip(&expected.replies).zip(&entry.requests);
+        let mut translated = entry.clone();
+        translated.requests.iter_mut().for_each(|request| to_naive(&mut request.command));
+        let mut expected = self.0.apply(&translated);
+        let replies = applied.replies.iter().zip(&mut expected.replies).zip(&entry.requests);
         for ((reply, expected), request) in replies {
+            from_naive(expected, reply);
             if reply != expected {
                 return Err(format!("{request:?} was answered with {reply:?} instead of {expected:?}"));
             }
@@ -28,5 +36,34 @@ impl Replies {
             return Err(format!("records {:?} instead of {:?}", applied.records, expected.records));
         }
         Ok(())
+    }
+}
+
+/// Lets version 5 stand for version 6, and leaves out the settings that only decide where records are kept.
+fn to_naive(command: &mut Command) {
+    match command {
+        Command::RaiseModelVersion { to } => *to = to.saturating_sub(ARCHIVE_VERSION - FULFILLMENT_VERSION),
+        Command::Configure { changes } => changes.retain(|&ConfigChange { setting, value }| {
+            let is_for_archive = setting.model_version() == ARCHIVE_VERSION
+                || matches!(setting, Setting::KeyTableCapBytes | Setting::EventTableCapBytes);
+            let (min, max) = setting.range();
+            !(is_for_archive && (min..=max).contains(&value))
+        }),
+        _ => {}
+    }
+}
+
+/// Undoes [`to_naive`] in a reply. The settings that it left out are taken from the `actual` reply.
+fn from_naive(expected: &mut Reply, actual: &Reply) {
+    match (&mut expected.result, &actual.result) {
+        (Ok(Outcome::ModelVersion(version)) | Err(Refusal::ModelVersion { current: version, .. }), _) => {
+            *version += ARCHIVE_VERSION - FULFILLMENT_VERSION;
+        }
+        (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
+            config.key_table_cap_bytes = actual.key_table_cap_bytes;
+            config.event_table_cap_bytes = actual.event_table_cap_bytes;
+            config.retention = actual.retention;
+        }
+        _ => {}
     }
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Applied, Cause, HoldId, HoldKind, Inventory, Movement, MovementKind, OrderId, OrderStatus, Record,
+    Applied, Cause, History, HoldId, HoldKind, Inventory, Movement, MovementKind, OrderId, OrderStatus, Record,
     Replay, RowKey, Seq, TransferId,
 };
 
@@ -36,7 +36,8 @@ impl Balances {
 
 impl StorefrontLedger {
     /// Checks the records of the next entry, and the state after it.
-    pub fn check(&mut self, inventory: &Inventory, applied: &Applied) -> Result<(), String> {
+    pub fn check(&mut self, history: &History<'_>, applied: &Applied) -> Result<(), String> {
+        let inventory: &Inventory = history;
         for record in &applied.records {
             self.replay
                 .apply(record)
@@ -60,11 +61,13 @@ impl StorefrontLedger {
             }
         }
         for (&id, &status) in &self.orders {
-            let order = inventory.order(id);
+            let order = history.order(id);
             if order.as_ref().map(|order| order.status) != Some(status) {
                 return Err(format!("the last event of {id} says {status:?}, and the state has {order:?}"));
             }
         }
+        // An archived order cannot change without another event.
+        self.orders.retain(|&id, _| inventory.order(id).is_some());
         if self.replay.stock_digest() != inventory.digest().stock {
             return Err("the model's replay gives another digest of the stock".to_owned());
         }

@@ -2,8 +2,10 @@
 //!
 //! Only the nodes are replaced. The CLI and the order and sync services stay those of the release throughout.
 
+mod archived;
 mod deferred;
 mod load;
+mod migration;
 mod released_cli;
 mod rollout;
 
@@ -16,7 +18,9 @@ use futures_util::FutureExt;
 use holdfast_model::MODEL_VERSION;
 use serde_json::json;
 
+use crate::archived::ReleasedWrites;
 use crate::deferred::DeferredOrder;
+use crate::migration::SledLedger;
 use crate::rollout::{Build, CatchUp, Rollout};
 
 /// The newest model version that the released nodes support.
@@ -42,6 +46,7 @@ async fn main() -> ExitCode {
 
 async fn upgrade(released: PathBuf) -> String {
     let mut rollout = start(&released).await;
+    let released_writes = ReleasedWrites::write(&rollout.cluster.leader_http().await).await;
 
     step("each release sends the other a snapshot, and leads it");
     rollout.restart(0, Build::Current, CatchUp::Snapshot).await;
@@ -75,10 +80,18 @@ async fn upgrade(released: PathBuf) -> String {
     rollout.exercise().await;
 
     step("the released CLI raises the model version");
+    let sled_ledger = SledLedger::read(&mut rollout.cluster).await;
     rollout.cli.raise_model_version().await;
     rollout.exercise().await;
     rollout.expect_model_version(MODEL_VERSION).await;
     rollout.cluster.http(1).post("/keys", json!({"name": "upgraded", "roles": ["sell"]})).await.expect(201);
+
+    step("the ledger moves from sled to segment files");
+    sled_ledger.check_migrated(&rollout.cluster).await;
+    rollout.exercise().await;
+
+    step("the release's order, event and key are archived, and keep their one effect");
+    released_writes.check(&mut rollout.cluster).await;
 
     step("a deferred order works, and the released CLI changes a row with committed and blocked units");
     let leader = rollout.cluster.leader_http().await;
@@ -91,6 +104,8 @@ async fn upgrade(released: PathBuf) -> String {
     rollout.restart(leader, Build::Current, CatchUp::Snapshot).await;
     let leader = rollout.cluster.leader_http().await;
     deferred.complete(rollout.cli.released(), &leader).await;
+    released_writes.check(&mut rollout.cluster).await;
+    sled_ledger.check_migrated(&rollout.cluster).await;
     rollout.finish().await
 }
 

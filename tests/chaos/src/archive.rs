@@ -1,0 +1,115 @@
+//! Makes a round's cluster archive ended records almost at once, counts the look-ups that found one, and checks that every node's
+//! archive is complete in the end.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use reqwest::Method;
+use serde_json::json;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::web::Web;
+use crate::wire::Request;
+
+/// The values of `recentHistoryBytes`, of which a round's seed picks one. The largest holds about a second of the default load.
+const RECENT_HISTORY_BYTES: [u64; 3] = [0, 16 << 10, 128 << 10];
+
+/// The start of the line in `/metrics` that counts archive hits.
+const HITS: &str = "holdfast_archive_lookups_total{result=\"hit\"} ";
+
+/// The pause between two scrapes of a node. Its last hits before a kill are not counted.
+const SCRAPE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The timeout of one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The pause between two attempts.
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Sets a tiny `recentHistoryBytes`.
+///
+/// # Errors
+/// Fails if no node accepts the setting within `patience`.
+pub async fn shrink_recent_history(web: &Web, seed: u64, patience: Duration) -> Result<(), String> {
+    let bytes = RECENT_HISTORY_BYTES[(seed % 3) as usize];
+    let body = Some(json!({"recentHistoryBytes": bytes}));
+    let request = Request { method: Method::PUT, path: "/config".to_owned(), key: None, body };
+    let deadline = Instant::now() + patience;
+    loop {
+        let refusal = match web.ask(0, request.clone(), REQUEST_TIMEOUT).await {
+            Ok(got) if got.status == 200 => return Ok(()),
+            Ok(got) => format!("{} {}", got.status, got.body),
+            Err(_) => "no response".to_owned(),
+        };
+        if Instant::now() > deadline {
+            return Err(format!("cannot set recentHistoryBytes within {patience:?}: {refusal}"));
+        }
+        sleep(RETRY_INTERVAL).await;
+    }
+}
+
+/// Waits until every node has fetched and indexed its whole archive.
+///
+/// # Errors
+/// Fails if one has not within `patience`.
+pub async fn await_complete(web: &Web, patience: Duration) -> Result<(), String> {
+    let deadline = Instant::now() + patience;
+    for node in 0..web.count() {
+        loop {
+            let status = web.get(node, "/archive", REQUEST_TIMEOUT).await.unwrap_or_default();
+            if status["last"].is_u64() && status["indexed"] == status["last"] && status["gap"].is_null() {
+                break;
+            }
+            if Instant::now() > deadline {
+                return Err(format!(
+                    "the archive of node {} is incomplete after {patience:?}: {status}",
+                    node + 1
+                ));
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+    Ok(())
+}
+
+/// Scrapes the nodes' hit counters until it is dropped.
+pub struct HitCounter {
+    /// The last value of each node in each of its lives, because a restart resets the counter.
+    hits: Arc<Mutex<BTreeMap<(usize, u64), u64>>>,
+    _scrapers: JoinSet<()>,
+}
+
+impl HitCounter {
+    #[must_use]
+    pub fn start(web: &Arc<Web>) -> Self {
+        let (hits, mut scrapers) = (Arc::new(Mutex::new(BTreeMap::new())), JoinSet::new());
+        for node in 0..web.count() {
+            let (web, hits) = (web.clone(), hits.clone());
+            scrapers.spawn(async move {
+                loop {
+                    let life = web.life(node);
+                    if let Ok(Some(value)) = timeout(REQUEST_TIMEOUT, scrape(&web, node)).await
+                        && web.life(node) == life
+                    {
+                        hits.lock().expect("no scraper panics").insert((node, life), value);
+                    }
+                    sleep(SCRAPE_INTERVAL).await;
+                }
+            });
+        }
+        Self { hits, _scrapers: scrapers }
+    }
+
+    /// A lower bound on the hits of all nodes so far.
+    #[must_use]
+    pub fn total(&self) -> u64 {
+        self.hits.lock().expect("no scraper panics").values().sum()
+    }
+}
+
+async fn scrape(web: &Web, node: usize) -> Option<u64> {
+    let text = web.open(node, "/metrics", &[]).await.ok()?.text().await.ok()?;
+    text.lines().find_map(|line| line.strip_prefix(HITS)?.parse().ok())
+}

@@ -1,0 +1,104 @@
+//! An order, a store event and an idempotency key that the release wrote, and that must keep their one effect in the archive.
+
+use holdfast_e2e::{Cluster, Http, eventually};
+use reqwest::Method;
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+const ROW: &str = "/inventory/ARCHIVED/items/A";
+const OPENING: u64 = 100;
+const ORDERED: u64 = 3;
+const SOLD: u64 = 5;
+const FOUND: u64 = 11;
+
+/// The order, the event and the key.
+const RECORDS: u64 = 3;
+
+/// Requests that the released nodes have applied.
+pub struct ReleasedWrites {
+    order: String,
+    /// The path, idempotency key and body of each.
+    requests: [(String, Option<&'static str>, Value); 4],
+}
+
+impl ReleasedWrites {
+    /// Creates a row, and places and pays an order, records a sale and adjusts the stock.
+    pub async fn write(leader: &Http) -> Self {
+        let row = json!({"storeId": "ARCHIVED", "itemId": "A", "available": OPENING});
+        leader.post("/admin/newSKU", row).await.expect(201);
+        let order = format!("O-{}", Uuid::now_v7());
+        let lines = json!([{"storeId": "ARCHIVED", "itemId": "A", "qty": ORDERED}]);
+        let sale = json!({"qty": SOLD, "eventId": "receipt-1", "occurredAt": "2100-01-01T00:00:00Z"});
+        let requests = [
+            ("/orders".to_owned(), None, json!({"orderId": order, "lines": lines})),
+            (format!("/orders/{order}/payment"), None, json!({"paymentId": "p1", "outcome": "SUCCEEDED"})),
+            (format!("{ROW}/sale"), None, sale),
+            (format!("{ROW}/adjust"), Some("adjustment-1"), json!({"delta": FOUND, "reason": "found"})),
+        ];
+        let writes = Self { order, requests };
+        writes.send(leader, false).await;
+        writes
+    }
+
+    /// Moves all ended records to the archive, and drops them from memory. The limit on memory is restored afterwards.
+    async fn archive(leader: &Http) {
+        let limit = leader.get("/config").await.expect(200).body["recentHistoryBytes"].clone();
+        eventually("every ended record is only in the archive", || async {
+            // Repeated, because only a new log entry drops the indexed records from memory.
+            set_recent_history(leader, &json!(0)).await;
+            let recent = metric(leader, "holdfast_recent_history_bytes").await;
+            let status = leader.get("/archive").await.expect(200).body;
+            (recent == 0 && status["last"] != 0 && status["covered"] == status["last"]).then_some(())
+        })
+        .await;
+        set_recent_history(leader, &limit).await;
+    }
+
+    /// Archives everything. Every node must then find the order, and the leader must recognise each retry by its archive.
+    pub async fn check(&self, cluster: &mut Cluster) {
+        let leader = cluster.leader_http().await;
+        Self::archive(&leader).await;
+        for node in &cluster.nodes {
+            let order = node.http().get(&format!("/orders/{}", self.order)).await.expect(200).body;
+            assert_eq!(order["status"], "PAID", "node {}: {order}", node.id);
+        }
+        let hits_before = hits(cluster).await;
+        self.send(&leader, true).await;
+        let new_hits = hits(cluster).await - hits_before;
+        assert!(new_hits >= RECORDS, "only {new_hits} of {RECORDS} records were found in the archive");
+    }
+
+    /// Sends every request, and checks that each has had one effect.
+    async fn send(&self, leader: &Http, is_retry: bool) {
+        for (path, key, body) in &self.requests {
+            let headers = Vec::from_iter(key.map(|key| ("Idempotency-Key", key)));
+            let response = leader.send(Method::POST, path, &headers, Some(body.clone())).await;
+            assert!(matches!(response.status, 200 | 201), "POST {path}: {response:?}");
+            let is_replayed =
+                response.headers.get("idempotency-replayed").is_some_and(|value| value == "true");
+            assert_eq!(is_replayed, is_retry, "POST {path}: {response:?}");
+        }
+        let row = leader.get(ROW).await.expect(200).body;
+        let on_hand = OPENING - ORDERED - SOLD + FOUND;
+        assert_eq!((&row["onHand"], &row["reserved"]), (&json!(on_hand), &json!(0)), "{row}");
+    }
+}
+
+async fn set_recent_history(leader: &Http, bytes: &Value) {
+    leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
+}
+
+/// The archive hits of all nodes, since any of them may have become the leader.
+async fn hits(cluster: &Cluster) -> u64 {
+    let mut total = 0;
+    for node in &cluster.nodes {
+        total += metric(&node.http(), "holdfast_archive_lookups_total{result=\"hit\"}").await;
+    }
+    total
+}
+
+async fn metric(node: &Http, series: &str) -> u64 {
+    let text = node.get("/metrics").await.expect(200).text;
+    let value = text.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok());
+    value.unwrap_or_else(|| panic!("/metrics has no {series}"))
+}

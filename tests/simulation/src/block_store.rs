@@ -1,0 +1,389 @@
+//! The in-memory store below a machine's ledger or archive. Writes are ordered, so a crash loses a suffix of the unflushed ones.
+//!
+//! A corrupt block is noticed when it is read. As with segment files, the store then reports it for repair. As with sled, it can
+//! instead refuse to open again.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use holdfast_model::Seq;
+use holdfast_replica::storage::block_log::{Blocks, Store, StoreLocation};
+use parking_lot::Mutex;
+
+use crate::coverage::{ARCHIVE_GAP_FILLED, Fault};
+use crate::process::Process;
+use crate::world::World;
+
+/// Which of a machine's two stores this is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Holds {
+    Ledger,
+    Archive,
+}
+
+impl Holds {
+    /// Selects the fault to count.
+    pub const fn fault(self, of_ledger: Fault, of_archive: Fault) -> Fault {
+        match self {
+            Self::Ledger => of_ledger,
+            Self::Archive => of_archive,
+        }
+    }
+}
+
+#[derive(Debug, Clone)]
+enum Change {
+    Insert(RangeInclusive<Seq>, Bytes),
+    Remove(Seq),
+    Notes(Vec<(String, Bytes)>),
+}
+
+/// The last sequence number and the bytes of each block, by its first sequence number.
+type BlockMap = BTreeMap<Seq, (Seq, Bytes)>;
+
+#[derive(Debug, Clone, Default)]
+struct Content {
+    blocks: BlockMap,
+    notes: BTreeMap<String, Bytes>,
+}
+
+impl Content {
+    fn make(&mut self, change: &Change) {
+        match change {
+            Change::Insert(seqs, block) => {
+                self.blocks.insert(*seqs.start(), (*seqs.end(), block.clone()));
+            }
+            Change::Remove(seq) => drop(self.blocks.remove(seq)),
+            Change::Notes(notes) => self.notes.extend(notes.iter().cloned()),
+        }
+    }
+}
+
+/// A block that cannot be read.
+#[derive(Clone, Copy)]
+struct Corruption {
+    first: Seq,
+    /// Whether the store reports it through [`Store::damaged`]. Otherwise it breaks the whole store.
+    is_repairable: bool,
+    is_noticed: bool,
+}
+
+#[derive(Default)]
+struct Inner {
+    now: Content,
+    /// All changes since the store was created, of which the first `flushed` are durable.
+    changes: Vec<Change>,
+    flushed: usize,
+    /// The store will not open again.
+    is_broken: bool,
+    corruption: Option<Corruption>,
+    /// This store, or an earlier one on this machine, was ever corrupt.
+    was_damaged: bool,
+    set_aside: u32,
+    ills: StoreIlls,
+}
+
+/// The write errors that await a store.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct StoreIlls {
+    /// The free space in bytes, if it is limited.
+    pub room: Option<usize>,
+    /// This many more writes succeed, and then one fails.
+    pub fail_write_after: Option<u64>,
+    /// This many more flushes succeed, and then one fails.
+    pub fail_flush_after: Option<u64>,
+}
+
+/// Counts down, and returns whether this is the operation that fails.
+fn fails(left: &mut Option<u64>) -> bool {
+    let is_last = *left == Some(0);
+    *left = left.and_then(|left| left.checked_sub(1));
+    is_last
+}
+
+/// A cheaply cloneable handle to one store, which outlives the processes that open it.
+#[derive(Clone)]
+pub struct BlockDisk {
+    pub holds: Holds,
+    inner: Arc<Mutex<Inner>>,
+}
+
+impl BlockDisk {
+    pub fn new(holds: Holds) -> Self {
+        Self { holds, inner: Arc::default() }
+    }
+
+    /// Ends the process that had the store open. `kept` 256ths of the unflushed changes survive.
+    pub fn crash(&self, kept: u8) {
+        let mut inner = self.inner.lock();
+        let open = inner.changes.len() - inner.flushed;
+        let length = inner.flushed + open * usize::from(kept) / 256;
+        inner.ills = StoreIlls { room: inner.ills.room, ..StoreIlls::default() };
+        inner.cut(length);
+    }
+
+    /// Makes the next attempt to open the store fail.
+    pub fn break_it(&self) {
+        let mut inner = self.inner.lock();
+        (inner.is_broken, inner.was_damaged) = (true, true);
+    }
+
+    /// Corrupts the block that has `later` blocks after it. Returns false if there is none.
+    pub fn spoil(&self, later: usize, is_repairable: bool) -> bool {
+        let mut inner = self.inner.lock();
+        let Some(&first) = inner.now.blocks.keys().rev().nth(later) else { return false };
+        inner.corruption = Some(Corruption { first, is_repairable, is_noticed: false });
+        inner.was_damaged = true;
+        true
+    }
+
+    /// Reads a repairable corrupt block, as a backup would. No request ever reads a superseded version of an archived record.
+    pub fn scrub(&self) {
+        if let Some(corruption) = self.inner.lock().corruption.as_mut().filter(|it| it.is_repairable) {
+            corruption.is_noticed = true;
+        }
+    }
+
+    /// Whether the store will not open again.
+    pub fn is_broken(&self) -> bool {
+        self.inner.lock().is_broken
+    }
+
+    /// Whether the store is corrupt, noticed or not.
+    pub fn is_damaged(&self) -> bool {
+        let inner = self.inner.lock();
+        inner.is_broken || inner.corruption.is_some()
+    }
+
+    /// Whether a store on this machine was ever corrupt.
+    pub fn was_damaged(&self) -> bool {
+        self.inner.lock().was_damaged
+    }
+
+    /// Loses the newest changes although they were flushed. `kept` 256ths survive.
+    pub fn shorten(&self, kept: u8) {
+        let mut inner = self.inner.lock();
+        let length = inner.changes.len() * usize::from(kept) / 256;
+        inner.cut(length);
+    }
+
+    /// Changes the write errors that await the store.
+    pub fn ail(&self, change: impl FnOnce(&mut StoreIlls)) {
+        change(&mut self.inner.lock().ills);
+    }
+
+    /// Deletes everything.
+    pub fn wipe(&self) {
+        self.inner.lock().renew();
+    }
+
+    /// The blocks that have records at or after `start`.
+    pub fn blocks_from(&self, start: Seq) -> Vec<Bytes> {
+        let inner = self.inner.lock();
+        inner.now.blocks.values().filter(|(last, _)| *last >= start).map(|(_, block)| block.clone()).collect()
+    }
+}
+
+impl Inner {
+    fn renew(&mut self) {
+        let Self { was_damaged, set_aside, ills, .. } = *self;
+        *self = Self { was_damaged, set_aside, ills, ..Self::default() };
+    }
+
+    fn cut(&mut self, length: usize) {
+        self.changes.truncate(length);
+        self.flushed = length;
+        self.now = Content::default();
+        for change in &self.changes {
+            self.now.make(change);
+        }
+        self.forget_removed_corruption();
+    }
+
+    fn forget_removed_corruption(&mut self) {
+        self.corruption = self.corruption.filter(|it| self.now.blocks.contains_key(&it.first));
+    }
+
+    fn make(&mut self, change: Change) {
+        self.now.make(&change);
+        self.changes.push(change);
+        self.forget_removed_corruption();
+    }
+}
+
+/// A store as one process sees it.
+#[derive(Clone)]
+pub struct SimStore {
+    pub disk: BlockDisk,
+    pub process: Arc<Process>,
+    pub world: World,
+}
+
+impl StoreLocation for SimStore {
+    fn open(&self) -> io::Result<Arc<dyn Store>> {
+        let mut inner = self.disk.inner.lock();
+        if inner.is_broken {
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "a checksum is wrong"));
+        }
+        if let Some(corruption) = &mut inner.corruption {
+            corruption.is_noticed = false;
+        }
+        Ok(Arc::new(self.clone()))
+    }
+
+    fn set_aside(&self) -> io::Result<String> {
+        let mut inner = self.disk.inner.lock();
+        inner.set_aside += 1;
+        inner.renew();
+        Ok(format!("{:?}.damaged-{}", self.disk.holds, inner.set_aside))
+    }
+}
+
+impl SimStore {
+    fn fault(&self, of_ledger: Fault, of_archive: Fault) {
+        self.world.fault(self.disk.holds.fault(of_ledger, of_archive));
+    }
+
+    fn read(
+        &self,
+        find: impl FnOnce(&BlockMap) -> Option<(&Seq, &(Seq, Bytes))>,
+    ) -> io::Result<Option<(Seq, Bytes)>> {
+        let mut inner = self.disk.inner.lock();
+        let Some((&first, (_, block))) = find(&inner.now.blocks) else { return Ok(None) };
+        let block = block.clone();
+        self.verify(&mut inner, first)?;
+        Ok(Some((first, block)))
+    }
+
+    /// Fails if the block that starts at `first` is corrupt.
+    fn verify(&self, inner: &mut Inner, first: Seq) -> io::Result<()> {
+        let Some(corruption) = inner.corruption.as_mut().filter(|it| it.first == first) else {
+            return Ok(());
+        };
+        corruption.is_noticed = true;
+        inner.is_broken |= !corruption.is_repairable;
+        self.fault(Fault::LedgerBlockDamaged, Fault::ArchiveBlockDamaged);
+        self.world.trace(&[first.0], || format!("{:?} block {first} cannot be read", self.disk.holds));
+        Err(io::Error::new(io::ErrorKind::InvalidData, "a block is damaged"))
+    }
+
+    fn change(&self, change: Change) -> io::Result<()> {
+        self.check_alive()?;
+        let mut inner = self.disk.inner.lock();
+        let first = match &change {
+            Change::Insert(seqs, _) => Some(*seqs.start()),
+            Change::Remove(first) => Some(*first),
+            Change::Notes(_) => None,
+        };
+        // sled reads a page before it changes it.
+        if let Some(first) = first.filter(|_| inner.corruption.is_some_and(|it| !it.is_repairable)) {
+            self.verify(&mut inner, first)?;
+        }
+        if fails(&mut inner.ills.fail_write_after) {
+            self.fault(Fault::LedgerWriteFailed, Fault::ArchiveWriteFailed);
+            return Err(io::Error::other("input/output error"));
+        }
+        if let (Change::Insert(_, block), Some(room)) = (&change, &mut inner.ills.room) {
+            let Some(left) = room.checked_sub(block.len()) else {
+                self.fault(Fault::LedgerFull, Fault::ArchiveFull);
+                return Err(io::ErrorKind::StorageFull.into());
+            };
+            *room = left;
+        }
+        inner.make(change);
+        Ok(())
+    }
+
+    fn check_alive(&self) -> io::Result<()> {
+        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process has gone")) }
+    }
+}
+
+impl Store for SimStore {
+    fn first(&self) -> io::Result<Option<Seq>> {
+        Ok(self.disk.inner.lock().now.blocks.keys().next().copied())
+    }
+
+    fn upto(&self, seq: Seq) -> io::Result<Option<(Seq, Bytes)>> {
+        self.read(|blocks| blocks.range(..=seq).next_back())
+    }
+
+    fn from(&self, seq: Seq) -> Blocks {
+        let (store, mut next) = (self.clone(), Some(seq));
+        Box::new(std::iter::from_fn(move || {
+            let from = next.take()?;
+            let found = store.read(|blocks| blocks.range(from..).next()).transpose()?;
+            next = found.as_ref().ok().map(|(seq, _)| seq.next());
+            Some(found)
+        }))
+    }
+
+    fn insert(&self, seqs: RangeInclusive<Seq>, block: &[u8]) -> io::Result<()> {
+        let first = *seqs.start();
+        let next = self.disk.inner.lock().now.blocks.range(first..).next().map(|(next, _)| *next);
+        self.change(Change::Insert(seqs, Bytes::copy_from_slice(block)))?;
+        if self.disk.holds == Holds::Archive && next.is_some_and(|next| next > first) {
+            self.world.cover(|coverage| coverage.count(ARCHIVE_GAP_FILLED, 1));
+        }
+        Ok(())
+    }
+
+    fn remove(&self, firsts: RangeInclusive<Seq>) -> io::Result<()> {
+        let there: Vec<Seq> =
+            self.disk.inner.lock().now.blocks.range(firsts).map(|(first, _)| *first).collect();
+        there.into_iter().rev().try_for_each(|first| self.change(Change::Remove(first)))
+    }
+
+    fn remove_before(&self, start: Seq) -> Option<io::Result<()>> {
+        let inner = self.disk.inner.lock();
+        // A ledger stands for sled, which lacks this, unless its corruption shows that it is in segment files.
+        if self.disk.holds == Holds::Ledger && !inner.corruption.is_some_and(|it| it.is_repairable) {
+            return None;
+        }
+        let trimmed = inner.now.blocks.iter().take_while(|(_, (last, _))| *last < start);
+        let newest = trimmed.last().map(|(first, _)| *first);
+        drop(inner);
+        Some(newest.map_or(Ok(()), |newest| self.remove(Seq(0)..=newest)))
+    }
+
+    fn note(&self, name: &str) -> io::Result<Option<Bytes>> {
+        Ok(self.disk.inner.lock().now.notes.get(name).cloned())
+    }
+
+    fn put_notes(&self, notes: &[(&str, Vec<u8>)]) -> io::Result<()> {
+        let notes = notes.iter().map(|(name, bytes)| ((*name).to_owned(), Bytes::copy_from_slice(bytes)));
+        self.change(Change::Notes(notes.collect()))
+    }
+
+    fn flush(&self) -> io::Result<()> {
+        self.check_alive()?;
+        let mut inner = self.disk.inner.lock();
+        if fails(&mut inner.ills.fail_flush_after) {
+            self.fault(Fault::LedgerFlushFailed, Fault::ArchiveFlushFailed);
+            return Err(io::Error::other("the disk did not take it"));
+        }
+        inner.flushed = inner.changes.len();
+        Ok(())
+    }
+
+    fn size_bytes(&self) -> u64 {
+        self.disk.inner.lock().now.blocks.values().map(|(_, block)| block.len() as u64).sum()
+    }
+
+    fn damaged(&self) -> Option<RangeInclusive<Seq>> {
+        let inner = self.disk.inner.lock();
+        let Corruption { first, .. } = inner.corruption.filter(|it| it.is_repairable && it.is_noticed)?;
+        Some(first..=inner.now.blocks.get(&first)?.0)
+    }
+
+    fn start_within(&self, max_bytes: u64) -> Option<Seq> {
+        let (inner, mut size) = (self.disk.inner.lock(), 0);
+        inner.now.blocks.values().rev().find_map(|(last, block)| {
+            size += block.len() as u64;
+            (size > max_bytes).then(|| last.next())
+        })
+    }
+}

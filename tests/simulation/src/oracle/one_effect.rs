@@ -1,0 +1,157 @@
+//! Each id and idempotency key has one effect in the committed order, and a retry is answered as a replay.
+//!
+//! It sees only requests and replies, so it cannot tell whether a record was in memory or archived.
+
+use std::collections::BTreeMap;
+
+use fastrand::Rng;
+use holdfast_model::{
+    Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderId, PaymentOutcome, Refusal,
+    Reply, Request, Setting, StoreId, Target, TransferId,
+};
+
+/// The id of a record that clients can read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RecordId {
+    Hold(HoldId),
+    Order(OrderId),
+    Transfer(TransferId),
+}
+
+/// An id that may have only one effect.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Id {
+    Record(RecordId),
+    /// A payment that failed may succeed later.
+    Payment(OrderId, String, PaymentOutcome),
+    Fulfillment(OrderId, String),
+    Refund(OrderId, String),
+    Return(OrderId, String),
+    Event(StoreId, EventId),
+    Key(u128),
+}
+
+impl Id {
+    const fn kind(&self) -> &'static str {
+        match self {
+            Self::Record(RecordId::Hold(_)) => RETRIES[0],
+            Self::Record(RecordId::Order(_)) => RETRIES[1],
+            Self::Record(RecordId::Transfer(_)) => RETRIES[2],
+            Self::Payment(..) => RETRIES[3],
+            Self::Fulfillment(..) | Self::Refund(..) | Self::Return(..) => RETRIES[4],
+            Self::Event(..) => RETRIES[5],
+            Self::Key(_) => RETRIES[6],
+        }
+    }
+}
+
+/// The coverage counters of retries in entries with archived records, by the kind of their id.
+pub const RETRIES: [&str; 7] = [
+    "archive: hold retried",
+    "archive: order retried",
+    "archive: transfer retried",
+    "archive: payment retried",
+    "archive: fulfillment, refund or return retried",
+    "archive: event retried",
+    "archive: key retried",
+];
+
+/// The effects so far.
+#[derive(Default)]
+pub struct OneEffect {
+    /// For each id, the time of its effect and its request's place in `requests`.
+    effects: BTreeMap<Id, (ClusterTime, usize)>,
+    requests: Vec<Request>,
+    /// The records that were created, each with the index of its entry, in order.
+    created: Vec<(u64, RecordId)>,
+}
+
+impl OneEffect {
+    /// Checks the entry at `index`, which was applied at `now`. Returns the kind of each id that was retried.
+    pub fn check(
+        &mut self,
+        (index, now): (u64, ClusterTime),
+        entry: &Entry,
+        applied: &Applied,
+    ) -> Result<Vec<&'static str>, String> {
+        let mut retried = Vec::new();
+        for (request, reply) in entry.requests.iter().zip(&applied.replies) {
+            let has_effect = reply.result.is_ok() && !reply.replayed && reply.seq.0 > 0;
+            let ids = ids_of(request);
+            for id in &ids {
+                let Some(first) = self.first_request(id, now) else { continue };
+                if has_effect {
+                    return Err(format!("{id:?} took effect again at {index}, through {request:?}"));
+                }
+                if (&first.command, first.key) == (&request.command, request.key) {
+                    if !is_valid_for_retry(id, reply) {
+                        return Err(format!("the retry {request:?} was answered with {reply:?}"));
+                    }
+                    retried.push(id.kind());
+                }
+            }
+            if has_effect && !ids.is_empty() {
+                for id in ids {
+                    if let Id::Record(record) = id {
+                        self.created.push((index, record));
+                    }
+                    self.effects.insert(id, (now, self.requests.len()));
+                }
+                self.requests.push(request.clone());
+            }
+        }
+        Ok(retried)
+    }
+
+    /// The request with which an id took effect. A key is ignored after the shortest possible window; `replies` knows the exact one.
+    fn first_request(&self, id: &Id, now: ClusterTime) -> Option<&Request> {
+        let &(at, place) = self.effects.get(id)?;
+        let is_expired = matches!(id, Id::Key(_)) && now.since(at) > Setting::KeyWindowMs.range().0;
+        (!is_expired).then(|| &self.requests[place])
+    }
+
+    /// Any request that took effect and is safe to retry.
+    pub fn any_request(&self, rng: &mut Rng) -> Option<Request> {
+        rng.choice(&self.requests).cloned()
+    }
+
+    /// Any record that was created by the entries up to `index`.
+    pub fn any_record(&self, index: u64, rng: &mut Rng) -> Option<RecordId> {
+        let count = self.created.partition_point(|(at, _)| *at <= index);
+        rng.choice(&self.created[..count]).map(|(_, id)| *id)
+    }
+}
+
+/// A retry is replayed, unless its batch is aborted or it reports the failure of a payment that has succeeded since.
+fn is_valid_for_retry(id: &Id, reply: &Reply) -> bool {
+    reply.replayed
+        || matches!(
+            (id, &reply.result),
+            (_, Err(Refusal::BatchAborted))
+                | (Id::Payment(_, _, PaymentOutcome::Failed), Err(Refusal::PaymentExists { .. }))
+        )
+}
+
+fn ids_of(request: &Request) -> Vec<Id> {
+    let command = &request.command;
+    let own = match (command, command.properties().target) {
+        (Command::Order { order, action }, _) => id_within(*order, action),
+        (_, Target::NewHold(hold)) => Some(Id::Record(RecordId::Hold(hold))),
+        (_, Target::NewTransfer { transfer, .. }) => Some(Id::Record(RecordId::Transfer(transfer))),
+        _ => command.event().map(|(store, event)| Id::Event(store.clone(), event.id.clone())),
+    };
+    own.into_iter().chain(request.key.map(|key| Id::Key(key.id))).collect()
+}
+
+fn id_within(order: OrderId, action: &OrderAction) -> Option<Id> {
+    Some(match action {
+        OrderAction::Place { .. } | OrderAction::Checkout(_) => Id::Record(RecordId::Order(order)),
+        OrderAction::Pay { payment, outcome, .. } | OrderAction::PayForHold { payment, outcome, .. } => {
+            Id::Payment(order, payment.to_string(), *outcome)
+        }
+        OrderAction::Fulfil { fulfillment, .. } => Id::Fulfillment(order, fulfillment.to_string()),
+        OrderAction::CancelLines { refund: Some(refund), .. } => Id::Refund(order, refund.to_string()),
+        OrderAction::Return(request) => Id::Return(order, request.id.to_string()),
+        _ => return None,
+    })
+}
