@@ -39,7 +39,9 @@ const INDEX_EXTENSION: &str = "idx";
 /// A segment in which corruption was found gets this extension instead of being deleted, since it may be the last copy.
 const DAMAGED_EXTENSION: &str = "damaged";
 
-#[derive(Clone)]
+/// Decoded frames by segment and first record.
+type FrameCache = Cache<(SegmentId, u64), Arc<[Block]>>;
+
 pub(super) struct SegmentStore(Arc<Shared>);
 
 struct Shared {
@@ -49,8 +51,7 @@ struct Shared {
     /// Serializes flushes. It is taken before `state`.
     files: Mutex<ManifestFiles>,
     indexes: Mutex<Cache<SegmentId, Arc<SparseIndex>>>,
-    /// Decoded frames by segment and first record.
-    frames: Mutex<Cache<(SegmentId, u64), Arc<[Block]>>>,
+    frames: Mutex<FrameCache>,
     _lock: File,
 }
 

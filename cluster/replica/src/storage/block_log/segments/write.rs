@@ -182,7 +182,7 @@ impl Shared {
         for (id, segment, index, _) in &grown {
             match File::open(self.path(*id, SEGMENT_EXTENSION)) {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                    self.mark_damaged(*id, &(0..=u64::MAX))
+                    self.mark_damaged(*id, &(0..=u64::MAX));
                 }
                 file => files.sync(&file?)?,
             }
