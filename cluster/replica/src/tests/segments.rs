@@ -90,7 +90,10 @@ impl Model {
             let lost = store.damaged().unwrap();
             assert!(store.upto(*lost.start()).is_err() && store.upto(*lost.end()).is_err());
             store.remove(lost.clone()).unwrap();
-            replaced += self.blocks.range(lost).map(|(first, _)| insert(store, first.0 / 3)).count();
+            for (first, _) in self.blocks.range(lost) {
+                insert(store, first.0 / 3);
+                replaced += 1;
+            }
         }
         assert_eq!(store.damaged(), None);
         replaced
