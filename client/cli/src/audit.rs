@@ -1,6 +1,7 @@
 //! `holdfast audit`: has every node check the six data invariants listed in `INVARIANTS`, and checks that the nodes have converged
 //! on identical state. `replay` and `cluster wait` reuse these checks.
 
+use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use clap::Args;
@@ -61,7 +62,7 @@ impl AuditArgs {
         if let Err(failure @ Failure::Sdk(_)) = agreed {
             return Err(failure);
         }
-        let audited = audit_each(client, &endpoints).await;
+        let audited = audit_each(client, &endpoints, out).await;
         if out.is_json() {
             out.json(&value(&audited, agreed.as_ref().ok()))?;
         } else {
@@ -73,16 +74,29 @@ impl AuditArgs {
 }
 
 /// Runs the audit on all members concurrently.
-pub async fn audit_all(client: &Client) -> Vec<NodeResponse<Audit>> {
-    audit_each(client, &member_endpoints(client).await).await
+pub async fn audit_all(client: &Client, out: &Output) -> Vec<NodeResponse<Audit>> {
+    audit_each(client, &member_endpoints(client).await, out).await
 }
 
 async fn member_endpoints(client: &Client) -> Vec<String> {
     discover(client).await.into_iter().map(|(endpoint, _)| endpoint).collect()
 }
 
-async fn audit_each(client: &Client, endpoints: &[String]) -> Vec<NodeResponse<Audit>> {
-    join_all(endpoints.iter().map(async |endpoint| (endpoint.clone(), client.audit_of(endpoint).await))).await
+/// Audits the nodes concurrently, with one progress bar for the records of all of them.
+async fn audit_each(client: &Client, endpoints: &[String], out: &Output) -> Vec<NodeResponse<Audit>> {
+    let bar = out.progress(0, "auditing");
+    let counts = vec![Cell::new((0, 0)); endpoints.len()];
+    let audits = endpoints.iter().zip(&counts).map(async |(endpoint, own)| {
+        let audit = client.audit_with_progress(endpoint, |progress| {
+            own.set((progress.done, progress.total));
+            bar.set_length(counts.iter().map(|count| count.get().1).sum());
+            bar.set_position(counts.iter().map(|count| count.get().0).sum());
+        });
+        (endpoint.clone(), audit.await)
+    });
+    let audited = join_all(audits).await;
+    bar.finish_and_clear();
+    audited
 }
 
 /// Waits until at least `nodes` nodes respond and all responding nodes have the same applied index.

@@ -1,10 +1,10 @@
-//! Reads a newline-delimited JSON stream from one node, for `feed` and `snapshot`. It never reconnects; they do.
+//! Reads a newline-delimited JSON stream from one node, for `feed`, `snapshot` and `audit`. It never reconnects.
 
 use std::time::Duration;
 
 use bytes::BytesMut;
 use holdfast_api::{NDJSON, Problem, header};
-use reqwest::header::ACCEPT;
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Method, Response};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
@@ -100,6 +100,25 @@ impl LineStream {
                 Ok(Err(error)) => return Err(self.failed(&cause(&error))),
                 Err(_) => return Err(self.failed("the stream timed out waiting for data")),
             }
+        }
+    }
+
+    /// Whether the node responded with a stream, and not with a single JSON document.
+    pub fn is_ndjson(&self) -> bool {
+        self.response
+            .headers()
+            .get(CONTENT_TYPE)
+            .is_some_and(|kind| kind.as_bytes().starts_with(NDJSON.as_bytes()))
+    }
+
+    /// Parses the whole response as a single JSON document.
+    ///
+    /// # Errors
+    /// Fails if the response is interrupted or invalid.
+    pub async fn into_json<T: DeserializeOwned>(self) -> Result<T, String> {
+        match timeout(self.idle_timeout, self.response.json()).await {
+            Ok(parsed) => parsed.map_err(|error| format!("{}: {}", self.node, cause(&error))),
+            Err(_) => Err(format!("{}: the response timed out", self.node)),
         }
     }
 

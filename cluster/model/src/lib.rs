@@ -64,10 +64,10 @@ pub use ids::{
     Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId, TransferId,
 };
 pub use inventory::{
-    ARCHIVE_VERSION, Audit, CountQuery, FULFILLMENT_VERSION, Fetched, Frozen, History, HoldCursor,
-    HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page,
-    PairAvailability, Piece, Replay, RestoreError, RowFilter, Scan, Stats, TransferFilter,
-    UNICODE_IDS_VERSION, Violation,
+    ARCHIVE_VERSION, Audit, CompactReplay, CountQuery, FULFILLMENT_VERSION, Fetched, Frozen, History,
+    HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page,
+    PairAvailability, Piece, PieceReader, Replay, RestoreError, RowFilter, RowSlot, Scan, Stats,
+    TransferFilter, UNICODE_IDS_VERSION, Violation,
 };
 pub use key::{Key, fingerprint};
 pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};

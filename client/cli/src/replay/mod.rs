@@ -218,7 +218,7 @@ async fn audit_and_finish(
 ) -> CliResult {
     let majority = client.endpoints().len() / 2 + 1;
     let agreed = agree(client, majority, AGREE_WITHIN).await;
-    let audited = audit_all(client).await;
+    let audited = audit_all(client, out).await;
     if out.is_json() {
         told["audit"] = value(&audited, agreed.as_ref().ok());
         told["input"] = input;

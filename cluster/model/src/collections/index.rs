@@ -67,6 +67,41 @@ impl Index {
     }
 }
 
+/// Builds an [`Index`] in bulk. Inserting millions of entries one by one misses the CPU cache for each of them, whereas one shard
+/// fits in the cache while it is filled.
+pub struct IndexBuilder(Vec<Vec<IndexEntry>>);
+
+impl Default for IndexBuilder {
+    fn default() -> Self {
+        Self(vec![Vec::new(); TABLES])
+    }
+}
+
+impl IndexBuilder {
+    #[inline]
+    pub fn add(&mut self, hash: u64, place: u32) {
+        let (table, hash) = split_hash(hash);
+        self.0[table].push(IndexEntry { hash, place });
+    }
+
+    /// Returns the index, or `None` if `have_same_key` is true for any two slots with the same hash.
+    pub fn finish(self, have_same_key: impl Fn(u32, u32) -> bool) -> Option<Index> {
+        let build = |entries: Vec<IndexEntry>| {
+            let mut table = HashTable::<IndexEntry>::with_capacity(entries.len());
+            for new in entries {
+                let is_duplicate =
+                    |old: &IndexEntry| old.hash == new.hash && have_same_key(old.place, new.place);
+                if table.find(widen(new.hash), is_duplicate).is_some() {
+                    return None;
+                }
+                table.insert_unique(widen(new.hash), new, |entry| widen(entry.hash));
+            }
+            Some(table)
+        };
+        self.0.into_iter().map(build).collect::<Option<_>>().map(Index)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use xxhash_rust::xxh3::xxh3_64;
@@ -91,5 +126,18 @@ mod tests {
         }
         assert_eq!(index.glance(hash(20_000)), None);
         assert!(index.glance(hash(4)).is_some_and(|place| place == 4 || place == 5));
+    }
+
+    #[test]
+    fn a_bulk_build_tells_a_hash_collision_from_a_duplicate_key() {
+        let hash = |place: u32| xxh3_64(&(place / 2).to_le_bytes());
+        let builder = || {
+            let mut builder = IndexBuilder::default();
+            (0..20_000).for_each(|place| builder.add(hash(place), place));
+            builder
+        };
+        let index = builder().finish(|_, _| false).unwrap();
+        assert!((0..20_000).all(|place| index.find(hash(place), |other| other == place) == Some(place)));
+        assert!(builder().finish(|one, other| (one, other) == (700, 701)).is_none());
     }
 }

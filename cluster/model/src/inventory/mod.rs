@@ -23,8 +23,8 @@ mod state;
 mod tables;
 mod transaction;
 
-pub use audit::{Audit, Replay, Violation};
-pub use snapshot::{Frozen, Piece, RestoreError};
+pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
+pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
     ARCHIVE_VERSION, CountQuery, FULFILLMENT_VERSION, Fetched, History, HoldCursor, HoldFilter, Inventory,
     MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page, PairAvailability, RowFilter, Scan,

@@ -1,28 +1,23 @@
-//! Handlers for cluster status, membership, leadership, the model version, snapshots and the audit of the invariants.
+//! Handlers for cluster status, membership, leadership, the model version and snapshots.
 
 use axum::extract::{Path, Request, State};
 use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::ClusterRoute;
 use holdfast_api::{
-    AddMember, Audit, Digest, ErrorCode, MemberState, Problem, RaiseModelVersion, Status, TransferLeadership,
-    Violation,
+    AddMember, Digest, ErrorCode, MemberState, Problem, RaiseModelVersion, Status, TransferLeadership,
 };
 use holdfast_http::response::{HandlerResult, json, malformed, problem};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{self as model, Replay, Seq};
-use holdfast_replica::{self as replica, LedgerError, Member, Role};
+use holdfast_replica::{self as replica, Member, Role};
 
+use super::audit::audit;
 use super::backup::{backup, backup_stored};
 use super::member_address::check_client_address;
 use crate::auth::Audited;
-use crate::blocking::blocking;
-use crate::errors::{of_admin_error, of_ledger_error};
+use crate::errors::of_admin_error;
 use crate::http::App;
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
-
-/// How many ledger records the audit replays in one blocking task.
-const REPLAY_STEP: usize = 10_000;
 
 /// The routes for cluster status, administration, backups and the invariant audit.
 pub fn routes() -> Routes<App> {
@@ -165,67 +160,4 @@ async fn snapshot(State(app): State<App>, parts: Parts) -> Response {
     };
     Audited::new(&parts).write(&response);
     response
-}
-
-/// Checks that this node's state satisfies the invariants and agrees with a replay of this node's ledger.
-async fn audit(State(app): State<App>) -> HandlerResult {
-    let frozen = app.replica().read(model::Inventory::freeze);
-    let start = app.replica().ledger_start().max(frozen.ledger_start());
-    let replayed = replay(&app, start, frozen.last_seq()).await?;
-    let checked = tokio::task::spawn_blocking(move || {
-        let found = match replayed {
-            Ok(replay) => frozen.audit_from(start, &replay),
-            Err(violation) => {
-                let mut found = frozen.audit();
-                found.violations.push(violation);
-                found
-            }
-        };
-        (found, frozen.digest(), frozen.last_seq())
-    });
-    let (found, digest, seq) =
-        checked.await.map_err(|error| malformed(format!("the audit ended early: {error}")))?;
-    Ok(json(200, &audit_body(&found, &digest, seq)))
-}
-
-fn audit_body(found: &model::Audit, digest: &model::Digest, seq: Seq) -> Audit {
-    let violations = found
-        .violations
-        .iter()
-        .map(|violation| Violation { invariant: violation.invariant, detail: violation.detail.clone() });
-    Audit {
-        seq: seq.0,
-        rows: found.rows,
-        holds: found.holds,
-        orders: found.orders,
-        movements: found.movements,
-        digest: Digest::from(digest),
-        violations: violations.collect(),
-    }
-}
-
-/// Replays the ledger from `start` to `last`, or returns the first violation. It runs in steps on blocking threads, so that it
-/// does not delay requests.
-async fn replay(app: &App, start: Seq, last: Seq) -> Result<Result<Replay, model::Violation>, Problem> {
-    let mut replay = Replay::starting_at(start);
-    while replay.last_seq() < last {
-        let replica = app.replica().clone();
-        let step = blocking(move || {
-            let block = replica.movements(replay.last_seq(), REPLAY_STEP)?;
-            let is_empty = block.is_empty();
-            let mut upto = block.iter().take_while(|record| record.seq() <= last);
-            let result = upto.try_for_each(|record| replay.apply(record));
-            Ok::<_, LedgerError>((replay, result, is_empty))
-        });
-        let (next, result, is_empty) = step.await?.map_err(|error| of_ledger_error(&error))?;
-        if let Err(violation) = result {
-            return Ok(Err(violation));
-        }
-        replay = next;
-        // The ledger ends early. The audit reports how far the replay got.
-        if is_empty {
-            break;
-        }
-    }
-    Ok(Ok(replay))
 }

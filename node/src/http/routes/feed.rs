@@ -72,7 +72,8 @@ async fn snapshot(State(app): State<App>, uri: Uri) -> HandlerResult {
     Ok(stream(NDJSON, stock.into_body()))
 }
 
-fn stream(content_type: &'static str, body: Body) -> Response {
+/// Builds a response that neither caches nor proxies may hold back.
+pub(super) fn stream(content_type: &'static str, body: Body) -> Response {
     let mut response = Response::new(body);
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));

@@ -2,17 +2,22 @@
 //!
 //! A node runs the audit on a live cluster, and tests run it after every step.
 
+mod compact;
+mod open_work;
 mod orders;
 mod replay;
+mod replayed_row;
 mod report;
 
 use std::collections::BTreeMap;
 
+pub use compact::{CompactReplay, RowSlot};
 pub use replay::Replay;
 pub use report::{Audit, Violation};
 
-use self::replay::OpenQuantity;
+use self::open_work::{LineKey, OpenWork};
 use crate::inventory::snapshot::Frozen;
+use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::{self, Row, RowNames};
 use crate::{HoldKind, RowKey, Seq};
 
@@ -50,19 +55,35 @@ impl Frozen {
     /// later than [`Self::ledger_start`].
     #[must_use]
     pub fn audit_from(&self, start: Seq, replay: &Replay) -> Audit {
+        let slot_of =
+            |row: &Row, _| replay.rows.slot_of(self.stores.text(row.store), self.items.text(row.item));
+        self.audit_against(start, &replay.work, slot_of, |audit| self.audit_replayed_rows(audit, replay))
+    }
+
+    /// Audits against either kind of replay. `slot_of` maps a row and its slot to the row's slot in the replay.
+    fn audit_against(
+        &self,
+        start: Seq,
+        work: &OpenWork,
+        slot_of: impl Fn(&Row, u32) -> Option<u32>,
+        audit_rows: impl FnOnce(&mut Audit),
+    ) -> Audit {
         let mut audit = self.audit();
-        audit.movements = (replay.last_seq().0 + 1).saturating_sub(replay.first_seq().0);
-        if !replay.covers(start) || replay.last_seq() != self.last_seq() {
-            let [first, last] = [replay.first_seq(), replay.last_seq()];
-            let end = self.last_seq();
+        let (first, last, end) = (work.first, work.last_seq, self.last_seq());
+        audit.movements = (last.0 + 1).saturating_sub(first.0);
+        if first > start || last != end {
             audit.fault(4, || format!("replayed records {first} to {last}, expected {start} to {end}"));
             return audit;
         }
-        self.audit_replayed_rows(&mut audit, replay);
-        self.audit_replayed_holds(&mut audit, replay);
-        self.audit_replayed_shortfalls(&mut audit, replay);
-        self.audit_replayed_orders(&mut audit, replay);
+        audit_rows(&mut audit);
+        self.audit_replayed_holds(&mut audit, work, slot_of);
+        self.audit_replayed_shortfalls(&mut audit, work);
+        self.audit_replayed_orders(&mut audit, work);
         audit
+    }
+
+    fn row_name(&self, row: &Row) -> String {
+        format!("row {}/{}", self.stores.text(row.store), self.items.text(row.item))
     }
 
     /// Compares each stock row in the state with the row that `replay` rebuilt from the ledger.
@@ -70,7 +91,7 @@ impl Frozen {
         let mut met = 0;
         for (ix, row) in (0_u32..).zip(self.rows.iter()).filter(|(_, row)| !row.removed) {
             let (store, item) = (self.stores.text(row.store), self.items.text(row.item));
-            let same = match replay.slot_of(store, item).and_then(|place| replay.row(place)) {
+            let same = match replay.rows.slot_of(store, item).and_then(|place| replay.rows.row(place)) {
                 None => row.last_seq < replay.first_seq().0,
                 Some(told) => {
                     met += usize::from(!told.maybe_gone);
@@ -89,7 +110,7 @@ impl Frozen {
                 audit.fault(4, || format!("row {store}/{item} does not match the ledger"));
             }
         }
-        let told = replay.rows().filter(|told| !told.maybe_gone).count();
+        let told = replay.rows.iter().filter(|told| !told.maybe_gone).count();
         if told != met {
             audit.fault(4, || format!("{} rows of the ledger are missing from the state", told - met));
         }
@@ -99,30 +120,29 @@ impl Frozen {
     }
 
     /// Compares the reserved quantity of each hold line with the replayed quantity.
-    fn audit_replayed_holds(&self, audit: &mut Audit, replay: &Replay) {
+    fn audit_replayed_holds(
+        &self,
+        audit: &mut Audit,
+        work: &OpenWork,
+        slot_of: impl Fn(&Row, u32) -> Option<u32>,
+    ) {
         let mut met = 0;
-        let place = |row: &Row| replay.slot_of(self.stores.text(row.store), self.items.text(row.item));
-        let places: Vec<Option<u32>> = self.rows.iter().map(place).collect();
         for hold in self.holds() {
             // The ledger can also start among the movements that created a hold.
-            let is_older = hold.made_seq < replay.first_seq().0 || replay.first_hold() == Some(hold.id);
-            let is_older = is_older && replay.first_seq() > Seq(1);
+            let is_older =
+                work.is_trimmed() && (hold.made_seq < work.first.0 || work.first_hold == Some(hold.id));
             for line in hold.lines.iter().filter(|line| line.reserved > 0) {
-                let told = places[line.row as usize].and_then(|place| replay.open().get(&(hold.id, place)));
-                let same = match told {
-                    Some(OpenQuantity::Exactly(open)) => {
-                        met += 1;
-                        *open == line.reserved
-                    }
-                    Some(OpenQuantity::Less(_)) | None => is_older,
-                };
+                let slot = slot_of(self.rows.get(line.row), line.row);
+                let open = slot.and_then(|slot| work.open.get(&LineKey::of(hold.id, slot)));
+                met += usize::from(open.is_some());
+                let same = open.map_or(is_older, |&open| open == line.reserved);
                 if !same {
                     let (id, reserved) = (hold.id, line.reserved);
                     audit.fault(4, || format!("hold {id}: {reserved} reserved, but the ledger disagrees"));
                 }
             }
         }
-        let told = replay.open().values().filter(|told| matches!(told, OpenQuantity::Exactly(_))).count();
+        let told = work.open.len();
         if told != met {
             audit.fault(4, || {
                 format!("{} open hold lines of the ledger are missing from the state", told - met)
@@ -131,25 +151,25 @@ impl Frozen {
     }
 
     /// Compares each item's total transfer shortfall with the replayed total.
-    fn audit_replayed_shortfalls(&self, audit: &mut Audit, replay: &Replay) {
+    fn audit_replayed_shortfalls(&self, audit: &mut Audit, work: &OpenWork) {
         for (number, item) in (0_u32..).zip(self.items.iter()) {
             let known = (number as usize) < self.item_sums.len();
             let shortfall = if known { self.item_sums.get(number).shortfall } else { 0 };
-            let told = replay.shortfall(item);
-            let same = if replay.first_seq() == Seq(1) { told == shortfall } else { told <= shortfall };
+            let told = work.shortfalls.get(item).copied().unwrap_or_default();
+            let same = if work.is_trimmed() { told <= shortfall } else { told == shortfall };
             if !same {
                 audit.fault(4, || format!("item {item}: shortfall is {shortfall}, the ledger has {told}"));
             }
         }
     }
 
-    /// Checks each hold, and returns the total that the holds reserve on each row.
-    fn audit_holds(&self, audit: &mut Audit) -> BTreeMap<u32, u128> {
-        let mut reserved = BTreeMap::new();
+    /// Checks each hold, and returns the row slot and the reserved quantity of each open line, ordered by slot.
+    fn audit_holds(&self, audit: &mut Audit) -> Vec<(u32, u64)> {
+        let mut reserved = Vec::with_capacity(self.holds().flat_map(Hold::reserved_lines).count());
         for hold in self.holds() {
             audit.holds += 1;
+            reserved.extend(hold.reserved_lines());
             for line in hold.lines.iter() {
-                *reserved.entry(line.row).or_default() += u128::from(line.reserved);
                 if !line.is_consistent() {
                     audit.fault(3, || format!("hold {}: a line's quantities do not add up", hold.id));
                 }
@@ -158,21 +178,22 @@ impl Frozen {
                 audit.fault(3, || format!("hold {}: {:?} does not match its lines", hold.id, hold.status()));
             }
         }
+        reserved.sort_unstable();
         reserved
     }
 
-    fn audit_rows(&self, audit: &mut Audit, reserved: &BTreeMap<u32, u128>) {
+    fn audit_rows(&self, audit: &mut Audit, mut reserved: &[(u32, u64)]) {
         for (ix, row) in (0_u32..).zip(self.rows.iter()) {
             audit.rows += u64::from(!row.removed);
-            let key = || {
-                let key = rows::key(row, &self.stores, &self.items);
-                format!("row {}/{}", key.store, key.item)
-            };
+            let key = || self.row_name(row);
             if i128::from(row.on_hand()) != row.accounted() {
                 let (on_hand, accounted) = (row.on_hand(), row.accounted());
                 audit.fault(1, || format!("{}: on hand is {on_hand}, its totals give {accounted}", key()));
             }
-            let held = reserved.get(&ix).copied().unwrap_or_default();
+            let lines;
+            (lines, reserved) =
+                reserved.split_at(reserved.iter().take_while(|&&(slot, _)| slot == ix).count());
+            let held: u128 = lines.iter().map(|&(_, qty)| u128::from(qty)).sum();
             if u128::from(row.reserved) != held {
                 audit.fault(2, || {
                     format!("{}: reserved is {}, its holds reserve {held}", key(), row.reserved)
@@ -190,6 +211,7 @@ impl Frozen {
             .extras
             .iter()
             .map(|(row, extra)| (row, [extra.committed, extra.blocked].map(i128::from)))
+            .filter(|(_, parts)| *parts != [0, 0])
             .collect();
         for hold in self.holds() {
             let part = match hold.kind {
@@ -213,7 +235,7 @@ impl Frozen {
     /// Checks, for each item across all stores, that every unit sent has arrived, is in transit or was booked as a shortfall.
     fn audit_items(&self, audit: &mut Audit) {
         let mut open: BTreeMap<u32, i128> = BTreeMap::new();
-        for row in self.rows.iter().filter(|row| !row.removed) {
+        for row in self.rows.iter().filter(|row| !row.removed && row.net_out() != 0) {
             *open.entry(row.item).or_default() += row.net_out();
         }
         for transfer in self.transfers().filter(|transfer| !transfer.is_delivery()) {
@@ -242,214 +264,4 @@ impl Frozen {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{
-        ClusterTime, Command, Entry, HoldId, Inventory, ItemId, Line, Movement, OrderAction, OrderEvent,
-        OrderEventKind, OrderId, OrderStatus, PaymentId, PaymentOutcome, Quantity, Reason, Record, Request,
-        StoreId, TransferId,
-    };
-
-    fn store(name: &str) -> StoreId {
-        StoreId::new(name).unwrap()
-    }
-
-    fn item() -> ItemId {
-        ItemId::new("A").unwrap()
-    }
-
-    fn hold(number: u128) -> HoldId {
-        HoldId::from_uuid(uuid::Uuid::from_u128(number))
-    }
-
-    fn line(name: &str, qty: u64) -> Line {
-        Line { store: store(name), item: item(), qty: Quantity::new(qty).unwrap() }
-    }
-
-    fn reserve(number: u128, lines: Vec<Line>) -> Command {
-        let (ttl_ms, owner) = (Some(100), None);
-        Command::Reserve { hold: hold(number), lines, ttl_ms, allow_partial: false, owner }
-    }
-
-    fn retire(name: &str, remove: bool) -> Command {
-        Command::RetireSku { store: store(name), item: item(), remove }
-    }
-
-    fn create(name: &str, opening: u64) -> Command {
-        Command::CreateSku { store: store(name), item: item(), opening }
-    }
-
-    fn ship(number: u128, at_once: bool) -> Command {
-        Command::Transfer {
-            transfer: TransferId::from_uuid(uuid::Uuid::from_u128(number)),
-            item: item(),
-            from: store("S1"),
-            to: store("S2"),
-            qty: Quantity::new(3).unwrap(),
-            at_once,
-            reason: None,
-            reference: None,
-        }
-    }
-
-    /// Commands by the time at which they come: rows that go and come again, holds that end in every way or stay open.
-    fn story() -> Vec<(u64, Command)> {
-        let confirm = |number, lines, reacquire| Command::Confirm { hold: hold(number), lines, reacquire };
-        let lost = Reason::new("lost").unwrap();
-        vec![
-            (0, create("S1", 20)),
-            (0, create("S2", 5)),
-            (0, create("S3", 0)),
-            (0, retire("S3", false)),
-            (1, reserve(1, vec![line("S1", 2), line("S2", 3)])),
-            (1, reserve(2, vec![line("S1", 4)])),
-            (2, confirm(1, Some(vec![line("S2", 1)]), false)),
-            (3, Command::Extend { hold: hold(2), ttl_ms: 5000 }),
-            (4, Command::Release { hold: hold(1), lines: Some(vec![line("S1", 1)]), reason: None }),
-            (5, retire("S3", true)),
-            (6, create("S3", 2)),
-            (7, ship(1, true)),
-            (8, ship(2, false)),
-            (101, confirm(1, None, true)),
-            (
-                102,
-                Command::CloseTransfer {
-                    transfer: TransferId::from_uuid(uuid::Uuid::from_u128(2)),
-                    reason: lost,
-                },
-            ),
-            (103, Command::Confirm { hold: hold(2), lines: Some(vec![line("S1", 1)]), reacquire: false }),
-            (104, reserve(3, vec![line("S3", 2), line("S1", 1)])),
-        ]
-        .into_iter()
-        .chain(order_story())
-        .collect()
-    }
-
-    /// Orders that are paid, taken back, over, changed or still to be paid, and money that is owed or was given back.
-    fn order_story() -> Vec<(u64, Command)> {
-        let act = |number, action| Command::Order {
-            order: OrderId::from_uuid(uuid::Uuid::from_u128(number)),
-            action,
-        };
-        let place = |number: u128, qty| {
-            let (lines, ttl_ms) = (vec![line("S1", qty)], Some(100));
-            let (hold, owner, reference) = (hold(100 + number), None, None);
-            act(number, OrderAction::Place { hold, lines, ttl_ms, owner, reference })
-        };
-        let payment = |text| PaymentId::new(text).unwrap();
-        let pay = |number, text, outcome| {
-            let (payment, amount, reacquire) = (payment(text), None, false);
-            act(number, OrderAction::Pay { payment, outcome, amount, reacquire })
-        };
-        vec![
-            (105, place(1, 1)),
-            (105, place(2, 1)),
-            (105, place(3, 1)),
-            (106, act(1, OrderAction::ReplaceLines { hold: hold(111), lines: vec![line("S2", 1)] })),
-            (107, pay(1, "a", PaymentOutcome::Failed)),
-            (108, pay(1, "b", PaymentOutcome::Succeeded)),
-            (109, act(2, OrderAction::Cancel { reason: None })),
-            (110, pay(2, "c", PaymentOutcome::Succeeded)),
-            (210, pay(3, "d", PaymentOutcome::Succeeded)),
-            (211, act(3, OrderAction::Refund { payment: payment("d") })),
-            (212, place(4, 1)),
-            (213, pay(1, "e", PaymentOutcome::Succeeded)),
-        ]
-    }
-
-    fn apply(inventory: &mut Inventory, at: u64, command: Command, key: u64) -> Vec<Record> {
-        let key = Some(crate::Key { id: u128::from(key), fingerprint: 0 });
-        let requests = vec![Request { command, key, actor: None }];
-        let applied = inventory.apply(&Entry { stamp: ClusterTime(at), utc_offset_ms: None, requests });
-        assert!(applied.replies[0].result.is_ok(), "{:?}", applied.replies[0]);
-        applied.records
-    }
-
-    fn told() -> (Inventory, Vec<Record>) {
-        let mut inventory = Inventory::new();
-        let mut records = Vec::new();
-        for (key, (at, command)) in (0..).zip(story()) {
-            records.extend(apply(&mut inventory, at, command, key));
-        }
-        (inventory, records)
-    }
-
-    fn replay(first: Seq, records: &[Record]) -> Result<Replay, Violation> {
-        let mut replay = Replay::starting_at(first);
-        for record in records.iter().filter(|record| record.seq() >= first) {
-            replay.apply(record)?;
-        }
-        Ok(replay)
-    }
-
-    #[test]
-    fn a_ledger_is_audited_from_wherever_it_was_trimmed() {
-        let (mut inventory, records) = told();
-        for before in 1..=inventory.last_seq().0 + 1 {
-            let before = Seq(before);
-            apply(&mut inventory, 213, Command::TrimLedger { before }, 1000 + before.0);
-            let replay = replay(before, &records).unwrap();
-            let audit = inventory.freeze().audit_with(&replay);
-            assert_eq!(audit.violations, [], "from {before}");
-            assert_eq!(audit.movements, inventory.last_seq().0 + 1 - before.0);
-        }
-    }
-
-    #[test]
-    fn a_ledger_that_tells_otherwise_is_seen() {
-        let (inventory, records) = told();
-        let frozen = inventory.freeze();
-        let is_seen = |records: &[Record]| match replay(Seq(1), records) {
-            Ok(replay) => !frozen.audit_with(&replay).violations.is_empty(),
-            Err(_) => true,
-        };
-        assert!(!is_seen(&records));
-        let changes: [fn(&mut Movement); 5] = [
-            |movement| movement.qty += 1,
-            |movement| movement.available += 1,
-            |movement| movement.version += 1,
-            |movement| movement.prev_seq = movement.prev_seq.next(),
-            |movement| movement.item = ItemId::new("B").unwrap(),
-        ];
-        let order_changes: [fn(&mut OrderEvent); 3] = [
-            |event| event.kind = other_kind(event.kind),
-            |event| event.status = other_status(event.status),
-            |event| event.order = OrderId::from_uuid(uuid::Uuid::from_u128(77)),
-        ];
-        for place in 0..records.len() {
-            let (of_movement, of_order) = match records[place] {
-                Record::Movement(_) => (changes.len(), 0),
-                Record::Order(_) => (0, order_changes.len()),
-            };
-            for change in 0..of_movement + of_order {
-                let mut changed = records.clone();
-                match &mut changed[place] {
-                    Record::Movement(movement) => changes[change](movement),
-                    Record::Order(event) => order_changes[change](event),
-                }
-                assert!(is_seen(&changed), "{:?}", changed[place]);
-            }
-            let mut fewer = records.clone();
-            fewer.remove(place);
-            assert!(is_seen(&fewer), "without {:?}", records[place]);
-        }
-    }
-
-    fn other_kind(kind: OrderEventKind) -> OrderEventKind {
-        match kind {
-            OrderEventKind::Placed => OrderEventKind::LinesReplaced,
-            OrderEventKind::LinesReplaced | OrderEventKind::PaymentFailed => OrderEventKind::Placed,
-            OrderEventKind::Paid => OrderEventKind::Cancelled,
-            OrderEventKind::Cancelled => OrderEventKind::Expired,
-            OrderEventKind::Expired => OrderEventKind::Paid,
-            OrderEventKind::RefundDue => OrderEventKind::Refunded,
-            OrderEventKind::Refunded => OrderEventKind::RefundDue,
-            other => unreachable!("the story has no {other:?} event"),
-        }
-    }
-
-    fn other_status(status: OrderStatus) -> OrderStatus {
-        if status == OrderStatus::Placed { OrderStatus::Cancelled } else { OrderStatus::Placed }
-    }
-}
+mod tests;

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::replay::Replay;
+use super::open_work::OpenWork;
 use super::report::Audit;
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
@@ -78,19 +78,19 @@ impl Frozen {
     }
 
     /// Compares the orders that await payment, and the refunds that are due, with the replayed ledger.
-    pub(super) fn audit_replayed_orders(&self, audit: &mut Audit, replay: &Replay) {
-        let first = replay.first_seq();
+    pub(super) fn audit_replayed_orders(&self, audit: &mut Audit, work: &OpenWork) {
+        let first = work.first;
         let is_older = |seq: u64| Seq(seq) < first;
         let (mut placed, mut due) = (0, 0);
         for order in self.orders() {
-            let is_told = replay.placed().contains(&order.id);
+            let is_told = work.placed.contains(&order.id);
             placed += usize::from(is_told && order.status == OrderStatus::Placed);
             if order.status == OrderStatus::Placed && !is_told && !is_older(order.made_seq) {
                 audit.fault(4, || format!("order {} awaits payment, but the ledger disagrees", order.id));
             }
             for known in order.payments.iter().filter(|known| known.payment.state == PaymentState::RefundDue)
             {
-                let is_told = replay.due().contains(&(order.id, known.payment.id.clone()));
+                let is_told = work.due.contains(&(order.id, known.payment.id.clone()));
                 due += usize::from(is_told);
                 if !is_told && !is_older(known.seq) {
                     let (id, payment) = (order.id, &known.payment.id);
@@ -103,17 +103,17 @@ impl Frozen {
         let stored = self.orders().flat_map(|order| order.refunds().iter().map(|refund| (order.id, refund)));
         let stored = stored.filter(|(_, refund)| refund.is_due() && refund.seq >= first);
         if stored.map(|(order, refund)| (order, refund.id.clone())).collect::<BTreeSet<_>>()
-            != *replay.due_for_lines()
+            != work.due_for_lines
         {
             audit.fault(4, || {
                 "the refunds that are due for cancelled units differ from the ledger".to_owned()
             });
         }
-        let more = replay.placed().len() - placed;
+        let more = work.placed.len() - placed;
         if more > 0 {
             audit.fault(4, || format!("{more} orders await payment in the ledger but not in the state"));
         }
-        let more = replay.due().len() - due;
+        let more = work.due.len() - due;
         if more > 0 {
             audit.fault(4, || format!("{more} refunds are due in the ledger but not in the state"));
         }

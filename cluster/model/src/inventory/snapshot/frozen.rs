@@ -395,12 +395,16 @@ impl Frozen {
 
     /// Recomputes the parts of the digest from every record.
     pub(crate) fn recomputed(&self) -> Sums {
+        let live = self.rows.iter().filter(|row| !row.removed);
+        let digests = live.map(|row| row.digest(rows::names(row, &self.stores, &self.items)));
+        self.recomputed_with(digests.fold(0, u128::wrapping_add))
+    }
+
+    /// Like [`Self::recomputed`], given the sum of the digests of the rows.
+    pub(super) fn recomputed_with(&self, rows_digest: u128) -> Sums {
         let add = |sum: &mut u128, digest: u128| *sum = sum.wrapping_add(digest);
         let names = |row: u32| rows::names(self.rows.get(row), &self.stores, &self.items);
-        let mut sums = Sums::default();
-        for row in self.rows.iter().filter(|row| !row.removed) {
-            add(&mut sums.stock, row.digest(rows::names(row, &self.stores, &self.items)));
-        }
+        let mut sums = Sums { stock: rows_digest, ..Sums::default() };
         for hold in self.holds() {
             add(&mut sums.holds, hold.digest(names));
         }

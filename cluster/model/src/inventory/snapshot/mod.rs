@@ -1,9 +1,11 @@
-//! Snapshots: `frozen` takes an immutable copy of the state and encodes it, and `restore` turns the encoding back into a state.
+//! Snapshots: `frozen` takes an immutable copy of the state and encodes it, `piece` decodes it, and `restore` assembles a state.
 //!
 //! A snapshot contains only records. Indexes are rebuilt on restore.
 
 mod frozen;
+mod piece;
 mod restore;
 
 pub use frozen::Frozen;
-pub use restore::{Piece, RestoreError};
+pub use piece::{Piece, PieceReader};
+pub use restore::RestoreError;

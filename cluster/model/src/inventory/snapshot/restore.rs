@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use super::frozen::{Chunk, Counts, Header};
+use super::piece::{Piece, PieceReader, RowHashes};
 use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::{Inventory, MODEL_VERSION};
 use crate::inventory::tables::api_keys::ApiKey;
@@ -13,9 +14,9 @@ use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::row_extras::RowExtra;
-use crate::inventory::tables::rows::{Row, spread};
+use crate::inventory::tables::rows::{self, Row, RowsBuilder};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::{GroupView, HoldId, HoldKind, ItemId, StoreId, codec};
+use crate::{GroupView, HoldId, HoldKind, ItemId, StoreId};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -30,27 +31,14 @@ pub enum RestoreError {
 
 type RestoreResult = Result<(), RestoreError>;
 
-/// A decoded chunk of [`crate::Frozen::chunks`]. Decoding is about half the work of a restore, and can run on another thread.
-pub struct Piece(Chunk);
-
-impl Piece {
-    /// Decodes a chunk.
-    ///
-    /// # Errors
-    /// If the chunk cannot be decoded, which is reported as an unknown format.
-    pub fn read(chunk: &[u8]) -> Result<Self, RestoreError> {
-        let unknown = |error| RestoreError::Unknown(format!("a state chunk ({error})"));
-        codec::decode(chunk).map(Self).map_err(unknown)
-    }
-}
-
 impl Inventory {
     /// Restores a state from the chunks of [`crate::Frozen::chunks`], which must be in order, and rebuilds every index.
     ///
     /// # Errors
     /// If a chunk is corrupt or missing, the digest does not match, or an incompatible release wrote the snapshot.
     pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Self, RestoreError> {
-        Self::assemble(chunks.map(|chunk| Piece::read(&chunk)))
+        let mut reader = PieceReader::default();
+        Self::assemble(chunks.map(|chunk| reader.read(&chunk)))
     }
 
     /// Restores a state from chunks that are already decoded.
@@ -60,7 +48,7 @@ impl Inventory {
     pub fn assemble(
         mut pieces: impl Iterator<Item = Result<Piece, RestoreError>>,
     ) -> Result<Self, RestoreError> {
-        let Some(Piece(Chunk::Header(header))) = pieces.next().transpose()? else {
+        let Some(Piece { chunk: Chunk::Header(header), .. }) = pieces.next().transpose()? else {
             return Err(corrupt("it does not begin with a header"));
         };
         if header.clock.model_version > MODEL_VERSION {
@@ -68,7 +56,7 @@ impl Inventory {
         }
         let mut loading = Restorer::new(&header);
         for piece in pieces {
-            loading.load_chunk(piece?.0)?;
+            loading.load_piece(piece?)?;
         }
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::SnapshotForgetsKeys) {
@@ -86,7 +74,11 @@ fn corrupt(what: &str) -> RestoreError {
 
 /// A partly restored state, and the number of records loaded so far.
 struct Restorer {
+    /// The state without its rows, which `finish` adds.
     inventory: Inventory,
+    rows: RowsBuilder,
+    /// The sum of the digests of `rows`, computed from the decoded records.
+    rows_digest: u128,
     counts: Counts,
 }
 
@@ -95,15 +87,15 @@ impl Restorer {
         let (clock, config, sums) = (header.clock.clone(), header.config.clone(), header.sums);
         let mut inventory = Inventory { clock, config, sums, ..Inventory::new() };
         inventory.holds.advance_to(inventory.clock.now);
-        Self { inventory, counts: Counts::default() }
+        Self { inventory, rows: RowsBuilder::default(), rows_digest: 0, counts: Counts::default() }
     }
 
-    fn load_chunk(&mut self, chunk: Chunk) -> RestoreResult {
+    fn load_piece(&mut self, Piece { chunk, hashes }: Piece) -> RestoreResult {
         match chunk {
             Chunk::Header(_) => Err(corrupt("it has two headers")),
             Chunk::Stores(mut stores) => stores.drain(..).try_for_each(|store| self.load_store(&store)),
             Chunk::Items(mut items) => items.drain(..).try_for_each(|item| self.load_item(&item)),
-            Chunk::Rows(mut rows) => rows.drain(..).try_for_each(|row| self.load_row(row)),
+            Chunk::Rows(rows) => self.load_rows(rows, hashes),
             Chunk::Holds(mut holds) => holds.drain(..).try_for_each(|hold| self.load_hold(hold)),
             Chunk::Transfers(mut transfers) => {
                 transfers.drain(..).try_for_each(|transfer| self.load_transfer(transfer))
@@ -128,9 +120,9 @@ impl Restorer {
             }
             Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.load_api_key(key)),
             Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
-                let at = &mut self.inventory;
                 check(
-                    u64::from(row) < at.rows.slot_count() && at.timeline.restore_row(row, times),
+                    u64::from(row) < self.rows.slot_count()
+                        && self.inventory.timeline.restore_row(row, times),
                     "a row's timeline record",
                 )
             }),
@@ -190,7 +182,7 @@ impl Restorer {
     }
 
     fn load_extra(&mut self, row: u32, extra: RowExtra) -> RestoreResult {
-        check(u64::from(row) < self.inventory.rows.slot_count(), "a row's additional fields")?;
+        check(u64::from(row) < self.rows.slot_count(), "a row's additional fields")?;
         self.inventory.extras.set(row, extra);
         Ok(())
     }
@@ -203,31 +195,32 @@ impl Restorer {
     }
 
     fn load_store(&mut self, store: &StoreId) -> RestoreResult {
-        self.inventory.stores.intern(store);
+        check(u64::from(self.inventory.stores.intern(store)) == self.counts.stores, "a store")?;
         self.counts.stores += 1;
         Ok(())
     }
 
     fn load_item(&mut self, item: &ItemId) -> RestoreResult {
-        self.inventory.items.intern(item);
+        check(u64::from(self.inventory.items.intern(item)) == self.counts.items, "an item")?;
         self.counts.items += 1;
         Ok(())
     }
 
-    fn load_row(&mut self, row: Row) -> RestoreResult {
-        let at = &mut self.inventory;
-        let known = (row.store as usize) < at.stores.len() && (row.item as usize) < at.items.len();
-        check(known, "a row")?;
-        let hash = spread(row.store, at.items.hash(row.item));
-        let is_new = at.rows.find(hash, |other| (other.store, other.item) == (row.store, row.item)).is_none();
-        check(is_new, "a row")?;
-        at.rows.push(hash, row);
-        self.counts.rows += 1;
+    fn load_rows(&mut self, rows: Vec<Row>, hashes: Option<RowHashes>) -> RestoreResult {
+        let Inventory { stores, items, .. } = &self.inventory;
+        let is_known = |row: &Row| (row.store as usize) < stores.len() && (row.item as usize) < items.len();
+        let names = |row: &Row| is_known(row).then(|| rows::names(row, stores, items));
+        let hashes = hashes.map_or_else(|| RowHashes::of(&rows, names), Ok)?;
+        self.rows_digest = self.rows_digest.wrapping_add(hashes.digest);
+        self.counts.rows += rows.len() as u64;
+        for (row, hash) in rows.into_iter().zip(hashes.keys) {
+            self.rows.push(hash, row);
+        }
         Ok(())
     }
 
     fn load_hold(&mut self, hold: Hold) -> RestoreResult {
-        let rows = self.inventory.rows.slot_count();
+        let rows = self.rows.slot_count();
         let whole = hold.lines.iter().all(|line| line.is_consistent() && u64::from(line.row) < rows);
         check(whole && self.inventory.holds.find(hold.id).is_none(), "a hold")?;
         self.inventory.holds.insert(hold);
@@ -236,7 +229,7 @@ impl Restorer {
     }
 
     fn load_transfer(&mut self, transfer: Transfer) -> RestoreResult {
-        let rows = self.inventory.rows.slot_count();
+        let rows = self.rows.slot_count();
         let known = [transfer.from, transfer.to].iter().all(|&row| u64::from(row) < rows);
         let is_new = self.inventory.transfers.find(transfer.id).is_none();
         check(known && is_new && transfer.is_consistent(), "a transfer")?;
@@ -294,8 +287,11 @@ impl Restorer {
         if self.counts != header.counts {
             return Err(corrupt("its record counts do not match its header"));
         }
+        self.inventory.rows = self.rows.finish().ok_or_else(|| invalid("a row"))?;
         let frozen = self.inventory.freeze();
-        if frozen.recomputed() != header.sums || frozen.digest().config != header.config_digest {
+        if frozen.recomputed_with(self.rows_digest) != header.sums
+            || frozen.digest().config != header.config_digest
+        {
             return Err(corrupt("its records do not match its digest"));
         }
         // If a burst of holds is about to expire, index it now, while no request is waiting.
@@ -314,14 +310,14 @@ fn check(possible: bool, what: &str) -> RestoreResult {
     if possible { Ok(()) } else { Err(invalid(what)) }
 }
 
-fn invalid(what: &str) -> RestoreError {
+pub(super) fn invalid(what: &str) -> RestoreError {
     RestoreError::Broken(format!("{what} is invalid or duplicated"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{ClusterTime, Command, Entry, HoldId, Line, Quantity, Request};
+    use crate::{ClusterTime, Command, Entry, HoldId, Key, Line, Quantity, Request, codec};
 
     fn request(command: Command, key: u128) -> Request {
         Request { command, key: Some(Key { id: key, fingerprint: 0 }), actor: None }
@@ -349,6 +345,8 @@ mod tests {
         let restored = Inventory::restore(chunks().into_iter()).unwrap();
         assert_eq!(restored.freeze().chunks().collect::<Vec<_>>(), chunks());
         assert_eq!(restored.stats().holds_open, 1);
+        let assembled = Inventory::assemble(chunks().iter().map(|chunk| Piece::read(chunk))).unwrap();
+        assert_eq!(assembled.freeze().chunks().collect::<Vec<_>>(), chunks());
     }
 
     #[test]

@@ -7,7 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::digest::{DigestInput, DigestKind};
 use super::row_extras::RowExtra;
-use crate::collections::index::Index;
+use crate::collections::index::{Index, IndexBuilder};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::collections::u56::U56;
@@ -240,22 +240,13 @@ impl Rows {
                 self.add_to_indexes(ix);
                 ix
             }
-            None => self.push(hash, row),
+            None => {
+                let ix = self.rows.push(row);
+                self.index.insert(hash, ix);
+                self.add_to_indexes(ix);
+                ix
+            }
         }
-    }
-
-    /// Adds a row in a new slot.
-    pub fn push(&mut self, hash: u64, row: Row) -> u32 {
-        let (removed, number) = (row.removed, row.number);
-        let ix = self.rows.push(row);
-        self.index.insert(hash, ix);
-        if removed {
-            // Later rows must get higher numbers, even though this one is removed.
-            self.next_number = self.next_number.max(number.next());
-        } else {
-            self.add_to_indexes(ix);
-        }
-        ix
     }
 
     /// Restores the previous value of a row, to roll back a transaction.
@@ -340,10 +331,73 @@ impl Rows {
     }
 }
 
-fn list_of(lists: &mut Vec<Vec<u32>>, number: u32) -> &mut Vec<u32> {
+/// Builds [`Rows`] from the rows of a snapshot, in the order of their slots. It never reads an earlier row back, which would miss
+/// the CPU cache.
+#[derive(Default)]
+pub struct RowsBuilder {
+    rows: RowPages,
+    index: IndexBuilder,
+    by_store: Vec<ListBuilder>,
+    by_item: Vec<ListBuilder>,
+    live: u64,
+    last_number: Option<Number>,
+}
+
+/// The live rows of one store or item.
+#[derive(Default)]
+struct ListBuilder {
+    slots: Vec<u32>,
+    last_number: u64,
+    /// Whether slot order differs from creation order, because a row was removed and created again.
+    is_unsorted: bool,
+}
+
+impl RowsBuilder {
+    /// Adds a row in the next slot.
+    #[inline]
+    pub fn push(&mut self, hash: u64, row: Row) {
+        let Row { store, item, number, removed, .. } = row;
+        let ix = self.rows.push(row);
+        self.index.add(hash, ix);
+        // Later rows must get higher numbers than removed ones too.
+        self.last_number = self.last_number.max(Some(number));
+        if removed {
+            return;
+        }
+        for list in [list_of(&mut self.by_store, store), list_of(&mut self.by_item, item)] {
+            list.is_unsorted |= number.get() < list.last_number;
+            list.last_number = number.get();
+            list.slots.push(ix);
+        }
+        self.live += 1;
+    }
+
+    pub fn slot_count(&self) -> u64 {
+        self.rows.len() as u64
+    }
+
+    /// Returns the table, or `None` if two rows have the same key.
+    pub fn finish(self) -> Option<Rows> {
+        let rows = self.rows;
+        let key = |ix: u32| (rows.get(ix).store, rows.get(ix).item);
+        let index = self.index.finish(|one, other| key(one) == key(other))?;
+        let sorted = |mut list: ListBuilder| {
+            if list.is_unsorted {
+                list.slots.sort_by_cached_key(|&ix| rows.get(ix).number.get());
+            }
+            list.slots
+        };
+        let [by_store, by_item] =
+            [self.by_store, self.by_item].map(|lists| lists.into_iter().map(sorted).collect());
+        let next_number = self.last_number.map(Number::next).unwrap_or_default();
+        Some(Rows { rows, index, by_store, by_item, live: self.live, next_number })
+    }
+}
+
+fn list_of<T: Default>(lists: &mut Vec<T>, number: u32) -> &mut T {
     let number = number as usize;
     if lists.len() <= number {
-        lists.resize_with(number + 1, Vec::new);
+        lists.resize_with(number + 1, T::default);
     }
     &mut lists[number]
 }
@@ -401,10 +455,15 @@ mod tests {
         by_number.push(places[300]);
         assert_eq!(rows.of_store(0), by_number);
 
-        let mut again = Rows::default();
-        for row in rows.frozen().iter() {
-            again.push(hash(row.store, row.item), row.clone());
-        }
+        let rebuild = |extra: Option<&Row>| {
+            let mut builder = RowsBuilder::default();
+            for row in rows.frozen().iter().chain(extra) {
+                builder.push(hash(row.store, row.item), row.clone());
+            }
+            builder.finish()
+        };
+        assert!(rebuild(Some(rows.get(7))).is_none(), "a duplicate key");
+        let mut again = rebuild(None).unwrap();
         assert_eq!(again.of_store(0), by_number, "whatever order they are restored in");
         let next = create(&mut again, 1, 0, 1);
         assert_eq!(again.get(next).number.get(), 601);

@@ -1,9 +1,9 @@
-//! Restores the state from a snapshot's chunks for `Snapshots::load`, using two threads. One decodes the chunks and the other
-//! assembles them, because the two steps take about equally long.
+//! Restores the state from a snapshot's chunks for `Snapshots::load`, using two threads. One decodes and hashes the chunks and the
+//! other assembles them, because the two steps take about equally long.
 
 use std::sync::mpsc::channel;
 
-use holdfast_model::{Inventory, Piece, RestoreError};
+use holdfast_model::{Inventory, PieceReader, RestoreError};
 
 /// The most chunks in flight to and from the decoding thread.
 const READ_AHEAD_CHUNKS: usize = 8;
@@ -17,7 +17,8 @@ pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Inventory, Resto
     std::thread::scope(|scope| {
         let (to_read, unread) = channel::<Vec<u8>>();
         let (done, read) = channel();
-        scope.spawn(move || unread.iter().try_for_each(|chunk| done.send(Piece::read(&chunk))));
+        let mut reader = PieceReader::default();
+        scope.spawn(move || unread.iter().try_for_each(|chunk| done.send(reader.read(&chunk))));
         let mut in_flight = 0_usize;
         Inventory::assemble(std::iter::from_fn(move || {
             while in_flight < READ_AHEAD_CHUNKS

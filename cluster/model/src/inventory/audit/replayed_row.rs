@@ -1,0 +1,215 @@
+//! The rules by which a movement changes its stock row, for both kinds of ledger replay.
+//!
+//! They share no code with `commands`, which wrote the movements, except for the row type. An audit that compares the two therefore
+//! finds bugs in either.
+
+use crate::collections::u56::{TooLarge, U56};
+use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::{Number, Row};
+use crate::{Cause, Movement, MovementDetail, MovementKind, Seq};
+
+/// A row as rebuilt from the ledger.
+#[derive(Clone)]
+pub(super) struct ReplayedRow {
+    pub row: Row,
+    pub extra: RowExtra,
+    /// Whether the ledger contains the row's first movement.
+    pub whole: bool,
+    /// Whether the row predates the ledger and its last movement is its only retained `Retired` movement. That movement may have
+    /// retired the row or removed it.
+    pub maybe_gone: bool,
+}
+
+impl ReplayedRow {
+    /// An empty row, ready for its `Created` movement.
+    fn new(names: (u32, u32), number: Number) -> Self {
+        Self { row: Row::new(names, number, 0), extra: RowExtra::default(), whole: true, maybe_gone: false }
+    }
+
+    /// A row that the ledger has not mentioned so far.
+    pub fn absent(names: (u32, u32)) -> Self {
+        let mut absent = Self::new(names, Number::default());
+        absent.row.removed = true;
+        absent
+    }
+
+    /// Applies the row's next movement in a ledger that starts at `first`. A `Created` movement takes `next_number`.
+    pub fn apply(&mut self, movement: &Movement, first: Seq, next_number: &mut Number) -> Result<(), String> {
+        if movement.kind == MovementKind::Created {
+            if !self.row.removed && !self.maybe_gone {
+                return Err("the row already exists".to_owned());
+            }
+            *self = Self::new(self.names(), *next_number);
+            *next_number = next_number.next();
+        } else if self.row.removed {
+            if movement.prev_seq == Seq(0) || movement.prev_seq >= first {
+                return Err("the row does not exist".to_owned());
+            }
+            *self = Self::before(self.names(), movement).ok_or("its quantity is invalid")?;
+        }
+        let was_retired = self.row.retired;
+        self.follow(movement)?;
+        self.row.removed = movement.kind == MovementKind::Retired && was_retired;
+        Ok(())
+    }
+
+    /// The interned numbers of the row's store and item.
+    pub fn names(&self) -> (u32, u32) {
+        (self.row.store, self.row.item)
+    }
+
+    /// Reconstructs the balances that a row had before `movement`. Its lifetime totals are unknown.
+    pub fn before(names: (u32, u32), movement: &Movement) -> Option<Self> {
+        let (available, reserved) = effect(movement)?;
+        let mut row = Row::new(names, Number::default(), 0);
+        row.available = movement.available.checked_sub(available)?;
+        row.reserved = movement.reserved.checked_add_signed(reserved.checked_neg()?)?;
+        row.version = movement.version.checked_sub(1)?.try_into().ok()?;
+        row.last_seq = movement.prev_seq.0;
+        // The movement does not tell whether the units that it ends were committed or blocked, so assume that they were not.
+        let mut extra = extra_after(movement);
+        let qty = movement.qty.unsigned_abs();
+        match movement.kind {
+            MovementKind::Committed => extra.committed = extra.committed.checked_sub(qty)?,
+            MovementKind::Blocked => extra.blocked = extra.blocked.checked_sub(qty)?,
+            MovementKind::WrittenOff => extra.blocked = extra.blocked.checked_add(qty)?,
+            _ => {}
+        }
+        Some(Self { row, extra, whole: false, maybe_gone: false })
+    }
+
+    fn follow(&mut self, movement: &Movement) -> Result<(), String> {
+        let row = &mut self.row;
+        if movement.prev_seq.0 != row.last_seq || movement.version != row.version.get() + 1 {
+            return Err(format!(
+                "it does not follow the row's movement {}, version {}",
+                row.last_seq,
+                row.version.get()
+            ));
+        }
+        change(row, movement).ok_or("its quantity is invalid")?;
+        if (row.available, row.reserved) != (movement.available, movement.reserved) {
+            return Err(format!("replay gives {} available and {} reserved", row.available, row.reserved));
+        }
+        row.version = movement.version.try_into().map_err(|error: TooLarge| error.to_string())?;
+        row.last_seq = movement.seq.0;
+        let before = std::mem::replace(&mut self.extra, extra_after(movement));
+        if !is_possible_change(before, self.extra, movement) {
+            return Err(format!(
+                "it cannot follow {} committed, {} blocked and the low-stock level {:?}",
+                before.committed, before.blocked, before.low_stock_at
+            ));
+        }
+        self.maybe_gone = !self.whole && movement.kind == MovementKind::Retired;
+        Ok(())
+    }
+}
+
+/// The committed and blocked quantities and the low-stock level that a movement states for its row.
+pub(super) fn extra_after(movement: &Movement) -> RowExtra {
+    let extra = |detail: &MovementDetail| RowExtra {
+        committed: detail.committed,
+        blocked: detail.blocked,
+        low_stock_at: detail.low_stock_at,
+    };
+    movement.detail.as_deref().map(extra).unwrap_or_default()
+}
+
+/// Whether `movement` can change a row's committed and blocked quantities and its low-stock level from `before` to `after`.
+fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) -> bool {
+    let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
+    let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
+    extra_changes(movement).any(|possible| possible == change)
+        && (before.low_stock_at == after.low_stock_at || may_change_low_stock_level(movement))
+}
+
+/// The changes to a row's committed and blocked quantities that `movement` can stand for.
+pub(super) fn extra_changes(movement: &Movement) -> impl Iterator<Item = (i128, i128)> {
+    let signs: &[(i128, i128)] = match movement.kind {
+        MovementKind::Committed => &[(1, 0)],
+        MovementKind::Blocked => &[(0, 1)],
+        MovementKind::WrittenOff => &[(0, -1)],
+        MovementKind::Confirmed => &[(0, 0), (-1, 0)],
+        MovementKind::Released => &[(0, 0), (-1, 0), (0, -1)],
+        _ => &[(0, 0)],
+    };
+    let qty = i128::from(movement.qty);
+    signs.iter().map(move |(committed, blocked)| (committed * qty, blocked * qty))
+}
+
+pub(super) fn may_change_low_stock_level(movement: &Movement) -> bool {
+    matches!(movement.kind, MovementKind::Policy | MovementKind::Retired)
+}
+
+/// A movement's changes to the available and reserved quantities, or `None` if its quantity is invalid.
+fn effect(movement: &Movement) -> Option<(i64, i64)> {
+    let qty = movement.qty;
+    let possible = match movement.kind {
+        MovementKind::Adjusted | MovementKind::Counted | MovementKind::Expected => true,
+        MovementKind::Policy | MovementKind::Retired | MovementKind::Reactivated => qty == 0,
+        _ => qty >= 0,
+    };
+    if !possible {
+        return None;
+    }
+    Some(match movement.kind {
+        MovementKind::Created
+        | MovementKind::Received
+        | MovementKind::Adjusted
+        | MovementKind::Counted
+        | MovementKind::TransferIn => (qty, 0),
+        MovementKind::Sold | MovementKind::TransferOut => (-qty, 0),
+        MovementKind::Reserved | MovementKind::Blocked => (-qty, qty),
+        MovementKind::Confirmed | MovementKind::WrittenOff => (0, -qty),
+        MovementKind::Released | MovementKind::Expired => (qty, -qty),
+        MovementKind::Extended
+        | MovementKind::Shortfall
+        | MovementKind::Policy
+        | MovementKind::Retired
+        | MovementKind::Reactivated
+        | MovementKind::Committed
+        | MovementKind::Expected => (0, 0),
+    })
+}
+
+/// Applies a movement to a row's balances and totals. Returns `None` if the movement is invalid.
+fn change(row: &mut Row, movement: &Movement) -> Option<()> {
+    let (available, reserved) = effect(movement)?;
+    row.available = row.available.checked_add(available)?;
+    row.reserved = row.reserved.checked_add_signed(reserved)?;
+    let (signed, qty) = (movement.qty, movement.qty.unsigned_abs());
+    let add = |sum: &mut U56| {
+        *sum = sum.get().checked_add(qty)?.try_into().ok()?;
+        Some(())
+    };
+    match movement.kind {
+        MovementKind::Created => add(&mut row.opening),
+        MovementKind::Confirmed | MovementKind::Sold => add(&mut row.sold),
+        MovementKind::Received => add(&mut row.received),
+        MovementKind::TransferOut => add(&mut row.transferred_out),
+        MovementKind::TransferIn => add(&mut row.transferred_in),
+        MovementKind::Adjusted => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),
+        MovementKind::WrittenOff => row.adjusted.checked_sub(signed).map(|sum| row.adjusted = sum),
+        MovementKind::Counted => row.counted.checked_add(signed).map(|sum| row.counted = sum),
+        MovementKind::Policy => {
+            let Cause::Policy(policy) = movement.cause else { return None };
+            policy.is_possible().then(|| row.set_policy(policy))
+        }
+        MovementKind::Retired => {
+            row.retired = true;
+            Some(())
+        }
+        MovementKind::Reactivated => {
+            row.retired = false;
+            Some(())
+        }
+        MovementKind::Reserved
+        | MovementKind::Released
+        | MovementKind::Expired
+        | MovementKind::Extended
+        | MovementKind::Shortfall
+        | MovementKind::Committed
+        | MovementKind::Blocked
+        | MovementKind::Expected => Some(()),
+    }
+}
