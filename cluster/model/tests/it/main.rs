@@ -1,5 +1,6 @@
 //! Integration tests of the model. The golden scripts and the planted bug have test targets of their own.
 
+mod archive;
 mod chain;
 mod chain_driver;
 mod fulfillment_limits;

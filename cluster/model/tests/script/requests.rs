@@ -356,7 +356,7 @@ fn transfer_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
 /// `NAME=VALUE` for each setting: a number, or a time.
 fn changes(args: &mut Args) -> Result<Vec<ConfigChange>, Failure> {
     let mut changes = Vec::new();
-    for setting in Setting::ALL {
+    for setting in Setting::all() {
         if let Some(value) = args.take(setting.name()) {
             let value = value.parse().or_else(|_| millis(&value))?;
             changes.push(ConfigChange { setting, value });

@@ -28,10 +28,16 @@ enum Evictable {
 
 impl Inventory {
     /// Drops the covered records from the archive tail, and attaches the found ones to `step`. Returns false, and changes nothing,
-    /// if the look-up cannot have seen every record that is no longer in the tail.
+    /// if the look-up cannot have seen every record that is no longer in the tail, or has a corrupt record. Ignoring that record
+    /// would let its id take effect again.
     pub(crate) fn accept_lookup(&mut self, step: &mut Step, lookup: Option<&ArchiveLookup>) -> bool {
         let (bounds, covered) = (self.archive.bounds(), lookup.map_or(Seq(0), |lookup| lookup.covered));
         if covered < bounds.covered || covered > bounds.last {
+            return false;
+        }
+        let found = lookup.into_iter().flat_map(|lookup| &lookup.found);
+        let found = found.filter(|record| record.position >= bounds.start);
+        if found.clone().any(|record| Body::of(record, self.rows.slot_count()).is_none()) {
             return false;
         }
         while let Some(record) = self.archive.pop_covered(covered) {
@@ -41,8 +47,7 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::ArchivedIdTakenForNew) {
             return true;
         }
-        let found = lookup.into_iter().flat_map(|lookup| &lookup.found);
-        for record in found.filter(|record| record.position >= bounds.start) {
+        for record in found {
             for id in record.ids() {
                 if step.found.get(&id).is_none_or(|other| other.position < record.position) {
                     step.found.insert(id, record.clone());
@@ -141,7 +146,7 @@ impl Inventory {
                 self.orders.insert(order);
             }
             Body::Transfer(transfer) if self.transfers.find(transfer.id).is_none() => {
-                _ = self.add_transfer(transfer)
+                self.add_transfer(transfer);
             }
             Body::Hold(_) | Body::Order(..) | Body::Transfer(_) | Body::Key(_) | Body::Event(_) => {}
         }

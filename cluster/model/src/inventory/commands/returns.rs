@@ -82,7 +82,7 @@ impl Inventory {
             returned.clear();
         }
         let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| {
-            line.confirmed - returned.get(&Some(line.row)).unwrap_or(&0)
+            line.confirmed.saturating_sub(*returned.get(&Some(line.row)).unwrap_or(&0))
         });
         outstanding.map_err(|refusal| match refusal {
             Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },

@@ -9,7 +9,8 @@ use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    ArchiveId, ArchivedRecord, HoldKind, OrderDetail, Reason, ReferenceKey, Seq, TransferDetail, codec,
+    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
+    Seq, TransferDetail, codec,
 };
 
 /// A hold with the fields that its own encoding omits.
@@ -53,52 +54,68 @@ enum Encoded {
 }
 
 impl Body {
+    /// The record's own id, and for an order also its hold.
+    fn ids(&self) -> (ArchiveId, Option<HoldId>) {
+        match self {
+            Self::Hold(stored) => (ArchiveId::Hold(stored.hold.id), None),
+            Self::Order(order, _) => (ArchiveId::Order(order.id), Some(order.hold)),
+            Self::Transfer(transfer) => (ArchiveId::Transfer(transfer.id), None),
+            Self::Key(record) => (ArchiveId::Key(record.id), None),
+            Self::Event(record) => (ArchiveId::Event(record.id), None),
+        }
+    }
+
     /// Encodes the record for `position` in the archive.
     pub fn archive(self, position: Seq) -> ArchivedRecord {
-        let (mut hold, mut reference) = (None, None);
-        let (id, encoded) = match self {
-            Self::Hold(stored) => (ArchiveId::Hold(stored.hold.id), Encoded::Hold(stored)),
+        let ((id, hold), mut reference) = (self.ids(), None);
+        let encoded = match self {
+            Self::Hold(stored) => Encoded::Hold(stored),
             Self::Order(mut order, stored) => {
-                hold = Some(order.hold);
                 reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
                 let detail = order.detail.take();
-                (ArchiveId::Order(order.id), Encoded::Order(order, detail, stored))
+                Encoded::Order(order, detail, stored)
             }
             Self::Transfer(mut transfer) => {
                 let detail = transfer.detail.take();
-                (ArchiveId::Transfer(transfer.id), Encoded::Transfer(transfer, detail))
+                Encoded::Transfer(transfer, detail)
             }
-            Self::Key(record) => (ArchiveId::Key(record.id), Encoded::Key(record)),
-            Self::Event(record) => (ArchiveId::Event(record.id), Encoded::Event(record)),
+            Self::Key(record) => Encoded::Key(record),
+            Self::Event(record) => Encoded::Event(record),
         };
         ArchivedRecord { position, id, hold, reference, body: Arc::from(codec::encode(&encoded)) }
     }
 
-    /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state.
+    /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state and
+    /// has the ids by which it was found.
     pub fn of(record: &ArchivedRecord, row_slots: u64) -> Option<Self> {
         let is_row = |row: u32| u64::from(row) < row_slots;
         let is_ended = |StoredHold { hold, .. }: &StoredHold| {
-            let is_valid = |line: HoldLine| line.is_consistent() && line.reserved == 0 && is_row(line.row);
+            let is_valid = |line: HoldLine| {
+                line.is_consistent() && line.granted <= MAX_TOTAL && line.reserved == 0 && is_row(line.row)
+            };
             hold.ended_by.is_some() && hold.lines.iter().all(is_valid)
         };
-        match codec::decode(&record.body).ok()? {
+        let body = match codec::decode(&record.body).ok()? {
             Encoded::Hold(stored) => {
                 (is_ended(&stored) && !stored.hold.is_retained_by_order()).then_some(Self::Hold(stored))
             }
             Encoded::Order(order, detail, stored) => {
                 let is_its_hold = (stored.hold.id, stored.hold.order) == (order.hold, Some(order.id))
                     && stored.hold.is_retained_by_order();
-                (is_ended(&stored) && is_its_hold && order.ended_at.is_some())
-                    .then(|| Self::Order(Order { detail, ..order }, stored))
+                let order = Order { detail, ..order };
+                let is_open = order.status == OrderStatus::Placed || order.awaits_fulfillment();
+                (is_ended(&stored) && is_its_hold && order.ended_at.is_some() && !is_open)
+                    .then_some(Self::Order(order, stored))
             }
             Encoded::Transfer(transfer, detail) => {
                 let is_valid = transfer.is_consistent() && is_row(transfer.from) && is_row(transfer.to);
                 (is_valid && transfer.ended_at.is_some())
-                    .then(|| Self::Transfer(Transfer { detail, ..transfer }))
+                    .then_some(Self::Transfer(Transfer { detail, ..transfer }))
             }
             Encoded::Key(record) => Some(Self::Key(record)),
             Encoded::Event(record) => Some(Self::Event(record)),
-        }
+        };
+        body.filter(|body| body.ids() == (record.id, record.hold))
     }
 }
 

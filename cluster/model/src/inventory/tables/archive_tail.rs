@@ -38,6 +38,9 @@ pub fn digest(record: &ArchivedRecord) -> u128 {
     input
         .wide(xxh3_128(&record.body))
         .numbers(&[record.position.0, spread(record.id)])
+        .optional(record.hold.map(|hold| spread(ArchiveId::Hold(hold))))
+        .optional(record.reference.map(|key| key.hash))
+        .optional(record.reference.map(|key| key.cursor))
         .hash(DigestKind::ArchivedRecord)
 }
 

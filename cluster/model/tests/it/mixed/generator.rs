@@ -9,7 +9,7 @@ use holdfast_model::{
     Quantity, ReceiptKind, Record, Request, ReturnRequest, Seq, Source, SourcedLine, StoreId, TransferId,
     UtcMillis, fingerprint,
 };
-use uuid::Uuid;
+use uuid::{Builder, Uuid};
 
 use super::views::Views;
 
@@ -25,11 +25,18 @@ pub struct Generator {
     /// Whether quantities are sometimes close to `MAX_TOTAL`.
     is_extreme: bool,
     last_id: u128,
+    /// Whether ids are of UUID versions 4 and 7, instead of small numbers.
+    pub has_versioned_ids: bool,
 }
 
 impl Generator {
     pub fn new(seed: u64) -> Self {
-        Self { rng: Rng::with_seed(seed), is_extreme: seed.is_multiple_of(4), last_id: 0 }
+        Self {
+            rng: Rng::with_seed(seed),
+            is_extreme: seed.is_multiple_of(4),
+            last_id: 0,
+            has_versioned_ids: false,
+        }
     }
 
     /// A request that an atomic batch may contain. It carries the leader's look-up if it needs one.
@@ -77,13 +84,28 @@ impl Generator {
 
     fn new_id(&mut self) -> Uuid {
         self.last_id += 1;
-        Uuid::from_u128(self.last_id)
+        self.uuid(self.last_id)
+    }
+
+    fn uuid(&self, number: u128) -> Uuid {
+        if !self.has_versioned_ids {
+            return Uuid::from_u128(number);
+        }
+        let mut rng = Rng::with_seed(number as u64);
+        let bytes = rng.u128(..).to_le_bytes();
+        if rng.bool() {
+            return Builder::from_random_bytes(bytes).into_uuid();
+        }
+        // The clocks of clients differ, so timestamps repeat and arrive out of order.
+        let ms = number as u64 + rng.u64(..8);
+        Builder::from_unix_timestamp_millis(ms, bytes.first_chunk().expect("a UUID has 16 bytes")).into_uuid()
     }
 
     /// An unused id, or sometimes a recent one.
     fn id(&mut self) -> Uuid {
         if self.chance(15) {
-            Uuid::from_u128(self.last_id.saturating_sub(self.rng.u128(..6)))
+            let back = self.rng.u128(..6);
+            self.uuid(self.last_id.saturating_sub(back))
         } else {
             self.new_id()
         }

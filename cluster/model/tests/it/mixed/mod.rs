@@ -1,15 +1,16 @@
-//! Random sequences that mix the commands of every model version, alone and in atomic batches.
+//! Random sequences that mix the commands of model versions 1 to 5, alone and in atomic batches.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
-//! is restored from snapshots, and a twin that never sees an atomic batch.
+//! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands at
+//! version 6, where a refusal can bring an archived record back into memory.
 
-mod generator;
-mod views;
+pub mod generator;
+pub mod views;
 
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Entry, Inventory, MODEL_VERSION, MovementDetail,
+    Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Inventory, MovementDetail,
     MovementKind, OrderEventKind, Record, Refusal, Replay, Reply, Request, Seq, Setting, Signal, Signals,
     codec, decode_replies, encode_released_replies, encode_replies,
 };
@@ -39,11 +40,11 @@ struct Run {
     reached: BTreeSet<String>,
 }
 
-fn keyless(command: Command) -> Request {
+pub fn keyless(command: Command) -> Request {
     Request { command, key: None, actor: None }
 }
 
-fn copy(inventory: &Inventory) -> Inventory {
+pub fn copy(inventory: &Inventory) -> Inventory {
     let copy = Inventory::restore(inventory.freeze().chunks()).expect("a complete snapshot can be restored");
     assert_eq!(copy.digest(), inventory.digest());
     copy
@@ -210,7 +211,7 @@ fn is_abridged(refusal: &Refusal) -> bool {
     )
 }
 
-fn check_encodings(entry: &Entry, applied: &Applied) {
+pub fn check_encodings(entry: &Entry, applied: &Applied) {
     let bytes = codec::encode(entry);
     assert_eq!(codec::encode_fast(entry), bytes);
     assert_eq!(codec::decode::<Entry>(&bytes).unwrap(), *entry);
@@ -254,7 +255,8 @@ fn play(seed: u64) -> BTreeSet<String> {
     let settings =
         [(Setting::ExpiriesPerEntry, 1), (Setting::KeyWindowMs, 60_000), (Setting::EndedWindowMs, 60_000)];
     let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
-    let mut setup = vec![Command::RaiseModelVersion { to: MODEL_VERSION }, Command::Configure { changes }];
+    let mut setup =
+        vec![Command::RaiseModelVersion { to: FULFILLMENT_VERSION }, Command::Configure { changes }];
     // The last store starts without rows, so that a batch can be the first to name it.
     for store in &STORES[..STORES.len() - 1] {
         setup.extend(ITEMS.map(|item| Command::CreateSku {

@@ -1,8 +1,8 @@
 //! Settings, the ledger's start, the version of the rules; and what a reader sees of the whole.
 
 use holdfast_model::{
-    ClusterTime, Config, ConfigChange, HoldStatus, OrderStatus, Outcome, Refusal, Seq, Setting, Stats,
-    TransferStatus,
+    ClusterTime, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal, Seq,
+    Setting, Stats, TransferStatus,
 };
 
 use super::{Decision, Naive};
@@ -101,7 +101,7 @@ impl Naive {
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }
-        Err(Refusal::ModelVersion { current: self.model_version, supported: 5 })
+        Err(Refusal::ModelVersion { current: self.model_version, supported: MODEL_VERSION })
     }
 }
 
@@ -120,5 +120,8 @@ fn setting_of(config: &mut Config, setting: Setting) -> &mut u64 {
         Setting::MaxDeadLetters => &mut config.max_dead_letters,
         Setting::DeadLetterCapBytes => &mut config.dead_letter_cap_bytes,
         Setting::MaxDeadLetterBytes => &mut config.max_dead_letter_bytes,
+        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
+            unreachable!("the generator does not draw {setting:?}")
+        }
     }
 }

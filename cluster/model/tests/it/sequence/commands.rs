@@ -2,10 +2,10 @@
 
 use holdfast_model::{
     Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId, Description, Direction,
-    Event, EventId, Fact, FactKind, ItemId, LetterAction, LetterBody, Line, MAX_KEY_STORES, MAX_TOTAL,
-    MODEL_VERSION, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason, ReceiptKind,
-    Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction, SubscriptionId,
-    UtcMillis,
+    Event, EventId, FULFILLMENT_VERSION, Fact, FactKind, ItemId, LetterAction, LetterBody, Line,
+    MAX_KEY_STORES, MAX_TOTAL, Occurred, OrderAction, Owner, PaymentId, PaymentOutcome, Quantity, Reason,
+    ReceiptKind, Reference, Role, Roles, Secret, SecretHash, Seq, Setting, StoreId, SubscriptionAction,
+    SubscriptionId, UtcMillis,
 };
 use proptest::collection::vec;
 use proptest::option;
@@ -345,7 +345,7 @@ fn admin(scale: Scale) -> BoxedStrategy<Command> {
         2 => Just(Command::Tick),
         3 => vec(change(scale), 0..=2).prop_map(|changes| Command::Configure { changes }),
         1 => before.prop_map(|before| Command::TrimLedger { before }),
-        1 => (0..=MODEL_VERSION).prop_map(|to| Command::RaiseModelVersion { to }),
+        1 => (0..=FULFILLMENT_VERSION).prop_map(|to| Command::RaiseModelVersion { to }),
     ]
     .boxed()
 }
@@ -360,6 +360,9 @@ fn change(scale: Scale) -> impl Strategy<Value = ConfigChange> {
         Setting::MaxOrderPayments | Setting::MaxSubscriptions | Setting::MaxDeadLetters => 1..=3_u64,
         Setting::DeadLetterCapBytes => 1_024..=1_700_u64,
         Setting::MaxDeadLetterBytes => 1..=60_u64,
+        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
+            unreachable!("sequences stay below model version 6")
+        }
     };
     let outside = units(scale, 0, 59_999);
     let setting = select(&Setting::ALL[..]);

@@ -1,7 +1,8 @@
 //! Long random sequences of commands that hit each other: few rows, few ids, small limits, time that jumps.
 //!
 //! A strategy draws drafts, which shrink well since they say "the latest hold" or "the version that the row has now";
-//! [`Writer`] turns them into entries with the state at hand, as a caller and a leader would.
+//! [`Writer`] turns them into entries with the state at hand, as a caller and a leader would. The model version stays at most 5,
+//! which is the last that the naive model implements. `archive::twin` runs the same sequences at version 6.
 
 mod commands;
 mod steps;

@@ -1,6 +1,6 @@
 //! Strategies for steps: how many commands travel together, how time goes, what is sent again.
 
-use holdfast_model::{Actor, Command, ConfigChange, ItemId, MODEL_VERSION, Setting, StoreId};
+use holdfast_model::{Actor, Command, ConfigChange, FULFILLMENT_VERSION, ItemId, Setting, StoreId};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
@@ -50,7 +50,7 @@ fn beginning() -> impl Strategy<Value = Step> {
             set(Setting::EventWindowMs, window),
         ];
         let mut commands = vec![Command::Configure { changes }];
-        commands.extend(is_new_cluster.then_some(Command::RaiseModelVersion { to: MODEL_VERSION }));
+        commands.extend(is_new_cluster.then_some(Command::RaiseModelVersion { to: FULFILLMENT_VERSION }));
         let rows = STORES.iter().flat_map(|store| ITEMS.iter().map(move |item| (store, item)));
         commands.extend(rows.zip(openings).map(|((store, item), opening)| Command::CreateSku {
             store: StoreId::new(store).expect("a store"),

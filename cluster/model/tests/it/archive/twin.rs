@@ -1,0 +1,321 @@
+//! Random sequences on two states that must be indistinguishable: a twin that keeps everything in memory, and a live state that
+//! keeps little or nothing and depends on the look-ups of a lagging leader.
+
+use std::collections::VecDeque;
+
+use fastrand::Rng;
+use holdfast_model::{
+    ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
+    Inventory, Movement, Record, Refusal, Replay, Reply, Request, Seq, Setting,
+};
+use proptest::strategy::{Strategy, ValueTree};
+use proptest::test_runner::TestRunner;
+
+use super::leader::Archive;
+use super::shop::configure;
+use crate::mixed::generator::{Generator, ITEMS, STORES, parsed};
+use crate::mixed::views::Views;
+use crate::mixed::{check_encodings, copy, keyless};
+use crate::sequence::{Scale, Writer, steps};
+
+/// The most entries by which the leader's state lags, and the most records by which its index lags behind that.
+const MAX_IN_FLIGHT: usize = 4;
+const MAX_INDEX_LAG: u64 = 6;
+
+/// The most records that one entry of these sequences can evict, including those that it brought back.
+const MAX_EVICTED_PER_ENTRY: u64 = 30;
+
+/// The most memory that the hold of an order accounts for, with a line on each of the 12 rows.
+const MAX_HOLD_BYTES: u64 = 160 + 16 * 12;
+
+/// How often the runs reached the cases that they exist for.
+#[derive(Debug, Default)]
+struct Coverage {
+    retries: u64,
+    retries_from_attached: u64,
+    /// The other retries that name a record of the archive tail. The rest name only rows, or records that are open or recent.
+    retries_from_tail: u64,
+    /// Commands that changed an attached record, such as late payments and returns.
+    changes_of_attached: u64,
+    /// Ids that the leader did not look up, and that were evicted before the entry was applied.
+    evicted_in_flight: u64,
+    stale_lookups: u64,
+    /// Attached holds, orders, transfers, keys and events.
+    attached: [u64; 5],
+}
+
+struct Run<'a> {
+    rng: Rng,
+    twin: Inventory,
+    live: Inventory,
+    /// The leader's state. It applies entries as a follower does, and later than `live`.
+    leader: Inventory,
+    /// The entries that `leader` has yet to apply, with their results on `live`.
+    in_flight: VecDeque<(Entry, Applied, Digest)>,
+    archive: Archive,
+    limit_bytes: u64,
+    ledger: Vec<Record>,
+    replay: Replay,
+    sent: Vec<Request>,
+    coverage: &'a mut Coverage,
+}
+
+impl<'a> Run<'a> {
+    fn new(seed: u64, coverage: &'a mut Coverage) -> Self {
+        println!("seed {seed}");
+        let limit_bytes = [0, 0, 700, 2500][seed as usize / 2 % 4];
+        let start = |limit_bytes, cap_bytes| {
+            let settings = configure(&[
+                (Setting::ExpiriesPerEntry, 1),
+                (Setting::RecentHistoryBytes, limit_bytes),
+                (Setting::KeyTableCapBytes, cap_bytes),
+                (Setting::EventTableCapBytes, cap_bytes),
+            ]);
+            let requests =
+                [Command::RaiseModelVersion { to: ARCHIVE_VERSION }, settings].map(keyless).to_vec();
+            let mut inventory = Inventory::new();
+            assert_eq!(inventory.apply_unasked(&Entry { requests, ..Entry::default() }).replies, []);
+            inventory
+        };
+        Self {
+            rng: Rng::with_seed(!seed),
+            twin: start(1 << 30, 1 << 30),
+            live: start(limit_bytes, 256),
+            leader: start(limit_bytes, 256),
+            in_flight: VecDeque::new(),
+            archive: Archive::default(),
+            limit_bytes,
+            ledger: Vec::new(),
+            replay: Replay::default(),
+            sent: Vec::new(),
+            coverage,
+        }
+    }
+
+    fn old_request(&mut self) -> Option<Request> {
+        let mut request = self.rng.choice(&self.sent)?.clone();
+        // Without its key, only the ids in the command identify the retry.
+        request.key.take_if(|_| self.rng.u8(..3) == 0);
+        Some(request)
+    }
+
+    fn let_leader_catch_up(&mut self, in_flight: usize, index_lag: u64) {
+        while self.in_flight.len() > in_flight {
+            let (entry, mut applied, digest) = self.in_flight.pop_front().unwrap();
+            applied.replies.retain(|reply| reply.result.is_err());
+            assert_eq!(self.leader.apply_unasked(&entry), applied, "{entry:?}");
+            assert_eq!(self.leader.digest(), digest, "{entry:?}");
+            self.archive.append_from(&self.leader);
+        }
+        self.archive
+            .index_up_to(self.archive.indexed.max(Seq(self.archive.last().0.saturating_sub(index_lag))));
+    }
+
+    /// Applies `entry` with `lookup` to the live state. The twin, which gets `twins`, must write the same records.
+    fn apply(&mut self, mut entry: Entry, lookup: ArchiveLookup, twins: &Entry) -> (Vec<Reply>, Vec<Reply>) {
+        entry.requests.push(keyless(Command::ArchiveLookup(lookup)));
+        let (applied, expected) = (self.live.apply(&entry), self.twin.apply(twins));
+        assert_eq!(applied.records, expected.records, "{entry:?}");
+        assert_eq!(self.live.digest().stock, self.twin.digest().stock);
+        check_encodings(&entry, &applied);
+        applied.records.iter().for_each(|record| self.replay.apply(record).unwrap());
+        self.ledger.extend(expected.records);
+        self.in_flight.push_back((entry, applied.clone(), self.live.digest()));
+        (applied.replies, expected.replies)
+    }
+
+    fn propose(&mut self, entry: &Entry) {
+        let (in_flight, index_lag) = (self.rng.usize(..=MAX_IN_FLIGHT), self.rng.u64(..=MAX_INDEX_LAG));
+        self.let_leader_catch_up(in_flight, index_lag);
+        let dropped = self.live.archive_bounds().covered;
+        if dropped > Seq(0) && self.rng.u8(..20) == 0 {
+            let lookup = self.archive.look_up(&self.leader, &entry.requests, Seq(self.rng.u64(..dropped.0)));
+            let (replies, _) =
+                self.apply(entry.clone(), lookup, &Entry { requests: Vec::new(), ..entry.clone() });
+            assert_eq!(replies.len(), entry.requests.len() + 1);
+            assert!(replies.iter().all(|reply| reply.result == Err(Refusal::StaleLookup)), "{replies:?}");
+            self.coverage.stale_lookups += 1;
+        }
+
+        // The index may advance between the choice of a position and the search.
+        let covered = dropped.max(Seq(self.archive.indexed.0.saturating_sub(self.rng.u64(..2))));
+        let lookup = self.archive.look_up(&self.leader, &entry.requests, covered);
+        let needs_attached = self.note_lookup(&entry.requests, &lookup);
+        let needs_tail: Vec<bool> =
+            entry.requests.iter().map(|request| self.needs_tail(request, covered)).collect();
+        let (mut replies, expected) = self.apply(entry.clone(), lookup, entry);
+        assert!(replies.pop().unwrap().result.is_ok(), "the look-up is current: {entry:?}");
+        assert_eq!(replies, expected, "{entry:?}");
+        for ((reply, is_attached), is_in_tail) in replies.iter().zip(needs_attached).zip(needs_tail) {
+            self.coverage.retries_from_tail += u64::from(reply.replayed && !is_attached && is_in_tail);
+            self.coverage.retries += u64::from(reply.replayed);
+            self.coverage.retries_from_attached += u64::from(reply.replayed && is_attached);
+            self.coverage.changes_of_attached +=
+                u64::from(!reply.replayed && reply.seq > Seq(0) && is_attached);
+        }
+        let is_marker = |request: &&Request| matches!(request.command, Command::Atomic { .. });
+        self.sent.extend(entry.requests.iter().filter(|request| !is_marker(request)).cloned());
+
+        self.check_memory(entry.requests.is_empty(), covered);
+        match self.rng.u8(..24) {
+            0 => self.live = copy(&self.live),
+            1 => self.leader = copy(&self.leader),
+            2 => self.check_reads(),
+            _ => {}
+        }
+    }
+
+    /// Returns for each request whether it needs an attached record that the live state will not have.
+    fn note_lookup(&mut self, requests: &[Request], lookup: &ArchiveLookup) -> Vec<bool> {
+        let attached: Vec<ArchiveId> = lookup.found.iter().flat_map(ArchivedRecord::ids).collect();
+        attached.iter().for_each(|id| self.coverage.attached[usize::from(id.to_bytes()[0]) - 1] += 1);
+        let mut needs_attached = Vec::new();
+        for request in requests {
+            let [mut needed, mut on_leader, mut on_live] = [Vec::new(), Vec::new(), Vec::new()];
+            self.live.ids_to_look_up(request, lookup.covered, &mut needed);
+            needs_attached.push(needed.iter().any(|id| attached.contains(id)));
+
+            // A look-up that covers everything lists the ids that are not in the tables.
+            self.leader.ids_to_look_up(request, Seq(u64::MAX), &mut on_leader);
+            self.live.ids_to_look_up(request, Seq(u64::MAX), &mut on_live);
+            let is_in_tail = |id| {
+                self.live.archived_after(self.archive.last()).any(|record| record.ids().any(|it| it == id))
+            };
+            self.coverage.evicted_in_flight +=
+                on_live.into_iter().filter(|id| !on_leader.contains(id) && is_in_tail(*id)).count() as u64;
+        }
+        needs_attached
+    }
+
+    fn needs_tail(&self, request: &Request, covered: Seq) -> bool {
+        let mut ids = Vec::new();
+        self.live.ids_to_look_up(request, Seq(u64::MAX), &mut ids);
+        self.live.archived_after(covered).flat_map(ArchivedRecord::ids).any(|id| ids.contains(&id))
+    }
+
+    fn check_memory(&self, is_idle: bool, covered: Seq) {
+        let (bounds, stats) = (self.live.archive_bounds(), self.live.stats());
+        let tail = self.live.archived_after(Seq(0)).count() as u64;
+        assert_eq!((bounds.covered, tail), (covered, bounds.last.0 - covered.0));
+        assert!(tail <= MAX_INDEX_LAG + (MAX_IN_FLIGHT as u64 + 2) * MAX_EVICTED_PER_ENTRY, "{bounds:?}");
+        if is_idle {
+            // An order with a refund due stays in memory, and so does its hold.
+            let most = self.limit_bytes.max(stats.refunds_due * MAX_HOLD_BYTES);
+            assert!(self.live.recent_history_bytes() <= most, "{stats:?}");
+            assert!(stats.keys <= 4 && stats.events <= 4, "{stats:?}");
+            assert!(stats.holds_ended <= stats.refunds_due + self.limit_bytes / 160, "{stats:?}");
+        }
+    }
+
+    fn check_reads(&self) {
+        assert_eq!(self.twin.archive_bounds().last, Seq(0), "the twin evicts nothing");
+        assert_eq!(self.live.freeze().audit_with(&self.replay).violations, []);
+        let (live, views) = (&self.live, Views::of(&self.twin));
+        for view in &views.holds {
+            assert_eq!(self.archive.read(live, |history| history.hold(view.hold)).as_ref(), Some(view));
+        }
+        for view in &views.orders {
+            assert_eq!(self.archive.read(live, |history| history.order(view.order)).as_ref(), Some(view));
+        }
+        for view in &views.transfers {
+            assert_eq!(
+                self.archive.read(live, |history| history.transfer(view.transfer)).as_ref(),
+                Some(view)
+            );
+        }
+        for key in self.sent.iter().filter_map(|request| request.key) {
+            let is_known = self.archive.read(live, |history| history.has_idempotency_key(key));
+            assert_eq!(is_known, self.twin.has_idempotency_key(key), "{key:?}");
+        }
+        for reference in ["ref0", "ref1", "note 7"].map(parsed) {
+            let expected = views.orders.iter().filter(|order| order.reference.as_ref() == Some(&reference));
+            assert_eq!(self.archive.orders_with(live, &reference), expected.cloned().collect::<Vec<_>>());
+        }
+    }
+
+    fn finish(mut self) {
+        self.propose(&Entry::default());
+        self.check_reads();
+        self.let_leader_catch_up(0, 0);
+    }
+}
+
+fn play_mixed(seed: u64, coverage: &mut Coverage) {
+    let (mut run, mut generator) = (Run::new(seed, coverage), Generator::new(seed));
+    generator.has_versioned_ids = true;
+    let mut now = ClusterTime(0);
+    let entry = |stamp, requests| Entry { stamp, utc_offset_ms: Some(0), requests };
+    let mut setup = Vec::new();
+    for store in &STORES[..STORES.len() - 1] {
+        setup.extend(ITEMS.map(|item| Command::CreateSku {
+            store: parsed(store),
+            item: parsed(item),
+            opening: 30,
+        }));
+    }
+    setup.extend((0..6).map(|_| generator.group_command()));
+    run.propose(&entry(now, setup.into_iter().map(keyless).collect()));
+
+    for _ in 0..250 {
+        let mut views = Views::of(&run.twin);
+        if generator.chance(3) {
+            // The generator prefers the last orders, so this makes it pay and return old ones.
+            views.orders.truncate(generator.rng.usize(..=views.orders.len()));
+        }
+        if generator.chance(8) {
+            now = now.plus(generator.rng.u64(1..20) * 1000);
+        }
+        let mut requests = Vec::new();
+        for _ in 0..generator.rng.u8(..5) {
+            let old = generator.chance(3).then(|| run.old_request()).flatten();
+            requests.push(old.unwrap_or_else(|| generator.request(&views, &run.twin, &run.ledger)));
+        }
+        if !requests.is_empty() && generator.chance(6) {
+            requests.insert(0, keyless(Command::Atomic { commands: requests.len() as u32 }));
+        }
+        // A retry in a batch is often aborted with it, so one more follows the batch.
+        if !requests.is_empty() {
+            requests.extend(run.old_request());
+        }
+        run.propose(&entry(now, requests));
+    }
+    run.finish();
+}
+
+#[test]
+fn evicting_everything_changes_no_reply_record_or_read_of_mixed_commands() {
+    let mut coverage = Coverage::default();
+    (0..24).for_each(|seed| play_mixed(seed, &mut coverage));
+
+    println!("{coverage:?}");
+    assert!(coverage.retries_from_attached > coverage.retries_from_tail, "{coverage:?}");
+    assert!(5 * coverage.retries_from_attached > 2 * coverage.retries, "{coverage:?}");
+    let cases = [coverage.changes_of_attached, coverage.evicted_in_flight, coverage.stale_lookups];
+    assert!(cases.iter().chain(&coverage.attached).all(|&count| count >= 50), "{coverage:?}");
+}
+
+/// These sequences retry under the same key with newly generated ids, so only the key leads to the archived record.
+#[test]
+fn evicting_everything_changes_no_reply_record_or_read_of_sequences_with_generated_ids() {
+    let (mut runner, mut coverage) = (TestRunner::deterministic(), Coverage::default());
+    let strategy = steps(Scale::Small, 120);
+    for seed in 0..64 {
+        let (mut run, mut writer) = (Run::new(seed, &mut coverage), Writer::default());
+        for step in strategy.new_tree(&mut runner).unwrap().current() {
+            let movements: Vec<Movement> = run.ledger.iter().filter_map(Record::movement).cloned().collect();
+            let mut entry = writer.entry(&step, &run.twin, &movements);
+            // The two states differ in their settings, and the audit replays the whole ledger.
+            entry.requests.retain(|request| {
+                !matches!(request.command, Command::Configure { .. } | Command::TrimLedger { .. })
+            });
+            if run.rng.bool() {
+                entry.requests.extend(run.old_request());
+            }
+            run.propose(&entry);
+        }
+        run.finish();
+    }
+
+    println!("{coverage:?}");
+    assert!(coverage.retries_from_attached >= 200 && coverage.evicted_in_flight >= 50, "{coverage:?}");
+}
