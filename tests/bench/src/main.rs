@@ -36,6 +36,8 @@ use crate::awake::Awake;
 use crate::credentials::Security;
 use crate::failure::{During, Result, fail};
 use crate::machine::Machine;
+use crate::parts::trading::FULL_COMMANDS;
+use crate::parts::trading::chain::Chain;
 use crate::parts::{Figures, Part, ROUNDS};
 use crate::process::Register;
 use crate::report::Report;
@@ -48,7 +50,7 @@ const QUICK_ROUNDS: u16 = 1;
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
-    /// What to measure [default: everything]
+    /// What to measure [default: everything but ledger]
     #[arg(value_enum)]
     parts: Vec<Part>,
     /// Fewer and shorter measurements
@@ -66,6 +68,12 @@ struct Cli {
     /// Holds that are due at once in `expiry` [default: 1000000, or 100000 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     due_holds: Option<u64>,
+    /// Commands of `trading`, and archived records of `archive` [default: 20000000, or 2000000 with --quick]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(10_000..=1_000_000_000))]
+    commands: Option<u64>,
+    /// Size on disk of each store of `ledger`, in GB [default: 10, or 1 with --quick]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    ledger_gb: Option<u64>,
     /// An empty directory for the data of everything that is started
     #[arg(long)]
     dir: PathBuf,
@@ -97,6 +105,8 @@ impl Cli {
             security: if self.plaintext { Security::Plaintext } else { Security::ApiKey },
             growth_rows: self.growth_rows.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             due_holds: self.due_holds.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
+            commands: self.commands.unwrap_or(if self.quick { FULL_COMMANDS / 10 } else { FULL_COMMANDS }),
+            ledger_gb: self.ledger_gb.unwrap_or(if self.quick { 1 } else { 10 }),
             is_quick: self.quick,
             register: Register::new(self.dir.join("processes")),
         }
@@ -104,6 +114,7 @@ impl Cli {
 }
 
 fn main() -> ExitCode {
+    parts::ledger::run_step_if_child();
     let cli = Cli::parse();
     // One thread for all requests that are made here: of two, one is asleep more often, and whoever answers it pays for waking it.
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
@@ -137,17 +148,27 @@ async fn run(cli: &Cli) -> Result<()> {
     let machine = Machine::look(&room);
     let _awake = Awake::begin(machine.cores);
     let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
+    parts.retain(|&part| part != Part::Ledger || !cli.parts.is_empty());
     parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
+    // `archive` takes over the cluster of `trading`, which must not run beside any other part.
+    let is_shared = parts.contains(&Part::Trading) && parts.contains(&Part::Archive);
+    if is_shared {
+        parts.sort_by_key(|&part| (part == Part::Archive, part == Part::Trading));
+    }
+    let mut traded = None;
     let mut report = Report::new(machine, &room);
     let mut failed = Vec::new();
     for part in parts {
         let room = Room { rounds: cli.rounds(part.rounds()), ..room.clone() };
-        match measured(part, &room).await {
+        match measured(part, &room, &mut traded).await {
             Ok(figures) => report.add(figures),
             Err(failure) => {
                 eprintln!("  FAILED: {failure}");
                 failed.push(failure.to_string());
             }
+        }
+        if !is_shared {
+            traded = None;
         }
     }
     report.print();
@@ -155,10 +176,10 @@ async fn run(cli: &Cli) -> Result<()> {
     if failed.is_empty() { Ok(()) } else { fail(format!("not measured: {}", failed.join("; "))) }
 }
 
-async fn measured(part: Part, room: &Room) -> Result<Figures> {
+async fn measured(part: Part, room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
     let began = Instant::now();
     eprintln!("{}", part.name());
-    let figures = part.measure(room).await.during(part.name())?;
+    let figures = part.measure(room, traded).await.during(part.name())?;
     for check in &figures.checks {
         eprintln!("  {check}");
     }

@@ -30,6 +30,10 @@ pub struct Room {
     pub growth_rows: u64,
     /// Holds of `expiry`.
     pub due_holds: u64,
+    /// Commands of `trading`, and archived records of `archive`.
+    pub commands: u64,
+    /// Size on disk of each store of `ledger`, in GB.
+    pub ledger_gb: u64,
     /// Whether less is measured.
     pub is_quick: bool,
     /// Where processes are noted.

@@ -1,5 +1,6 @@
 //! The parts of a run, one a file: what is started, what is measured against what, and what is checked.
 
+mod archive;
 mod backup;
 mod baseline;
 mod batch;
@@ -13,7 +14,9 @@ mod fulfillment;
 mod growth;
 mod handover;
 mod hot;
+mod large_state;
 mod latency;
+pub mod ledger;
 mod order;
 mod peers;
 mod profile;
@@ -21,10 +24,13 @@ mod read;
 mod replay;
 mod reserve;
 mod security;
+pub mod trading;
 
 use clap::ValueEnum;
 use serde::{Deserialize, Serialize};
 
+use self::trading::chain::Chain;
+use self::trading::timeline::Point;
 use crate::failure::Result;
 use crate::room::Room;
 use crate::rounds::Series;
@@ -61,12 +67,17 @@ pub enum Part {
     Handover,
     /// Many rows against few
     Growth,
+    /// One node with --growth-rows rows: its restart against --baseline-node, and its memory during an audit
+    #[serde(rename = "large-state")]
+    LargeState,
     /// A great many holds that are due at once
     Expiry,
     /// Backups of many rows under load
     Backup,
     /// Bytes on disk in the long run
     Disk,
+    /// A large ledger in sled and in segment files; runs only when named
+    Ledger,
     /// Slow networks and slow disks
     Delay,
     /// What a reservation costs along its way
@@ -75,6 +86,10 @@ pub enum Part {
     Profile,
     /// Bulk availability and sourcing from a group, and with --baseline-node their cost to plain reservations
     Fulfillment,
+    /// Orders, till events and reads at default settings, for --commands commands
+    Trading,
+    /// New ids and old orders, with --commands records in the archive
+    Archive,
     /// This build against the node given by --baseline-node
     Baseline,
 }
@@ -111,12 +126,15 @@ pub struct Figures {
     pub ratios: Vec<Ratio>,
     /// What was checked, in words.
     pub checks: Vec<String>,
+    /// The samples of a long run, which are plotted in place of the series.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub timeline: Vec<Point>,
 }
 
 impl Figures {
     /// Figures without comparisons.
     pub fn new(part: Part, series: Vec<Series>, checks: Vec<String>) -> Self {
-        Self { part, series, ratios: Vec::new(), checks }
+        Self { part, series, ratios: Vec::new(), checks, timeline: Vec::new() }
     }
 
     /// How often it was measured.
@@ -179,11 +197,11 @@ impl Part {
         }
     }
 
-    /// Measures it.
+    /// Measures it. `traded` passes the cluster of `trading` on to `archive`.
     ///
     /// # Errors
     /// When something does not start, a request fails, or a check does.
-    pub async fn measure(self, room: &Room) -> Result<Figures> {
+    pub async fn measure(self, room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
         match self {
             Self::Reserve => reserve::measure(room).await,
             Self::Hot => hot::measure(room).await,
@@ -197,13 +215,17 @@ impl Part {
             Self::Failover => failover::measure(room).await,
             Self::Handover => handover::measure(room).await,
             Self::Growth => growth::measure(room).await,
+            Self::LargeState => large_state::measure(room).await,
             Self::Expiry => expiry::measure(room).await,
             Self::Backup => backup::measure(room).await,
             Self::Disk => disk::measure(room).await,
+            Self::Ledger => ledger::measure(room).await,
             Self::Delay => delay::measure(room).await,
             Self::Budget => budget::measure(room).await,
             Self::Profile => profile::measure(room).await,
             Self::Fulfillment => fulfillment::measure(room).await,
+            Self::Trading => trading::measure(room, traded).await,
+            Self::Archive => archive::measure(room, traded.take()).await,
             Self::Baseline => baseline::measure(room).await,
         }
     }

@@ -5,6 +5,7 @@ mod marks;
 mod sizing;
 mod svg;
 mod table;
+mod time_series;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,9 +24,10 @@ use crate::{postgres, valkey};
 const MAIN_PAGE: &str = "performance.md";
 /// The page with the tables of all other workloads. It is in `DIRECTORY`, beside the plots.
 const WORKLOADS_PAGE: &str = "performance/workloads.md";
-/// The page about larger machines, and the block in it.
+/// The page about larger machines, and the blocks in it.
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
+const SIZING_YEAR: &str = "sizing-year";
 /// The block with the goals of all parts.
 const GOALS: &str = "goals";
 /// The block of `growth` with at least so many rows. It takes many minutes, and a run with fewer leaves it as it is.
@@ -87,7 +89,7 @@ impl Report {
                 table::compared(figures)
             );
         }
-        println!("\n{}", self.condition(self.settings.rounds));
+        println!("\n{}", self.condition(&self.length(self.settings.rounds)));
     }
 
     /// Writes everything to a directory. Parts of the page that were not measured now stay as they are.
@@ -102,7 +104,11 @@ impl Report {
             let text = serde_json::to_string_pretty(&self.one(figures)).expect("figures have plain keys");
             save(&beside.join(format!("{name}.json")), &format!("{text}\n"))?;
             for theme in svg::THEMES {
-                let plot = svg::bars(figures, &theme);
+                let plot = if figures.timeline.is_empty() {
+                    svg::bars(figures, &theme)
+                } else {
+                    time_series::memory_and_rate(&figures.timeline, &theme)
+                };
                 save(&beside.join(format!("{name}-{}.svg", theme.name)), &plot)?;
             }
             write_block(out, name, &self.block(figures))?;
@@ -133,16 +139,23 @@ impl Report {
     fn block(&self, figures: &Figures) -> String {
         let name = self.block_name(figures);
         let plot = if page_of(name) == MAIN_PAGE { format!("{DIRECTORY}/{name}") } else { name.to_owned() };
+        let (shown, length) = match figures.timeline.last() {
+            Some(end) => ("memory and rate over the run", format!("one run of {:.0} s", end.seconds)),
+            // Some parts have more samples than rounds.
+            None => (
+                "medians, least and most of each series",
+                self.length(figures.rounds().min(self.settings.rounds)),
+            ),
+        };
         let picture = format!(
             "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{plot}-dark.svg\">\n\
-             <img alt=\"{name}: medians, least and most of each series\" src=\"{plot}-light.svg\">\n</picture>"
+             <img alt=\"{name}: {shown}\" src=\"{plot}-light.svg\">\n</picture>"
         );
         let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
         format!(
             "**{}.** {}\n\n{picture}\n\n{}\nChecked after it:\n\n{}",
             self.security_of(figures.part),
-            // Some parts have more samples than rounds.
-            self.condition(figures.rounds().min(self.settings.rounds)),
+            self.condition(&length),
             table::all(figures),
             checks.concat()
         )
@@ -158,10 +171,13 @@ impl Report {
         format!("Holdfast {security}")
     }
 
+    fn length(&self, rounds: usize) -> String {
+        format!("{rounds} round{} of {} s", if rounds == 1 { "" } else { "s" }, self.settings.seconds)
+    }
+
     /// Where, when and under what conditions.
-    fn condition(&self, rounds: usize) -> String {
+    fn condition(&self, length: &str) -> String {
         let Machine { at, processor, cores, memory_gib, kernel, file_system, versions, busy } = &self.machine;
-        let seconds = self.settings.seconds;
         let versions: Vec<String> =
             versions.iter().map(|(name, version)| format!("{name}: {version}")).collect();
         let quiet = if *busy < QUIET {
@@ -170,9 +186,8 @@ impl Report {
             format!(" **The machine was not quiet**: {busy:.1} other processes wanted to run when it began.")
         };
         format!(
-            "{at} UTC, {rounds} round{} of {seconds} s. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on \
+            "{at} UTC, {length}. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on \
              {file_system}. {}.{quiet}",
-            if rounds == 1 { "" } else { "s" },
             versions.join("; ")
         )
     }
@@ -185,7 +200,8 @@ fn blocks() -> impl Iterator<Item = &'static str> {
 
 /// The page that holds a block, relative to the output directory.
 fn page_of(block: &str) -> &'static str {
-    let is_headline = block == GOALS || block == Part::Reserve.name() || block == Part::Batch.name();
+    let is_headline = block == GOALS
+        || [Part::Reserve, Part::Batch, Part::Trading, Part::Archive].map(Part::name).contains(&block);
     if is_headline { MAIN_PAGE } else { WORKLOADS_PAGE }
 }
 
@@ -204,8 +220,11 @@ fn write_sizing(out: &Path) -> Result<()> {
         fs::create_dir_all(directory).during(directory.display())?;
     }
     let page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_block(SIZING));
-    let block = sizing::Measured::under(&out.join(DIRECTORY)).block();
-    save(&file, &marks::replace(&page, SIZING, &block)?)
+    let page = if page.contains(SIZING_YEAR) { page } else { page + &marks::empty_block(SIZING_YEAR) };
+    let directory = out.join(DIRECTORY);
+    let measured = sizing::Measured::under(&directory);
+    let page = marks::replace(&page, SIZING, &measured.block())?;
+    save(&file, &marks::replace(&page, SIZING_YEAR, &measured.year_block())?)
 }
 
 fn save(file: &Path, text: &str) -> Result<()> {
@@ -228,6 +247,7 @@ impl Part {
             Self::Failover => "failover",
             Self::Handover => "handover",
             Self::Growth => "growth",
+            Self::LargeState => "large-state",
             Self::Expiry => "expiry",
             Self::Backup => "backup",
             Self::Disk => "disk",
@@ -235,6 +255,9 @@ impl Part {
             Self::Budget => "budget",
             Self::Profile => "profile",
             Self::Fulfillment => "fulfillment",
+            Self::Ledger => "ledger",
+            Self::Trading => "trading",
+            Self::Archive => "archive",
             Self::Baseline => "baseline",
         }
     }

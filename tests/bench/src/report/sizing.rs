@@ -21,6 +21,17 @@ const RESTART_MS: f64 = 15_000.0;
 const AVERAGE_SHARE: f64 = 0.1;
 const DAY_SECONDS: f64 = 86_400.0;
 const MICROS: f64 = 1e6;
+const GIB: f64 = (1_u64 << 30) as f64;
+const MIB: f64 = (1_u64 << 20) as f64;
+
+/// The chains of the yearly estimate, and each of their stores. The page states the same assumptions.
+const CHAIN_STORES: [f64; 3] = [50.0, 500.0, 5000.0];
+const STORE_ROWS: f64 = 10_000.0;
+const STORE_EVENTS_PER_DAY: f64 = 10_000.0;
+const STORE_ORDERS_PER_DAY: f64 = 100.0;
+const YEAR_DAYS: f64 = 365.0;
+/// The timeline record and index entry of a row that has had an event, which the rows of `growth` lack.
+const ROW_TIMELINE_BYTES: f64 = 80.0;
 
 /// The figures of all parts that were ever written to a directory.
 pub struct Measured<'a>(&'a Path);
@@ -169,6 +180,49 @@ impl Measured<'_> {
         let rows = follows.map(|(name, unit, value, from)| line(name, unit, value, from));
         format!("{constants}\n{}", table(header("what follows"), rows.into()))
     }
+
+    /// The block with each node's memory and disk after a year, for chains of several sizes.
+    pub fn year_block(&self) -> String {
+        let of_trading = |series: &str| self.median(Part::Trading.name(), series, None);
+        let base = of_trading("peak memory of any node");
+        let row = self.median(self.growth(), "memory for a row", None);
+        let mut constants = vec![
+            line("base memory", "MiB", base.value, &base.from),
+            line("memory, a row", "bytes", row.value, &row.from),
+        ];
+        let per_store = ["ledger", "archive", "index"].map(|files| {
+            let [event, order] = ["a till event", "an order"].map(|kind| {
+                let name = format!("{files}, {kind}");
+                let known = of_trading(&name);
+                constants.push(line(&name, "bytes", known.value, &known.from));
+                known.value
+            });
+            Some(YEAR_DAYS * (STORE_EVENTS_PER_DAY * event? + STORE_ORDERS_PER_DAY * order?))
+        });
+        let chain = |stores: f64| {
+            let rows = stores * STORE_ROWS;
+            let commands = stores * (STORE_EVENTS_PER_DAY + 3.0 * STORE_ORDERS_PER_DAY) / DAY_SECONDS;
+            let memory =
+                base.value.zip(row.value).map(|(base, row)| base * MIB + rows * (row + ROW_TIMELINE_BYTES));
+            let [ledger, archive, index] = per_store.map(|bytes| Some(stores * bytes? / 1e9));
+            let disk = [ledger, archive, index].into_iter().sum::<Option<f64>>();
+            let values =
+                [Some(rows), Some(commands), memory.map(|bytes| bytes / GIB), ledger, archive, index, disk];
+            std::iter::once(format!("{stores:.0}")).chain(values.map(cell)).collect()
+        };
+        let columns = [
+            "stores",
+            "rows",
+            "mean commands/s",
+            "memory, GiB",
+            "ledger, GB",
+            "archive, GB",
+            "index, GB",
+            "disk, GB",
+        ];
+        let chains = table(columns.map(str::to_owned).to_vec(), CHAIN_STORES.map(chain).into());
+        format!("{chains}\n{}", table(header("constant"), constants))
+    }
 }
 
 fn header(what: &str) -> Vec<String> {
@@ -176,8 +230,11 @@ fn header(what: &str) -> Vec<String> {
 }
 
 fn line(name: &str, unit: &str, value: Option<f64>, from: &str) -> Vec<String> {
-    let value = value.map_or_else(|| "not measured yet".to_owned(), figure);
-    vec![name.to_owned(), value, unit.to_owned(), from.to_owned()]
+    vec![name.to_owned(), cell(value), unit.to_owned(), from.to_owned()]
+}
+
+fn cell(value: Option<f64>) -> String {
+    value.map_or_else(|| "not measured yet".to_owned(), figure)
 }
 
 #[cfg(test)]
@@ -203,5 +260,24 @@ mod tests {
         assert!(line("| the same with HTTP on other cores").contains(" 100,000 |"), "{block}");
         assert!(line("| rows in half of 64 GiB").contains("not measured yet"), "{block}");
         fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
+    fn a_year_of_disk_is_the_sum_over_events_and_orders() {
+        let dir = tempfile::tempdir().unwrap();
+        let all = ["ledger", "archive", "index"].map(|files| {
+            [("a till event", 50.0), ("an order", 1000.0)].map(|(kind, bytes)| {
+                serde_json::json!({"name": format!("{files}, {kind}"), "samples": [{"value": bytes}]})
+            })
+        });
+        let figures = serde_json::json!({"figures": {"series": all.as_flattened()}});
+        fs::write(dir.path().join("trading.json"), figures.to_string()).unwrap();
+        let block = Measured::under(dir.path()).year_block();
+        let chain = block.lines().find(|line| line.starts_with("| 5000 ")).unwrap();
+        let cells: Vec<&str> = chain.split('|').map(str::trim).collect();
+        assert_eq!(
+            cells[2..9],
+            ["50,000,000", "596", "not measured yet", "1,095", "1,095", "1,095", "3,285"]
+        );
     }
 }

@@ -11,9 +11,9 @@ use crate::stats::Spread;
 pub struct Theme {
     /// `light` or `dark`.
     pub name: &'static str,
-    text: &'static str,
+    pub(super) text: &'static str,
     own: &'static str,
-    other: &'static str,
+    pub(super) other: &'static str,
     whisker: &'static str,
 }
 

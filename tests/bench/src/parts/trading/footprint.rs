@@ -1,0 +1,72 @@
+//! Bytes on one node's disk for each movement, till event and order.
+//!
+//! A mixed run cannot attribute its bytes, so events and orders are also sent separately, to a cluster that archives everything at
+//! once. Its index would stay in memory, so the index's figures come from the long run.
+
+use super::chain::{ArchiveSize, Chain};
+use super::generator::Mix;
+use crate::failure::{Result, fail};
+use crate::http::eventually;
+use crate::parts::growth::one;
+use crate::room::Room;
+use crate::rounds::Series;
+
+const EVENTS: u64 = 200_000;
+const ORDERS: u64 = 10_000;
+/// An order is indexed by its id, its hold's id and its reference.
+const INDEX_ENTRIES_PER_ORDER: f64 = 3.0;
+
+/// The figures that the totals of the long run give.
+pub async fn of_run(chain: &Chain, archive: ArchiveSize) -> Result<Vec<Series>> {
+    let (ledger_bytes, records) = (chain.status("ledgerSizeBytes").await?, chain.status("appliedSeq").await?);
+    let sent = chain.sent;
+    let order_share = sent.orders as f64 / (sent.sales + sent.deliveries + sent.orders) as f64;
+    let entries = archive.records.max(1) as f64 * (1.0 + order_share * (INDEX_ENTRIES_PER_ORDER - 1.0));
+    let entry_bytes = archive.index_bytes as f64 / entries;
+    Ok(vec![
+        one("ledger, a movement or order event", "bytes", ledger_bytes as f64 / records as f64),
+        one("index, a till event", "bytes", entry_bytes),
+        one("index, an order", "bytes", entry_bytes * INDEX_ENTRIES_PER_ORDER),
+    ])
+}
+
+/// The ledger's and the archive's bytes for each kind of record, measured on the `number`th cluster.
+pub async fn by_kind(room: &Room, number: u8) -> Result<Vec<Series>> {
+    let mut chain = Chain::start(room, number).await?;
+    chain.configure("recentHistoryBytes", 0).await?;
+    let mut series = Vec::new();
+    let mut before = stored(&mut chain).await?;
+    for (kind, mix, commands) in [("a till event", Mix::SALES, EVENTS), ("an order", Mix::ORDERS, 3 * ORDERS)]
+    {
+        chain.send(mix, commands).await?;
+        let after = stored(&mut chain).await?;
+        let each = |bytes: u64| bytes as f64 / (after.records - before.records) as f64;
+        series.push(one(&format!("ledger, {kind}"), "bytes", each(after.ledger_bytes - before.ledger_bytes)));
+        series.push(one(
+            &format!("archive, {kind}"),
+            "bytes",
+            each(after.archive_bytes - before.archive_bytes),
+        ));
+        before = after;
+    }
+    Ok(series)
+}
+
+struct Stored {
+    records: u64,
+    ledger_bytes: u64,
+    archive_bytes: u64,
+}
+
+/// The leader's sizes, once everything that was sent is archived and flushed.
+async fn stored(chain: &mut Chain) -> Result<Stored> {
+    let records = chain.sent.sales + chain.sent.orders;
+    eventually("an empty recent history", async || {
+        let archived = chain.settle().await?.records;
+        if archived < records { fail(format!("{archived} of {records} records")) } else { Ok(()) }
+    })
+    .await?;
+    chain.cluster.snapshot(chain.cluster.leader).await?;
+    let archive_bytes = chain.settle().await?.bytes;
+    Ok(Stored { records, ledger_bytes: chain.status("ledgerSizeBytes").await?, archive_bytes })
+}

@@ -1,0 +1,146 @@
+//! A chain's trade at default settings, for long enough to show whether memory and throughput depend on history.
+
+pub mod chain;
+mod footprint;
+pub mod generator;
+pub mod requester;
+pub mod timeline;
+pub mod week;
+
+use std::ops::RangeInclusive;
+
+use holdfast_sdk::OrderQuery;
+
+use self::chain::{CLIENTS, Chain, check_replies};
+use self::generator::{Mix, Sent};
+use self::timeline::{MIB, Sampler, Timeline};
+use super::growth::one;
+use super::{Figures, Goal, Part};
+use crate::failure::{During, Result, fail};
+use crate::room::Room;
+use crate::rounds::Series;
+
+/// The length of a full run. A much shorter one is still filling its recent history and caches at one quarter, so the goals do not
+/// apply to it.
+pub const FULL_COMMANDS: u64 = 20_000_000;
+/// Snapshots make memory oscillate, so it is compared over two windows with the same number of commands.
+const AROUND_ONE_QUARTER: RangeInclusive<f64> = 0.2..=0.3;
+const AT_THE_END: RangeInclusive<f64> = 0.9..=1.0;
+/// How many of the first orders are read and retried after the run.
+const EARLY_ORDERS: usize = 200;
+const CAPACITY_REFUSALS: &str = "requests refused for capacity";
+
+/// Measures it, and leaves its cluster in `traded` for the part `archive`.
+pub async fn measure(room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
+    let by_kind = footprint::by_kind(room, 1).await?;
+    let mut chain = Chain::start(room, 0).await?;
+    let timeline = Sampler::of(&chain)?.record(chain.send(Mix::TRADING, room.commands)).await?;
+    let archive = chain.settle().await?;
+
+    let mut series = rates(&timeline);
+    series.extend(memory(&timeline));
+    series.push(one(CAPACITY_REFUSALS, "", capacity_refusals(&chain).await? as f64));
+    series.extend(counts(chain.sent));
+    series.push(one("ledger records", "", chain.status("appliedSeq").await? as f64));
+    series.push(one("archived records", "", archive.records as f64));
+    let disk_bytes = timeline.end().disk_bytes.iter().copied().max().unwrap_or_default();
+    series.push(one("all files of a node at the end", "MiB", disk_bytes as f64 / MIB));
+    series.extend(by_kind);
+    series.extend(footprint::of_run(&chain, archive).await?);
+
+    let sent = format!(
+        "binary batches of 1,000 from {CLIENTS} clients: no command was refused, and every retry was replayed"
+    );
+    let checks = vec![sent, check_early_orders(&chain).await?, chain.check().await?];
+    let mut figures = Figures::new(Part::Trading, series, checks);
+    let is_full = room.commands >= FULL_COMMANDS;
+    figures.compare("memory at the end", "memory at one quarter", is_full.then_some(Goal::AtMost(1.15)));
+    figures.compare("peak memory at the end", "peak memory at one quarter", None);
+    figures.compare(
+        "rate in the last quarter",
+        "rate in the second quarter",
+        is_full.then_some(Goal::AtLeast(0.9)),
+    );
+    figures.hold(CAPACITY_REFUSALS, Goal::AtMost(0.0));
+    figures.timeline = timeline.0;
+    *traded = Some(chain);
+    Ok(figures)
+}
+
+fn rates(timeline: &Timeline) -> Vec<Series> {
+    let quarters = ["first", "second", "third", "last"].into_iter().zip([0.0, 0.25, 0.5, 0.75]);
+    let quarters = quarters.map(|(name, from)| {
+        one(&format!("rate in the {name} quarter"), "/s", timeline.rate(from..=from + 0.25))
+    });
+    quarters.chain([one("rate of the whole run", "/s", timeline.rate(0.0..=1.0))]).collect()
+}
+
+/// The medians and peaks of the node whose median grew most, and the peak of any node.
+fn memory(timeline: &Timeline) -> Vec<Series> {
+    let nodes = 0..timeline.end().resident_bytes.len();
+    let windows = nodes
+        .clone()
+        .map(|node| (timeline.memory(node, AROUND_ONE_QUARTER), timeline.memory(node, AT_THE_END)));
+    let worst = windows.max_by(|a, b| (a.1.median / a.0.median).total_cmp(&(b.1.median / b.0.median)));
+    let (early, late) = worst.expect("a cluster has nodes");
+    let peak = nodes.map(|node| timeline.memory(node, 0.0..=1.0).max).fold(0.0, f64::max);
+    vec![
+        one("memory at one quarter", "MiB", early.median),
+        one("memory at the end", "MiB", late.median),
+        one("peak memory at one quarter", "MiB", early.max),
+        one("peak memory at the end", "MiB", late.max),
+        one("peak memory of any node", "MiB", peak),
+    ]
+}
+
+fn counts(sent: Sent) -> [Series; 8] {
+    let on_orders = 100.0 * (3 * sent.orders + sent.retries) as f64 / sent.commands as f64;
+    [
+        one("commands", "", sent.commands as f64),
+        one("till lines, each with an event id", "", sent.sales as f64),
+        one("deliveries, each with an idempotency key", "", sent.deliveries as f64),
+        one("orders, each placed, paid and fulfilled", "", sent.orders as f64),
+        one("lines of those orders", "", sent.order_lines as f64),
+        one("retries of earlier orders", "", sent.retries as f64),
+        one("commands on orders", "%", on_orders),
+        one("availability reads, not counted as commands", "", sent.reads as f64),
+    ]
+}
+
+/// A refused command fails the run. Whole requests that a node rejects are retried by the SDK, so only the node knows of them.
+async fn capacity_refusals(chain: &Chain) -> Result<u64> {
+    let mut refusals = 0;
+    for code in ["overloaded", "rate_limited", "storage_low", "ledger_rebuilding"] {
+        refusals += chain.metric("holdfast_problems_total", &format!("code=\"{code}\"")).await?;
+    }
+    Ok(refusals)
+}
+
+/// Reads the first orders by id and by reference, and checks that repeating all their commands writes nothing to the ledger.
+async fn check_early_orders(chain: &Chain) -> Result<String> {
+    let orders = &chain.orders[..EARLY_ORDERS.min(chain.orders.len())];
+    let (seq, hits) = (chain.status("appliedSeq").await?, chain.lookups("hit").await?);
+    for order in orders {
+        let read = chain.client.get_order(order.id).await.during(order.id)?;
+        let mut query = OrderQuery::default();
+        query.reference = Some(order.reference());
+        let listed = chain.client.find_orders(&query).await.during(order.id)?.orders;
+        if read.status != "FULFILLED" || !listed.iter().any(|found| found.order_id == read.order_id) {
+            return fail(format!(
+                "order {} is {}, and its reference finds {listed:?}",
+                order.id, read.status
+            ));
+        }
+    }
+    let retries: Vec<_> =
+        orders.iter().flat_map(|order| [order.place(&chain.week), order.pay(), order.fulfil()]).collect();
+    check_replies(&chain.client.batch_repeatable(&retries).await.during("retries")?, retries.len())?;
+    let (written, hits) = (chain.status("appliedSeq").await? - seq, chain.lookups("hit").await? - hits);
+    if written > 0 {
+        return fail(format!("retries of early orders wrote {written} ledger records"));
+    }
+    Ok(format!(
+        "the first {} orders were read, found by reference and retried without effect, with {hits} hits in the leader's archive",
+        orders.len()
+    ))
+}
