@@ -1,8 +1,9 @@
 //! Keeps administrative commands, which are those that need the admin role, working when the key table is full or disk space is
 //! low, because they are the remedy for both. The write path calls it on the leader.
 //!
-//! An administrative command whose idempotency key does not fit in the table is proposed without it. That is safe because each
-//! one sets a value, or creates or deletes a record with a fixed ID, so repeating it has no further effect.
+//! An administrative command whose idempotency key does not fit in the table, or cannot be looked up because archived records are
+//! lost, is proposed without it. That is safe because each one sets a value, or creates or deletes a record with a fixed ID, so
+//! repeating it has no further effect.
 
 use holdfast_model::{Command, Effect, Inventory, Refusal, Request};
 use holdfast_replica::{SubmitError, Submitted};
@@ -29,6 +30,13 @@ pub fn adds_state(inventory: &Inventory, command: &Command) -> bool {
 
 /// Proposes `requests` and returns one reply for each. Administrative commands succeed even if the key table is full.
 pub async fn submit(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
+    // Looking a key up would fail, and an operator must still be able to revoke an API key or change a setting.
+    if app.replica().archive_status().lost.is_some() {
+        requests
+            .iter_mut()
+            .filter(|request| needs_admin(&request.command))
+            .for_each(|request| request.key = None);
+    }
     // Proposing a command again would move it to the end of its batch, so a batch sheds its excess keys beforehand.
     if requests.len() > 1 {
         app.replica().read(|inventory| drop_excess_keys(inventory, &mut requests));

@@ -62,8 +62,8 @@ fn bounded_tables(inventory: &Inventory) -> Vec<BoundedTable> {
         table("subscriptions", stats.subscriptions, config.max_subscriptions),
         table("dead_letters", stats.dead_letters, config.max_dead_letters),
         table("dead_letter_bytes", inventory.dead_letter_usage(None).1, config.dead_letter_cap_bytes),
-        table("api_keys", inventory.api_keys().len() as u64, MAX_API_KEYS),
-        table("groups", inventory.groups(None).count() as u64, MAX_GROUPS),
+        table("api_keys", inventory.api_key_count(), MAX_API_KEYS),
+        table("groups", inventory.group_count(), MAX_GROUPS),
     ];
     if inventory.model_version() < ARCHIVE_VERSION {
         tables.push(table("keys", stats.keys, config.key_table_cap_bytes / DEDUP_RECORD_BYTES));

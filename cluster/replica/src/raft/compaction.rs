@@ -14,8 +14,8 @@ use crate::types::LedgerError;
 /// How often an idle task checks for work.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// The pause after a failed migration, which most likely lacked disk space.
-const MIGRATION_RETRY_INTERVAL: Duration = Duration::from_secs(60);
+/// The pause after a failed deletion or migration, which most likely lacked disk space.
+const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Runs log compaction. Takes a snapshot when the log written since the last one is larger than both that snapshot and
 /// `min_log_bytes`, and purges the log up to the older of the two retained snapshots.
@@ -37,7 +37,7 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
     }
 }
 
-/// Deletes trimmed ledger and archive blocks from disk. Gives up at the first error.
+/// Deletes trimmed ledger and archive blocks from disk.
 pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
     while node.stop.reason().is_none() {
         let state = node.state.clone();
@@ -46,8 +46,8 @@ pub async fn drop_trimmed<H: Host>(node: Arc<RaftNode<H>>) {
             Ok(true) => {}
             Ok(false) => H::Runtime::sleep(POLL_INTERVAL).await,
             Err(error) => {
-                tracing::warn!(%error, "cannot delete trimmed ledger blocks; they stay on disk until the next start");
-                return;
+                tracing::warn!(%error, "cannot delete trimmed blocks; retrying later");
+                H::Runtime::sleep(RETRY_INTERVAL).await;
             }
         }
     }
@@ -66,7 +66,7 @@ pub async fn migrate_ledger<H: Host>(node: Arc<RaftNode<H>>) {
             Ok(false) => return,
             Err(error) => {
                 tracing::warn!(%error, "cannot move the ledger into segment files; retrying later");
-                H::Runtime::sleep(MIGRATION_RETRY_INTERVAL).await;
+                H::Runtime::sleep(RETRY_INTERVAL).await;
             }
         }
     }

@@ -20,6 +20,10 @@ use crate::transport::message::BlockLogKind;
 /// How often to check for a gap, and to retry one that could not be filled.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
+/// How many rounds in a row must fail before archived records are reported lost. For a moment, a peer may have applied a trim that
+/// this member has not, or may be working through a gap of its own.
+const ROUNDS_UNTIL_LOST: u32 = 5;
+
 /// The result of requesting the missing records from all peers.
 enum FetchOutcome {
     /// At least part of the gap was filled.
@@ -35,13 +39,25 @@ enum FetchOutcome {
 pub async fn run<H: Host>(node: Arc<RaftNode<H>>, kind: BlockLogKind) {
     let log = kind.of(&node.state);
     let mut said = String::new();
+    let mut fruitless_rounds = 0;
     while node.stop.reason().is_none() {
         H::Runtime::sleep(POLL_INTERVAL).await;
         reopen_damaged(&node, kind).await;
         while let Some((after, upto)) = log.gap() {
-            let why = match (fetch(&node, kind, after, upto).await, kind) {
+            let outcome = fetch(&node, kind, after, upto).await;
+            fruitless_rounds = if matches!(outcome, FetchOutcome::NoPeerHasIt(_)) {
+                ROUNDS_UNTIL_LOST.min(fruitless_rounds + 1)
+            } else {
+                0
+            };
+            let why = match (outcome, kind) {
                 (FetchOutcome::Filled, _) => None,
                 (FetchOutcome::NoPeerHasIt(next), BlockLogKind::Ledger) => abandon_gap(&node, next).await,
+                (FetchOutcome::NoPeerHasIt(_), BlockLogKind::Archive)
+                    if fruitless_rounds < ROUNDS_UNTIL_LOST =>
+                {
+                    break;
+                }
                 (FetchOutcome::NoPeerHasIt(next), BlockLogKind::Archive) => {
                     Some(mark_lost(&node, next).await)
                 }
@@ -56,10 +72,10 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, kind: BlockLogKind) {
                     let (after, upto) = (after.0, upto.0);
                     match kind {
                         BlockLogKind::Ledger => {
-                            tracing::warn!(after, upto, reason = %why, "movements are missing from the ledger and cannot be fetched yet")
+                            tracing::warn!(after, upto, reason = %why, "movements are missing from the ledger and cannot be fetched yet");
                         }
                         BlockLogKind::Archive => {
-                            tracing::warn!(after, upto, reason = %why, "records are missing from the archive and cannot be fetched yet")
+                            tracing::warn!(after, upto, reason = %why, "records are missing from the archive and cannot be fetched yet");
                         }
                     }
                     said = why;
@@ -71,7 +87,7 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, kind: BlockLogKind) {
                 match kind {
                     BlockLogKind::Ledger => tracing::info!(upto = upto.0, "the gap in the ledger is closed"),
                     BlockLogKind::Archive => {
-                        tracing::info!(upto = upto.0, "the gap in the archive is closed")
+                        tracing::info!(upto = upto.0, "the gap in the archive is closed");
                     }
                 }
             }
@@ -82,12 +98,13 @@ pub async fn run<H: Host>(node: Arc<RaftNode<H>>, kind: BlockLogKind) {
 /// Turns records that a read has found to be corrupt into a gap.
 async fn reopen_damaged<H: Host>(node: &RaftNode<H>, kind: BlockLogKind) {
     let log = kind.of(&node.state).clone();
-    if !log.has_damage() {
+    // A ledger gap that nobody can fill costs all earlier records, so an only member keeps serving its intact ones instead.
+    if !log.has_damage() || (kind == BlockLogKind::Ledger && node.peers.others().is_empty()) {
         return;
     }
     match node.files.disk.run(move || log.reopen_damaged()).await {
         Ok(Some(lost)) => {
-            tracing::warn!(log = ?kind, first = lost.start().0, last = lost.end().0, "stored records are corrupt and will be fetched from the other members")
+            tracing::warn!(log = ?kind, first = lost.start().0, last = lost.end().0, "stored records are corrupt and will be fetched from the other members");
         }
         Ok(None) => {}
         // A failed fsync is never retried.

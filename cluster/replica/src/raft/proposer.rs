@@ -122,10 +122,8 @@ impl<H: Host> Proposer<H> {
             proposer.wait_for_current_term().await;
             proposer.initialize_new_cluster().await;
             let lookup = proposer.lookups.run(&mut callers).await;
-            if lookup.is_some() {
-                // The term may have changed while the look-up waited for the disk.
-                proposer.wait_for_current_term().await;
-            }
+            // The term may have changed meanwhile.
+            proposer.wait_for_current_term().await;
             if !proposer.raft.is_leader() {
                 callers.into_iter().for_each(QueuedCommands::give_back);
                 continue;

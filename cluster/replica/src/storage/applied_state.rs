@@ -239,7 +239,9 @@ impl State {
 
     /// Whether this member has the whole archive, and can look up every id that is no longer in its state.
     pub fn is_archive_ready(&self) -> bool {
-        self.archive.gap().is_none() && self.archive.indexed() >= self.archive_bounds().covered
+        self.archive.gap().is_none()
+            && !self.archive.is_index_corrupt()
+            && self.archive.indexed() >= self.archive_bounds().covered
     }
 
     /// Records that the state starts from, or jumps to, the snapshot `inventory`. The ledger and archive records that this member

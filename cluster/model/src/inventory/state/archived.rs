@@ -120,6 +120,12 @@ impl Body {
 }
 
 impl ArchivedRecord {
+    /// Whether the body decodes to the ended record that the header names.
+    #[must_use]
+    pub fn is_intact(&self) -> bool {
+        Body::of(self, u64::MAX).is_some()
+    }
+
     /// For an idempotency key, the record that its stored reply shows. A look-up that finds the key must look that up too.
     #[must_use]
     pub fn refers_to(&self) -> Option<ArchiveId> {

@@ -42,6 +42,18 @@ impl Inventory {
         letter_bytes(body)
     }
 
+    /// The number of API keys.
+    #[must_use]
+    pub fn api_key_count(&self) -> u64 {
+        self.api_keys.len()
+    }
+
+    /// The number of store groups.
+    #[must_use]
+    pub fn group_count(&self) -> u64 {
+        self.groups.len() as u64
+    }
+
     /// Whether `store` has at least one stock row.
     #[must_use]
     pub fn has_store(&self, store: &StoreId) -> bool {

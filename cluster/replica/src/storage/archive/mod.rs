@@ -115,6 +115,12 @@ impl Archive {
         self.indexed_in(&**self.shared.index.read())
     }
 
+    /// Whether a look-up has found the index to be corrupt, and it has not been cleared yet.
+    #[must_use]
+    pub fn is_index_corrupt(&self) -> bool {
+        self.shared.is_index_corrupt.load(Ordering::Acquire)
+    }
+
     fn indexed_in(&self, index: &dyn Index) -> Seq {
         index.indexed().max(Seq(self.start().0 - 1))
     }
@@ -124,7 +130,7 @@ impl Archive {
     /// # Errors
     /// Fails if the blocks cannot be read or the index cannot be written.
     pub fn index_more(&self, upto: Seq) -> Result<bool, ArchiveError> {
-        if self.shared.is_index_corrupt.load(Ordering::Acquire) {
+        if self.is_index_corrupt() {
             tracing::warn!("the archive index is corrupt and is being rebuilt");
             self.clear_index()?;
         }
@@ -285,6 +291,9 @@ impl Finder<'_> {
             (_, self.block) = block::decode(&bytes)?;
         }
         match self.block.iter().find(|record| record.position() == position) {
+            Some(record) if !record.is_intact() => {
+                Err(ArchiveError::Unreadable(format!("record {position} is corrupt")))
+            }
             Some(record) if record.ids().any(|known| known == id) => Ok(Some(record.clone())),
             Some(_) => Err(archive
                 .index_failed(&io::Error::new(io::ErrorKind::InvalidData, "an id leads to another record"))),
