@@ -18,8 +18,8 @@ use crate::types::{
 /// The decoding limit on entries in one message. A leader sends at most 64.
 const MAX_ENTRIES: usize = 1024;
 
-/// The decoding limit on blocks in one message. A response holds at most 4 MiB, and a block takes more than 32 bytes.
-const MAX_BLOCKS: usize = 128 << 10;
+/// The decoding limit on blocks in one message. A response holds at most 4 MiB, and a block with a record takes more than 64 bytes.
+const MAX_BLOCKS: usize = 64 << 10;
 
 /// A request, with the identities of its sender and intended recipient.
 #[derive(Debug, Clone, Serialize, serde::Deserialize)]

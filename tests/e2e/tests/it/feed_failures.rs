@@ -110,7 +110,7 @@ async fn a_node_that_was_down_through_a_snapshot_goes_on_where_the_consumer_was(
     cluster.nodes[down].kill().await;
     let leader = cluster.leader().await;
     let http = cluster.http(leader);
-    outgrow_the_log(&http).await;
+    outgrow_the_log(&cluster, down).await;
     cluster.start_node(down);
     let cursor = seen[0]["cursor"].as_str().unwrap();
     let place = address(&cluster, down);
@@ -137,7 +137,7 @@ async fn a_stream_stays_open_through_an_installed_snapshot_and_leaves_nothing_ou
     stream.records(1).await;
     // Stopped, not killed: its streams stay open, and it comes back to a log that no longer has what it needs.
     cluster.nodes[cut_off].signal("STOP").await;
-    outgrow_the_log(&http).await;
+    outgrow_the_log(&cluster, cut_off).await;
     cluster.nodes[cut_off].signal("CONT").await;
     assert_eq!(seqs(&stream.records(63).await), (2..=64).collect::<Vec<u64>>());
     sell(vec![http], "A", 5).await;
@@ -145,19 +145,28 @@ async fn a_stream_stays_open_through_an_installed_snapshot_and_leaves_nothing_ou
     assert!(has_been_sent_a_snapshot(&cluster.http(cut_off)).await);
 }
 
-/// Makes changes and snapshots until the log no longer reaches back to where it was, so that entries alone no longer do for
-/// a node that was away: the log is cut to the older of two snapshots.
-async fn outgrow_the_log(leader: &Http) {
-    let before = leader.get("/cluster").await.expect(200).body["lastLogIndex"].as_u64();
-    for item in ["B", "C", "D"] {
-        create(leader, item).await;
-        sell(vec![leader.clone()], item, 20).await;
-        leader.post("/cluster/snapshot", json!({})).await.expect(200);
+/// Writes and takes snapshots until the node `away` can catch up only from a snapshot. Both other nodes compact their logs, because
+/// either may be the leader by then.
+async fn outgrow_the_log(cluster: &Cluster, away: usize) {
+    let others: Vec<Http> = (0..3).filter(|&node| node != away).map(|node| cluster.http(node)).collect();
+    let mut before = None;
+    for node in &others {
+        before = before.max(node.get("/cluster").await.expect(200).body["lastLogIndex"].as_u64());
     }
-    eventually("the log is cut", || async {
-        (leader.get("/cluster").await.body["purgedIndex"].as_u64() > before).then_some(())
-    })
-    .await;
+    for item in ["B", "C", "D"] {
+        create(&others[0], item).await;
+        sell(others.clone(), item, 20).await;
+        for node in &others {
+            node.get(&format!("/inventory/S1/items/{item}")).await.expect(200);
+            node.post("/cluster/snapshot", json!({})).await.expect(200);
+        }
+    }
+    for node in &others {
+        eventually("the log is compacted", || async {
+            (node.get("/cluster").await.body["purgedIndex"].as_u64() > before).then_some(())
+        })
+        .await;
+    }
 }
 
 /// A node that never took a snapshot has one that it was sent.

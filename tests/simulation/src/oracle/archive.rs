@@ -30,7 +30,9 @@ impl RecordView {
         match id {
             RecordId::Hold(hold) => history.hold(hold).map(|view| Self::Hold(view.into())),
             RecordId::Order(order) => history.order(order).map(|view| Self::Order(view.into())),
-            RecordId::Transfer(transfer) => history.transfer(transfer).map(|view| Self::Transfer(view.into())),
+            RecordId::Transfer(transfer) => {
+                history.transfer(transfer).map(|view| Self::Transfer(view.into()))
+            }
         }
     }
 }

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_model::{Applied, ArchivedRecord, Digest, Entry, Fetched, History, Inventory, Movement, Record, RowKey, RowView};
+use holdfast_model::{
+    Applied, ArchivedRecord, Digest, Entry, Fetched, History, Inventory, Movement, Record, RowKey, RowView,
+};
 use holdfast_replica::types::LogIdRecord;
 
 /// An entry, and what came of it here.

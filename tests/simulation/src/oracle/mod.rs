@@ -23,8 +23,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply, Request,
-    RowKey, RowView, Seq,
+    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply,
+    Request, RowKey, RowView, Seq,
 };
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
@@ -32,7 +32,9 @@ use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
 use parking_lot::Mutex;
 
 use crate::chain::Shelf;
-use crate::coverage::{ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, RECORD_READS};
+use crate::coverage::{
+    ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, RECORD_READS,
+};
 use crate::process::sim_nanos;
 use crate::world::World;
 use acknowledged::Attempts;
@@ -85,7 +87,7 @@ impl Oracle {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
-one_effect: Mutex::default(),
+            one_effect: Mutex::default(),
             replies: Mutex::default(),
             invariants: Mutex::default(),
             shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
@@ -93,7 +95,7 @@ one_effect: Mutex::default(),
             attempts: Mutex::default(),
             votes: Mutex::default(),
             time: Mutex::default(),
-ready_successor: Mutex::default(),
+            ready_successor: Mutex::default(),
         }))
     }
 

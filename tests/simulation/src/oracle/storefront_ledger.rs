@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Applied, Cause, History, HoldId, HoldKind, Inventory, Movement, MovementKind, OrderId, OrderStatus, Record,
-    Replay, RowKey, Seq, TransferId,
+    Applied, Cause, History, HoldId, HoldKind, Inventory, Movement, MovementKind, OrderId, OrderStatus,
+    Record, Replay, RowKey, Seq, TransferId,
 };
 
 /// The ledger so far.
