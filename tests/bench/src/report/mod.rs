@@ -163,10 +163,10 @@ impl Report {
 
     /// States how Holdfast was secured while `part` was measured.
     fn security_of(&self, part: Part) -> String {
-        let security = if part == Part::Security {
-            "secured as each row says"
-        } else {
-            self.settings.security.describe()
+        let security = match part {
+            Part::Security => "secured as each row says",
+            Part::LargeState => crate::credentials::Security::Plaintext.describe(),
+            _ => self.settings.security.describe(),
         };
         format!("Holdfast {security}")
     }
