@@ -165,7 +165,7 @@ impl Report {
     fn security_of(&self, part: Part) -> String {
         let security = match part {
             Part::Security => "secured as each row says",
-            Part::LargeState => crate::credentials::Security::Plaintext.describe(),
+            Part::LargeState => Security::Plaintext.describe(),
             _ => self.settings.security.describe(),
         };
         format!("Holdfast {security}")
