@@ -398,8 +398,10 @@ async fn an_upgraded_cluster_starts_archiving_when_a_new_setting_is_changed() {
     );
     // An order stays in memory until its refund is paid.
     let due = http.get("/orders?status=REFUND_DUE").await.expect(200).body;
-    let refund = format!("/orders/{}/refund", due["orders"][0]["orderId"].as_str().unwrap());
-    http.post(&refund, json!({"paymentId": "p4"})).await.expect(200);
+    for order in due["orders"].as_array().unwrap() {
+        let refund = format!("/orders/{}/refund", order["orderId"].as_str().unwrap());
+        http.post(&refund, json!({"paymentId": "p4"})).await.expect(200);
+    }
     // One entry evicts a limited number of the recorded records.
     eventually("the backlog is archived", || async {
         shop.archive_all().await;
