@@ -1,13 +1,16 @@
-//! Holdfast measured beside PostgreSQL and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
+//! Holdfast measured beside PostgreSQL, Valkey and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
 //! builds it, gives it a directory and cleans up after it; `docs/performance.md` says what the figures mean.
 
 mod awake;
 mod clients;
+mod credentials;
 mod delays;
+mod endpoint;
 mod etcd;
 mod failure;
 mod holdfast;
 mod http;
+mod issuer;
 mod load;
 mod machine;
 mod open_loop;
@@ -20,6 +23,7 @@ mod room;
 mod rounds;
 mod stats;
 mod subscribers;
+mod valkey;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -29,8 +33,11 @@ use clap::Parser;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::awake::Awake;
+use crate::credentials::Security;
 use crate::failure::{During, Result, fail};
 use crate::machine::Machine;
+use crate::parts::trading::FULL_COMMANDS;
+use crate::parts::trading::chain::Chain;
 use crate::parts::{Figures, Part, ROUNDS};
 use crate::process::Register;
 use crate::report::Report;
@@ -39,17 +46,20 @@ use crate::room::Room;
 /// Rounds of each part with `--quick`, unless it is told.
 const QUICK_ROUNDS: u16 = 1;
 
-/// Measures Holdfast beside PostgreSQL and etcd.
+/// Measures Holdfast beside PostgreSQL, Valkey and etcd.
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
-    /// What to measure [default: everything]
+    /// What to measure [default: everything but ledger]
     #[arg(value_enum)]
     parts: Vec<Part>,
     /// Fewer and shorter measurements
     #[arg(long)]
     quick: bool,
-    /// Rounds of each part [default: 5, 10 for hot, fulfillment and baseline, and 1 with --quick]
+    /// Run Holdfast without TLS and authentication
+    #[arg(long)]
+    plaintext: bool,
+    /// Rounds of each part [default: 5, 10 for hot, security, fulfillment and baseline, and 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
     /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
@@ -58,6 +68,12 @@ struct Cli {
     /// Holds that are due at once in `expiry` [default: 1000000, or 100000 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=100_000_000))]
     due_holds: Option<u64>,
+    /// Commands of `trading`, and archived records of `archive` [default: 20000000, or 2000000 with --quick]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(10_000..=1_000_000_000))]
+    commands: Option<u64>,
+    /// Size on disk of each store of `ledger`, in GB [default: 10, or 1 with --quick]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    ledger_gb: Option<u64>,
     /// An empty directory for the data of everything that is started
     #[arg(long)]
     dir: PathBuf,
@@ -86,8 +102,11 @@ impl Cli {
             baseline_node: self.baseline_node.clone(),
             rounds: self.rounds(ROUNDS),
             seconds: 1,
+            security: if self.plaintext { Security::Plaintext } else { Security::ApiKey },
             growth_rows: self.growth_rows.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             due_holds: self.due_holds.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
+            commands: self.commands.unwrap_or(if self.quick { FULL_COMMANDS / 10 } else { FULL_COMMANDS }),
+            ledger_gb: self.ledger_gb.unwrap_or(if self.quick { 1 } else { 10 }),
             is_quick: self.quick,
             register: Register::new(self.dir.join("processes")),
         }
@@ -95,6 +114,7 @@ impl Cli {
 }
 
 fn main() -> ExitCode {
+    parts::ledger::run_step_if_child();
     let cli = Cli::parse();
     // One thread for all requests that are made here: of two, one is asleep more often, and whoever answers it pays for waking it.
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
@@ -128,17 +148,27 @@ async fn run(cli: &Cli) -> Result<()> {
     let machine = Machine::look(&room);
     let _awake = Awake::begin(machine.cores);
     let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
+    parts.retain(|&part| part != Part::Ledger || !cli.parts.is_empty());
     parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
+    // `archive` takes over the cluster of `trading`, which must not run beside any other part.
+    let is_shared = parts.contains(&Part::Trading) && parts.contains(&Part::Archive);
+    if is_shared {
+        parts.sort_by_key(|&part| (part == Part::Archive, part == Part::Trading));
+    }
+    let mut traded = None;
     let mut report = Report::new(machine, &room);
     let mut failed = Vec::new();
     for part in parts {
         let room = Room { rounds: cli.rounds(part.rounds()), ..room.clone() };
-        match measured(part, &room).await {
+        match measured(part, &room, &mut traded).await {
             Ok(figures) => report.add(figures),
             Err(failure) => {
                 eprintln!("  FAILED: {failure}");
                 failed.push(failure.to_string());
             }
+        }
+        if !is_shared {
+            traded = None;
         }
     }
     report.print();
@@ -146,10 +176,10 @@ async fn run(cli: &Cli) -> Result<()> {
     if failed.is_empty() { Ok(()) } else { fail(format!("not measured: {}", failed.join("; "))) }
 }
 
-async fn measured(part: Part, room: &Room) -> Result<Figures> {
+async fn measured(part: Part, room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
     let began = Instant::now();
     eprintln!("{}", part.name());
-    let figures = part.measure(room).await.during(part.name())?;
+    let figures = part.measure(room, traded).await.during(part.name())?;
     for check in &figures.checks {
         eprintln!("  {check}");
     }
@@ -170,6 +200,9 @@ mod tests {
         assert_eq!(cli.room().rounds, 1);
         let full = Cli::try_parse_from(["holdfast-bench", "--dir", "d", "--bin", "b", "--out", "o"]).unwrap();
         assert_eq!(full.room().rounds, 5);
+        assert_eq!(full.room().security, Security::ApiKey);
+        let plaintext = Cli::try_parse_from([&line[..], &["--plaintext"]].concat()).unwrap();
+        assert_eq!(plaintext.room().security, Security::Plaintext);
         assert_eq!([Part::Hot, Part::Delay].map(|part| full.rounds(part.rounds())), [10, 5]);
         assert!(Cli::try_parse_from([&line[..], &["--rounds", "0"]].concat()).is_err());
         let baseline = [&line[..], &["baseline"]].concat();

@@ -11,9 +11,9 @@ use crate::stats::Spread;
 pub struct Theme {
     /// `light` or `dark`.
     pub name: &'static str,
-    text: &'static str,
+    pub(super) text: &'static str,
     own: &'static str,
-    other: &'static str,
+    pub(super) other: &'static str,
     whisker: &'static str,
 }
 
@@ -24,7 +24,7 @@ pub const THEMES: [Theme; 2] = [
 ];
 
 /// Series of the peers start with one of these.
-const PEERS: [&str; 2] = ["PostgreSQL", "etcd"];
+const PEERS: [&str; 3] = ["PostgreSQL", "Valkey", "etcd"];
 
 const WIDTH: f64 = 760.0;
 const LABELS: f64 = 270.0;

@@ -1,0 +1,136 @@
+//! The encoding of the body of an archived record. It is a storage format.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::inventory::dedup::DedupRecord;
+use crate::inventory::tables::holds::{Hold, HoldLine};
+use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::transfers::Transfer;
+use crate::{
+    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
+    Seq, TransferDetail, codec,
+};
+
+/// A hold with the fields that its own encoding omits.
+#[derive(Serialize, Deserialize)]
+#[serde(from = "(Hold, HoldKind, Option<Reason>)")]
+pub struct StoredHold {
+    pub hold: Hold,
+    kind: HoldKind,
+    pub block_reason: Option<Reason>,
+}
+
+impl StoredHold {
+    pub fn new(hold: Hold, block_reason: Option<Reason>) -> Self {
+        Self { kind: hold.kind, hold, block_reason }
+    }
+}
+
+impl From<(Hold, HoldKind, Option<Reason>)> for StoredHold {
+    fn from((hold, kind, block_reason): (Hold, HoldKind, Option<Reason>)) -> Self {
+        Self::new(Hold { kind, ..hold }, block_reason)
+    }
+}
+
+/// A decoded archived record.
+pub enum Body {
+    Hold(StoredHold),
+    Order(Order, StoredHold),
+    Transfer(Transfer),
+    Key(DedupRecord),
+    Event(DedupRecord),
+}
+
+/// [`Body`] as it is written, with the details that the encodings of orders and transfers omit.
+#[derive(Serialize, Deserialize)]
+enum Encoded {
+    Hold(StoredHold),
+    Order(Order, Option<Box<OrderDetail>>, StoredHold),
+    Transfer(Transfer, Option<Box<TransferDetail>>),
+    Key(DedupRecord),
+    Event(DedupRecord),
+}
+
+impl Body {
+    /// The record's own id, and for an order also its hold.
+    fn ids(&self) -> (ArchiveId, Option<HoldId>) {
+        match self {
+            Self::Hold(stored) => (ArchiveId::Hold(stored.hold.id), None),
+            Self::Order(order, _) => (ArchiveId::Order(order.id), Some(order.hold)),
+            Self::Transfer(transfer) => (ArchiveId::Transfer(transfer.id), None),
+            Self::Key(record) => (ArchiveId::Key(record.id), None),
+            Self::Event(record) => (ArchiveId::Event(record.id), None),
+        }
+    }
+
+    /// Encodes the record for `position` in the archive.
+    pub fn archive(self, position: Seq) -> ArchivedRecord {
+        let ((id, hold), mut reference) = (self.ids(), None);
+        let encoded = match self {
+            Self::Hold(stored) => Encoded::Hold(stored),
+            Self::Order(mut order, stored) => {
+                reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
+                let detail = order.detail.take();
+                Encoded::Order(order, detail, stored)
+            }
+            Self::Transfer(mut transfer) => {
+                let detail = transfer.detail.take();
+                Encoded::Transfer(transfer, detail)
+            }
+            Self::Key(record) => Encoded::Key(record),
+            Self::Event(record) => Encoded::Event(record),
+        };
+        ArchivedRecord { position, id, hold, reference, body: Arc::from(codec::encode(&encoded)) }
+    }
+
+    /// Decodes a record for a state with `row_slots` rows. Returns `None` unless it is an ended record that fits that state and
+    /// has the ids by which it was found.
+    pub fn of(record: &ArchivedRecord, row_slots: u64) -> Option<Self> {
+        let is_row = |row: u32| u64::from(row) < row_slots;
+        let is_ended = |StoredHold { hold, .. }: &StoredHold| {
+            let is_valid = |line: HoldLine| {
+                line.is_consistent() && line.granted <= MAX_TOTAL && line.reserved == 0 && is_row(line.row)
+            };
+            hold.ended_by.is_some() && hold.lines.iter().all(is_valid)
+        };
+        let body = match codec::decode(&record.body).ok()? {
+            Encoded::Hold(stored) => {
+                (is_ended(&stored) && !stored.hold.is_retained_by_order()).then_some(Self::Hold(stored))
+            }
+            Encoded::Order(order, detail, stored) => {
+                let is_its_hold = (stored.hold.id, stored.hold.order) == (order.hold, Some(order.id))
+                    && stored.hold.is_retained_by_order();
+                let order = Order { detail, ..order };
+                let is_open = order.status == OrderStatus::Placed || order.awaits_fulfillment();
+                (is_ended(&stored) && is_its_hold && order.ended_at.is_some() && !is_open)
+                    .then_some(Self::Order(order, stored))
+            }
+            Encoded::Transfer(transfer, detail) => {
+                let is_valid = transfer.is_consistent() && is_row(transfer.from) && is_row(transfer.to);
+                (is_valid && transfer.ended_at.is_some())
+                    .then_some(Self::Transfer(Transfer { detail, ..transfer }))
+            }
+            Encoded::Key(record) => Some(Self::Key(record)),
+            Encoded::Event(record) => Some(Self::Event(record)),
+        };
+        body.filter(|body| body.ids() == (record.id, record.hold))
+    }
+}
+
+impl ArchivedRecord {
+    /// Whether the body decodes to the ended record that the header names.
+    #[must_use]
+    pub fn is_intact(&self) -> bool {
+        Body::of(self, u64::MAX).is_some()
+    }
+
+    /// For an idempotency key, the record that its stored reply shows. A look-up that finds the key must look that up too.
+    #[must_use]
+    pub fn refers_to(&self) -> Option<ArchiveId> {
+        let ArchiveId::Key(_) = self.id else { return None };
+        let Body::Key(key) = Body::of(self, 0)? else { return None };
+        key.outcome.refers_to()
+    }
+}
