@@ -50,7 +50,7 @@ const QUICK_ROUNDS: u16 = 1;
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
-    /// What to measure [default: everything but ledger]
+    /// The parts to measure [default: all but ledger]
     #[arg(value_enum)]
     parts: Vec<Part>,
     /// Fewer and shorter measurements

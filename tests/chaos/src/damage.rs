@@ -43,8 +43,8 @@ impl Damage {
         Self::ArchiveIndex,
     ];
 
-    /// What the node must say of it when it starts; nothing where a copy makes good for it, nor of the ledger, the archive
-    /// and its index, where corruption is found when it is read.
+    /// The message that the node must log at start-up. There is none if a redundant copy covers the damage, or for the ledger, the
+    /// archive and its index, whose corruption is detected on read.
     #[must_use]
     pub const fn complaint(self) -> Option<&'static str> {
         match self {

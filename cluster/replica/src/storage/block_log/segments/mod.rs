@@ -72,7 +72,7 @@ impl Shared {
 
 impl Drop for Shared {
     fn drop(&mut self) {
-        // Saves replaying the log. A failure loses only unflushed writes, and whoever needs those has called `flush`.
+        // A failure loses only unflushed writes. Callers that need durability have already called `flush`.
         if let Err(error) = self.flush() {
             tracing::debug!(kind = %error.kind(), dir = %self.dir.display(), "cannot flush on closing");
         }

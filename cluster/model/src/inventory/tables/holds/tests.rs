@@ -1,0 +1,126 @@
+//! Unit tests of the hold table and its indexes.
+
+use super::*;
+
+fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
+    let line = |&row| HoldLine { row, requested: 2, granted: 2, reserved: 2, confirmed: 0, released: 0 };
+    Hold {
+        id: HoldId::from_uuid(Uuid::from_u128(id)),
+        content: 0,
+        owner: None,
+        order: None,
+        made_seq: u64::try_from(id).unwrap(),
+        last_seq: 0,
+        deadline: Some(ClusterTime(deadline)).into(),
+        ended_by: None,
+        ended_at: ClusterTime(0),
+        lines: rows.iter().map(line).collect(),
+        kind: HoldKind::Reservation,
+    }
+}
+
+/// The holds that are due on a row, in turn; what they reserve of it is what is told.
+fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
+    holds.advance_to(ClusterTime(now));
+    let units = holds.due_on(row);
+    let mut listed = Vec::new();
+    while let Some(ix) = holds.next_due_on(row) {
+        holds.remove_from_indexes(ix);
+        listed.push(ix);
+    }
+    listed.iter().for_each(|&ix| holds.add_to_indexes(ix));
+    let reserved = listed.iter().flat_map(|&ix| holds.get(ix).reserved_lines());
+    assert_eq!(units, reserved.filter(|&(other, _)| other == row).map(|(_, qty)| qty).sum::<u64>());
+    listed.into_iter().map(|ix| holds.get(ix).made_seq).collect()
+}
+
+#[test]
+fn due_holds_are_found_by_row_in_turn_also_after_changes() {
+    let mut holds = Holds::default();
+    for (id, deadline, rows) in [(1, 30, &[7, 8][..]), (2, 10, &[7]), (3, 10, &[8]), (4, 50, &[7])] {
+        holds.insert(hold(id, deadline, rows));
+    }
+    assert_eq!(due(&mut holds, 7, 9), [0_u64; 0]);
+    assert_eq!(due(&mut holds, 7, 30), [2, 1]);
+    assert_eq!(due(&mut holds, 8, 30), [3, 1]);
+    let place = |holds: &Holds, id| holds.find(HoldId::from_uuid(Uuid::from_u128(id))).unwrap();
+    let first = place(&holds, 1);
+    holds.change(first, |hold| hold.lines.change(|lines| lines[1].reserved = 0));
+    let second = place(&holds, 2);
+    holds.change(second, |hold| hold.deadline = Some(ClusterTime(60)).into());
+    holds.insert(hold(5, 20, &[8]));
+    assert_eq!(due(&mut holds, 7, 30), [1]);
+    assert_eq!(due(&mut holds, 8, 30), [3, 5]);
+    assert_eq!(due(&mut holds, 7, 60), [1, 4, 2]);
+    assert_eq!(due(&mut holds, 9, 60), [0_u64; 0]);
+}
+
+#[test]
+fn a_great_many_that_are_due_at_once_are_counted_by_and_by_and_found_at_once() {
+    let mut holds = Holds::default();
+    let (all, part) = (2 * MAX_COUNTED_PER_ENTRY + 5, MAX_COUNTED_PER_ENTRY);
+    for id in 1..=all {
+        holds.insert(hold(id as u128, 10, &[7]));
+    }
+    let counted = |holds: &mut Holds, now| {
+        holds.advance_to(ClusterTime(now));
+        holds.due_count() as usize
+    };
+    assert_eq!([9, 10].map(|now| counted(&mut holds, now)), [0, part]);
+    while holds.due_count() > 0 {
+        let (_, first) = holds.next_due().unwrap();
+        holds.change(first, |hold| hold.ended_by = Some(EndedBy::Expiry));
+    }
+    assert_eq!(holds.due_on(7) as usize, 2 * (all - part), "those that are not counted yet");
+    assert_eq!([11, 11, 12].map(|now| counted(&mut holds, now)), [part, all - part, all - part]);
+}
+
+/// 2,000 holds of two lines that are due at 1000: their lead is 80 ms.
+fn crowd() -> Holds {
+    let mut holds = Holds::default();
+    for id in 1..=2000 {
+        holds.insert(hold(id, 1000, &[7, 8]));
+    }
+    holds
+}
+
+/// How many of the crowd are listed when time has passed.
+fn listed(holds: &mut Holds, now: u64) -> u64 {
+    holds.advance_to(ClusterTime(now));
+    holds.listed.made_seq
+}
+
+#[test]
+fn a_crowd_is_listed_by_and_by_before_it_is_due_and_counts_only_from_then() {
+    let mut holds = crowd();
+    assert_eq!(holds.next_indexing_time(), Some(ClusterTime(920)));
+    assert_eq!([919, 920, 920, 930].map(|now| listed(&mut holds, now)), [0, 30, 30, 330]);
+    assert_eq!(holds.next_indexing_time(), Some(ClusterTime(940)));
+    assert_eq!([990, 991].map(|now| listed(&mut holds, now)), [1830, 1830]);
+    assert_eq!(holds.next_indexing_time(), None, "few are left");
+    assert_eq!(due(&mut holds, 7, 999), [0_u64; 0]);
+    assert!(due(&mut holds, 7, 1000).into_iter().eq(1..=2000));
+}
+
+#[test]
+fn a_crowd_that_comes_late_is_listed_as_fast_as_it_came() {
+    assert_eq!(listed(&mut crowd(), 990), 2000);
+}
+
+#[test]
+fn changes_count_whether_a_hold_is_listed_or_not() {
+    let mut holds = crowd();
+    assert_eq!([919, 920].map(|now| listed(&mut holds, now)), [0, 30]);
+    for id in [30, 31] {
+        let ix = holds.find(HoldId::from_uuid(Uuid::from_u128(id))).unwrap();
+        holds.change(ix, |hold| hold.ended_by = Some(EndedBy::Release));
+    }
+    holds.insert(hold(2001, 970, &[7]));
+    assert_eq!(due(&mut holds, 7, 970), [2001]);
+    assert!(due(&mut holds, 8, 1000).into_iter().eq((1..30).chain(32..=2000)));
+}
+
+#[test]
+fn a_hold_takes_little() {
+    assert_eq!(size_of::<Option<Hold>>(), 120);
+}
