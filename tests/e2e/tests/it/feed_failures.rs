@@ -118,11 +118,11 @@ async fn a_node_that_was_down_through_a_snapshot_goes_on_where_the_consumer_was(
     let path = format!("/feed?after={cursor}");
     let mut stream = eventually("the node serves", || Stream::try_open(&place, &path)).await;
     let writing = tokio::spawn(sell(vec![http.clone()], "A", 10));
-    assert_eq!(seqs(&stream.records(73).await), (2..=74).collect::<Vec<u64>>());
+    assert_eq!(seqs(&stream.records(76).await), (2..=77).collect::<Vec<u64>>());
     writing.await.unwrap();
     // And from the start, of which it has never seen some.
     let mut whole = Stream::open(&place, "/feed?after=0").await;
-    assert_eq!(seqs(&whole.records(74).await), (1..=74).collect::<Vec<u64>>());
+    assert_eq!(seqs(&whole.records(77).await), (1..=77).collect::<Vec<u64>>());
     assert!(has_been_sent_a_snapshot(&cluster.http(down)).await);
 }
 
@@ -139,29 +139,37 @@ async fn a_stream_stays_open_through_an_installed_snapshot_and_leaves_nothing_ou
     cluster.nodes[cut_off].signal("STOP").await;
     outgrow_the_log(&cluster, cut_off).await;
     cluster.nodes[cut_off].signal("CONT").await;
-    assert_eq!(seqs(&stream.records(63).await), (2..=64).collect::<Vec<u64>>());
+    assert_eq!(seqs(&stream.records(66).await), (2..=67).collect::<Vec<u64>>());
     sell(vec![http], "A", 5).await;
-    assert_eq!(seqs(&stream.records(5).await), (65..=69).collect::<Vec<u64>>());
+    assert_eq!(seqs(&stream.records(5).await), (68..=72).collect::<Vec<u64>>());
     assert!(has_been_sent_a_snapshot(&cluster.http(cut_off)).await);
 }
 
-/// Writes and takes snapshots until the node `away` can catch up only from a snapshot. Both other nodes compact their logs, because
-/// either may be the leader by then.
+/// Writes 66 records and takes snapshots, so that the node `away` can catch up only from a snapshot.
+///
+/// The log is compacted twice. Until the first compaction the leader still sends entries, and a paused node finds them in its socket
+/// buffers when it resumes. It is never sent the entries that the second compaction drops.
 async fn outgrow_the_log(cluster: &Cluster, away: usize) {
     let others: Vec<Http> = (0..3).filter(|&node| node != away).map(|node| cluster.http(node)).collect();
+    write_and_compact(&others, ["B", "C", "D"]).await;
+    write_and_compact(&others, ["E", "F", "G"]).await;
+}
+
+/// Writes until the log has dropped more than its present entries, on all of `others`, because any may be the leader by then.
+async fn write_and_compact(others: &[Http], items: [&'static str; 3]) {
     let mut before = None;
-    for node in &others {
+    for node in others {
         before = before.max(node.get("/cluster").await.expect(200).body["lastLogIndex"].as_u64());
     }
-    for item in ["B", "C", "D"] {
+    for item in items {
         create(&others[0], item).await;
-        sell(others.clone(), item, 20).await;
-        for node in &others {
+        sell(others.to_vec(), item, 10).await;
+        for node in others {
             node.get(&format!("/inventory/S1/items/{item}")).await.expect(200);
             node.post("/cluster/snapshot", json!({})).await.expect(200);
         }
     }
-    for node in &others {
+    for node in others {
         eventually("the log is compacted", || async {
             (node.get("/cluster").await.body["purgedIndex"].as_u64() > before).then_some(())
         })
