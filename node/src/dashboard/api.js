@@ -33,7 +33,7 @@ export async function asked(path, { key: shown = key(), headers, ...options }) {
     document.dispatchEvent(new CustomEvent("unauthenticated"));
   }
   const title = body?.title ?? `The answer is ${response.status}`;
-  throw new Failed(body?.detail ? `${title}: ${body.detail}` : title, body?.code ?? "unreadable", response.status);
+  throw Object.assign(new Failed(body?.detail ? `${title}: ${body.detail}` : title, body?.code ?? "unreadable", response.status), { problem: body });
 }
 
 /** The answer to a question, as JSON. */

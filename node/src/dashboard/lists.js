@@ -3,6 +3,7 @@
 import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
+import { STORES_PATH, storeLink, withAllStores } from "./operator-stores.js";
 
 /** Lines in a list. */
 const LINES = 7;
@@ -17,7 +18,8 @@ export function startLists() {
   const into = (id, show) => [(body) => show(byId(id), body), (error) => fill(byId(id), failure(error)), BEAR_MS];
   poll(`/holds?limit=${LINES}&consistency=local`, 1000, ...into("due", due));
   poll(`/refusals?limit=${LINES}`, 3000, ...into("refused", refused));
-  poll("/stores?limit=10000", 3000, (body) => stores(byId("stores"), body), (error) => fill(byId("stores"), noStores(error)), BEAR_MS);
+  const storesFailed = (error) => fill(byId("stores"), noStores(error));
+  poll(STORES_PATH, 3000, (body) => withAllStores(body).then((all) => stores(byId("stores"), all), storesFailed), storesFailed, BEAR_MS);
   poll(`/dead-letters?limit=${LINES}&consistency=local`, 5000, ...into("letters", letters));
 }
 
@@ -67,10 +69,9 @@ function stores(place, { stores: all, lagMs }) {
   const worst = [...all].sort((a, b) => b.failing - a.failing || (b.behind ?? -1) - (a.behind ?? -1) || b.subscriptions - a.subscriptions || b.lastSeq - a.lastSeq);
   const line = (store) => {
     const state = store.failing > 0 ? ["bad", "does not take messages"] : store.subscriptions === 0 ? ["", "no webhook"] : store.deliveredSeq === null ? ["warn", "gets a reset"] : store.behind > 0 ? ["warn", `${number(store.behind)} behind`] : ["good", "has everything"];
-    return h("li", {}, h("span", {}, store.storeId), h("span", { class: "tag", "data-state": state[0] }, state[1]), store.failing > 0 ? h("small", { class: "wide" }, store.lastError ?? "") : h("small", { class: "wide" }, `${count(store.kept, "movement", "movements")} kept, last record ${number(store.lastSeq)}`));
+    return h("li", {}, h("span", {}, storeLink(store.storeId)), h("span", { class: "tag", "data-state": state[0] }, state[1]), store.failing > 0 ? h("small", { class: "wide" }, store.lastError ?? "") : h("small", { class: "wide" }, `${count(store.kept, "movement", "movements")} kept, last record ${number(store.lastSeq)}`));
   };
-  const more = all.length - LINES;
-  fill(place, h("ul", { class: "list" }, worst.slice(0, LINES).map(line)), more > 0 ? h("p", { class: "more" }, `and ${count(more, "store", "stores")} more`) : null);
+  fill(place, h("ul", { class: "list" }, worst.map(line)));
 }
 
 function letters(place, { deadLetters, next }) {

@@ -5,6 +5,7 @@ import { ask, rowPath } from "./api.js";
 import { chart } from "./chart.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, span, tail } from "./dom.js";
 import { kind } from "./feed.js";
+import { moreRows } from "./operator-paging.js";
 
 /** Between two looks at the row that is shown, in milliseconds. */
 const EVERY_MS = 3000;
@@ -47,6 +48,7 @@ export function startRow() {
 
 function fromAddress() {
   const asked = new URLSearchParams(location.hash.slice(1));
+  if (asked.get("view") === "store") return;
   const [store, item] = [asked.get("store") ?? "", asked.get("item") ?? ""];
   if ((store || item) && (store !== shown?.store || item !== shown?.item)) lookUp(store, item);
 }
@@ -83,9 +85,10 @@ async function list(store, item) {
   const path = store ? `/inventory/${encodeURIComponent(store)}/items?limit=${ROWS}` : `/items/${encodeURIComponent(item)}?limit=${ROWS}`;
   const page = await ask(path);
   if (page.rows.length === 0) return [note("Nothing found", store ? `Store ${store} has no rows.` : `No store has item ${item}.`)];
-  const lines = page.rows.map((row) => h("tr", {}, h("td", {}, rowButton(row.storeId, row.itemId)), h("td", { class: "number" }, number(row.available)), h("td", { class: "number" }, number(row.reserved))));
+  const line = (row) => h("tr", {}, h("td", {}, rowButton(row.storeId, row.itemId)), h("td", { class: "number" }, number(row.available)), h("td", { class: "number" }, number(row.reserved)));
+  const lines = page.rows.map(line);
   const table = h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Row"), h("th", { scope: "col", class: "number" }, "Available"), h("th", { scope: "col", class: "number" }, "Reserved"))), h("tbody", {}, lines));
-  return [h("div", { class: "scroll tall", tabindex: 0, role: "region", "aria-label": "Rows found" }, table), page.next === null ? null : h("p", { class: "more" }, `The first ${ROWS} are shown.`)];
+  return [h("div", { class: "scroll tall", tabindex: 0, role: "region", "aria-label": "Rows found" }, table), moreRows(path, page.next, (rows) => table.tBodies[0].append(...rows.map(line)))];
 }
 
 async function one(store, item) {

@@ -14,7 +14,7 @@ use super::App;
 /// One page of a list whose cursor has the type `C`.
 pub struct Page<T, C> {
     pub items: Vec<T>,
-    /// The cursor after the last item, or `None` if no record follows. A page with a cursor is full.
+    /// The cursor that continues after this page, or `None` if no record follows.
     pub next: Option<C>,
 }
 

@@ -1,6 +1,6 @@
 //! Describes the routes for multi-line holds, blocks and transfers.
 
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
 use super::{Document, RESERVE, SOURCE};
 use crate::routes::{BlockRoute, HoldRoute, Route, TransferRoute};
@@ -88,6 +88,7 @@ pub fn describe_holds(document: &mut Document) {
                     "Filter by status. Defaults to `HELD`.",
                 )
                 .query_of("kind", &["RESERVATION", "COMMITTED", "BLOCK"], "Filter by kind.")
+                .query::<Owner>("owner", "Only holds with exactly this owner.")
                 .query::<String>("after", "The `next` value of the previous page.")
                 .pages()
                 .answers::<HoldList>(200, "A page of open and recent holds. Archived ones are not listed.")
@@ -185,6 +186,11 @@ pub(super) fn describe_transfers(document: &mut Document) {
                 .query::<StoreId>("toStoreId", "Only transfers to this store.")
                 .query::<ItemId>("itemId", "Filter by item.")
                 .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED"], "Filter by status.")
+                .query::<Reference>(
+                    "reference",
+                    "Only transfers created with exactly this reference. A page can then be short and still have a `next`.",
+                )
+                .refuses(&[Code::LedgerRebuilding, Code::LedgerDamaged])
                 .query::<u64>("after", "The `next` value of the previous page.")
                 .pages()
                 .looks()

@@ -1,6 +1,6 @@
 //! Describes the routes that read the ledger, in pages or as streams.
 
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, Reference, StoreId};
 use serde_json::json;
 
 use super::{Document, LEDGER};
@@ -17,6 +17,7 @@ pub fn describe_ledger(document: &mut Document) {
                 .query::<u64>("after", "Start after this sequence number. Defaults to 0.")
                 .query::<StoreId>("storeId", "Filter by store.")
                 .query::<ItemId>("itemId", "Filter by item.")
+                .query::<Reference>("reference", "Only records with exactly this reference.")
                 .pages()
                 .looks()
                 .answers::<MovementPage>(200, "A page of records.")

@@ -11,7 +11,8 @@ use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    ClusterTime, Command, HoldCursor, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, ItemId, StoreId,
+    ClusterTime, Command, HoldCursor, HoldFilter, HoldId, HoldKind, HoldStatus, HoldView, ItemId, Owner,
+    StoreId,
 };
 use serde::de::DeserializeOwned;
 
@@ -54,12 +55,14 @@ async fn new_hold(State(app): State<App>, request: Request) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["storeId", "itemId", "status", "kind", "after", "limit"])?;
+    let params = parse_query(&uri, &["storeId", "itemId", "status", "kind", "owner", "after", "limit"])?;
     let (after, limit) = (params.id::<HoldCursor>("after")?, params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     let (status, is_written_off) = choice(&params, "status", STATUSES)?.unwrap_or((HoldStatus::Held, false));
     let kind = choice(&params, "kind", KINDS.map(|kind| (hold_kind_name(kind), kind)))?;
+    let owner = params.id::<Owner>("owner")?;
     let mut filter = HoldFilter::default();
+    filter.owner = owner.as_ref();
     (filter.status, filter.kind) = (Some(status), kind.or(is_written_off.then_some(HoldKind::Block)));
     (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
@@ -80,9 +83,14 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
 /// The number of matching holds. The state keeps a count of all open holds, which the dashboard polls.
 async fn total(app: &App, filter: &HoldFilter<'_>) -> u64 {
     match filter {
-        HoldFilter { status: Some(HoldStatus::Held), kind: None, stores: None, item: None, .. } => {
-            app.replica().read(|inventory| inventory.stats().holds_open)
-        }
+        HoldFilter {
+            status: Some(HoldStatus::Held),
+            kind: None,
+            stores: None,
+            item: None,
+            owner: None,
+            ..
+        } => app.replica().read(|inventory| inventory.stats().holds_open),
         _ => count_holds(app, filter).await,
     }
 }

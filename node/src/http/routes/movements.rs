@@ -6,7 +6,7 @@ use holdfast_api::routes::MovementRoute;
 use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ItemId, RowView, Seq, StoreId};
+use holdfast_model::{ItemId, Reference, RowView, Seq, StoreId};
 
 use holdfast_replica::{LedgerError, Replica};
 
@@ -28,7 +28,8 @@ pub fn routes() -> Routes<App> {
 }
 
 async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["after", "limit", "storeId", "itemId"])?;
+    let params = parse_query(&uri, &["after", "limit", "storeId", "itemId", "reference"])?;
+    let reference = params.id::<Reference>("reference")?;
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     await_consistency(&app, &params).await?;
@@ -46,7 +47,8 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         looked_through += block.len();
         for record in block {
             let fits = store.as_ref().is_none_or(|store| Some(store) == record.store())
-                && item.as_ref().is_none_or(|item| Some(item) == record.item());
+                && item.as_ref().is_none_or(|item| Some(item) == record.item())
+                && reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(&record));
             after = record.seq();
             if fits {
                 found.push(Record::from(&record));
@@ -57,10 +59,20 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         }
         if found.len() < limit {
             after = end;
+            // A long scan must not hold up the writes that share this thread.
+            tokio::task::yield_now().await;
         }
     }
     let next = (after < last).then_some(after.0);
     Ok(json(200, &MovementPage { movements: found, next }))
+}
+
+/// The external reference of a movement, or of the order that an `ORDER_PLACED` event announces.
+pub fn reference_of(record: &holdfast_model::Record) -> Option<&Reference> {
+    match record {
+        holdfast_model::Record::Movement(movement) => movement.reference.as_ref(),
+        holdfast_model::Record::Order(event) => event.reference.as_ref(),
+    }
 }
 
 async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri) -> HandlerResult {
@@ -92,7 +104,7 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
 }
 
 /// Reads the ledger on a blocking thread.
-async fn read_ledger<T: Send + 'static>(
+pub async fn read_ledger<T: Send + 'static>(
     app: &App,
     read: impl FnOnce(&Replica) -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Problem> {

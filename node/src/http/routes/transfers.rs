@@ -10,17 +10,24 @@ use holdfast_api::{
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, ItemId, StoreId, TransferFilter, TransferId, TransferStatus};
+use holdfast_model::{
+    Command, ItemId, Reference, Scan, Seq, StoreId, TransferFilter, TransferId, TransferStatus, TransferView,
+};
+use holdfast_replica::LedgerError;
 use serde::de::DeserializeOwned;
 
+use super::movements::{read_ledger, reference_of};
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::paging::read_page;
+use crate::http::paging::{Page, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 const STATUSES: [TransferStatus; 3] =
     [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled];
+
+/// The most transfers that one page of a search by reference examines. Each costs a read of the ledger.
+const MAX_SEARCHED_TRANSFERS: usize = 4096;
 
 /// The routes that create, list, read, receive, close and cancel stock transfers.
 pub fn routes() -> Routes<App> {
@@ -42,8 +49,11 @@ async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params =
-        parse_query(&uri, &["storeId", "fromStoreId", "toStoreId", "itemId", "status", "after", "limit"])?;
+    let params = parse_query(
+        &uri,
+        &["storeId", "fromStoreId", "toStoreId", "itemId", "status", "reference", "after", "limit"],
+    )?;
+    let reference = params.id::<Reference>("reference")?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     // These two may name any store: the caller's own stores are then on the other side.
@@ -53,11 +63,51 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     (filter.from, filter.to) = (from.as_ref(), to.as_ref());
     (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
-    let page = read_page(&app, after, limit, |inventory, after, limit| {
-        inventory.scan_transfers(&filter, after, limit)
+    let page = match reference {
+        Some(reference) => page_by_reference(&app, &filter, reference, after, limit).await?,
+        None => {
+            read_page(&app, after, limit, |inventory, after, limit| {
+                inventory.scan_transfers(&filter, after, limit)
+            })
+            .await
+        }
+    };
+    Ok(json(200, &TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)))
+}
+
+/// Reads a page of the transfers that match `filter` and were created with `reference`. The state does not keep that reference, so it
+/// is read from the movement that created each transfer. The page can be short, or empty, and still have a cursor.
+async fn page_by_reference(
+    app: &App,
+    filter: &TransferFilter<'_>,
+    reference: Reference,
+    after: Option<u64>,
+    limit: usize,
+) -> Result<Page<TransferView, u64>, Problem> {
+    let candidates = read_page(app, after, MAX_SEARCHED_TRANSFERS, |inventory, after, limit| {
+        let Scan { items, resume, .. } = inventory.scan_transfers(filter, after, limit);
+        Scan::new(items.into_iter().map(|(seq, transfer)| (seq, (seq, transfer))).collect(), resume)
     })
     .await;
-    Ok(json(200, &TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)))
+    read_ledger(app, move |replica| {
+        let (mut items, mut last_match) = (Vec::new(), None);
+        for (seq, transfer) in candidates.items {
+            let record = match replica.movement(Seq(seq)) {
+                Err(LedgerError::Compacted { .. }) => None,
+                record => record?,
+            };
+            if record.as_ref().and_then(reference_of) != Some(&reference) {
+                continue;
+            }
+            if items.len() == limit {
+                return Ok(Page { items, next: last_match });
+            }
+            items.push(transfer);
+            last_match = Some(seq);
+        }
+        Ok(Page { items, next: candidates.next })
+    })
+    .await
 }
 
 async fn transfer(

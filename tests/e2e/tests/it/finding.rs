@@ -187,6 +187,51 @@ async fn holds_orders_transfers_and_rows_are_filtered_and_paged() {
 }
 
 #[tokio::test]
+async fn holds_are_found_by_owner_and_transfers_and_movements_by_reference() {
+    let cluster = Cluster::start(1).await;
+    let http = cluster.http(0);
+    for store in ["S1", "S2"] {
+        create(&http, store, "A", 100).await;
+    }
+    let hold = |owner: Option<&str>| json!({"owner": owner, "lines": [line("S1", "A", 1)]});
+    let holds = create_all(
+        &http,
+        "/holds",
+        "holdId",
+        &[Some("c1"), Some("c2"), None, Some("c1"), Some("c1")].map(hold),
+    )
+    .await;
+    assert_eq!(all_pages(&http, "/holds?owner=c1", "holds", "holdId").await, select(&holds, &[0, 3, 4]));
+    assert_eq!(http.get("/holds?owner=c1&limit=1").await.expect(200).body["total"], 3);
+
+    let shipment = |reference: &str, at_once: bool| json!({"itemId": "A", "fromStoreId": "S1", "toStoreId": "S2", "qty": 1, "reference": reference, "atOnce": at_once});
+    let delivery =
+        json!({"itemId": "A", "toStoreId": "S2", "qty": 1, "supplier": "Acme", "reference": "PO 7/ä"});
+    let bodies = [
+        shipment("PO 7/ä", false),
+        shipment("PO 8", false),
+        transfer("S1", "S2", "A"),
+        shipment("PO 7/ä", true),
+        delivery,
+    ];
+    let transfers = create_all(&http, "/transfers", "transferId", &bodies).await;
+    let path = "/transfers?reference=PO%207%2F%C3%A4";
+    assert_eq!(all_pages(&http, path, "transfers", "transferId").await, select(&transfers, &[0, 3, 4]));
+    let received = format!("{path}&status=RECEIVED");
+    assert_eq!(all_pages(&http, &received, "transfers", "transferId").await, select(&transfers, &[3]));
+
+    let order = json!({"reference": "PO 8", "lines": [line("S1", "A", 1)]});
+    http.post("/orders", order).await.expect(201);
+    assert_eq!(
+        all_pages(&http, "/movements?reference=PO%208", "movements", "kind").await,
+        ["TRANSFER_OUT", "ORDER_PLACED"]
+    );
+    for path in ["/holds?owner=a%20b", "/transfers?reference=", "/movements?reference=%00"] {
+        http.get(path).await.expect_problem(400, "malformed");
+    }
+}
+
+#[tokio::test]
 async fn a_store_key_finds_and_handles_only_its_own_side() {
     let cluster = Cluster::start_asking(1, &[]).await;
     let admin = cluster.http(0);

@@ -10,8 +10,8 @@ use super::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldSortKey};
 use crate::inventory::tables::orders::Order;
 use crate::{
-    ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, OrderStatus, OrderView, Reference, RowView, StoreId,
-    TransferStatus, TransferView,
+    ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, OrderStatus, OrderView, Owner, Reference, RowView,
+    StoreId, TransferStatus, TransferView,
 };
 
 /// The number of records that one call examines, which takes about a millisecond.
@@ -75,6 +75,8 @@ pub struct HoldFilter<'a> {
     pub stores: Option<&'a [StoreId]>,
     /// That line is for this item.
     pub item: Option<&'a ItemId>,
+    /// The hold has exactly this owner.
+    pub owner: Option<&'a Owner>,
 }
 
 /// A position in a list of holds. Open holds are ordered by deadline, with undated ones last, and ended holds by when they ended.
@@ -216,6 +218,7 @@ impl Inventory {
             let hold = self.holds.get(ix);
             let is_match = hold.status() == status
                 && filter.kind.map_or(!is_written_off(hold), |kind| kind == hold.kind)
+                && filter.owner.is_none_or(|owner| hold.owner.as_ref() == Some(owner))
                 && has_line(hold);
             is_match.then(|| view(hold))
         })
@@ -260,7 +263,7 @@ impl Inventory {
         }
     }
 
-    /// Up to `limit` matching transfers, in creation order.
+    /// Up to `limit` matching transfers, in creation order. A transfer's cursor is the sequence number of the movement that created it.
     #[must_use]
     pub fn scan_transfers(
         &self,

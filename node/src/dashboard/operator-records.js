@@ -1,0 +1,152 @@
+// @ts-check
+// Renders an order, a hold, a transfer or a movement that `operator-search.js` has found.
+
+import { h, number, rowButton } from "./dom.js";
+
+/** @typedef {"granted" | "reserved" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
+/** @typedef {{ storeId: string, itemId: string } & Partial<Record<Counter, number>>} Line */
+/** @typedef {{ status: string, holdId: string, owner: string | null, expiresAt: string | null, lines: Line[] }} Reservation */
+/** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
+/**
+ * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
+ *   payments: { paymentId: string, status: string }[], fulfillments?: { fulfillmentId: string }[],
+ *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string }[] }} Order
+ */
+/**
+ * @typedef {{ transferId: string, status: string, kind?: string, supplier?: string, expectedAt?: string, itemId: string,
+ *   fromStoreId: string, toStoreId: string, qty: number, received: number, inTransit: number, shortfall: number,
+ *   returned: number }} Transfer
+ */
+/**
+ * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, reason?: string,
+ *   holdId?: string, orderId?: string, transferId?: string }} Movement
+ */
+/**
+ * @typedef {{ type: "order", record: Order } | { type: "hold", record: Hold } | { type: "transfer", record: Transfer }
+ *   | { type: "movement", record: Movement }} Found
+ */
+/** @typedef {[name: string, value: string | Node | null | undefined]} Fact */
+
+/** @type {[Counter, string][]} */
+const COUNTERS = [
+  ["granted", "Granted"],
+  ["reserved", "Reserved"],
+  ["confirmed", "Sold"],
+  ["released", "Released"],
+  ["expired", "Expired"],
+  ["returned", "Returned"],
+  ["writtenOff", "Written off"],
+];
+
+/** @param {string} name */
+const words = (name) => name.toLowerCase().replaceAll("_", " ");
+
+/** @param {string | null | undefined} time */
+const dateTime = (time) => time && new Date(time).toLocaleString("en-GB");
+
+/**
+ * @param {Found} found
+ * @returns {string} A key that is equal for two finds of one record.
+ */
+export function keyOf({ type, record }) {
+  if (type === "order") return record.orderId;
+  if (type === "hold") return record.holdId;
+  return type === "transfer" ? record.transferId : `#${record.seq}`;
+}
+
+/**
+ * @param {Found} found
+ * @param {(id: string) => void} lookUp Opens a related record.
+ * @returns {HTMLElement}
+ */
+export function recordCard(found, lookUp) {
+  /** @param {string | undefined} id */
+  const link = (id) => id && h("button", { type: "button", class: "link mono", onclick: () => lookUp(id) }, id);
+  const id = keyOf(found);
+  switch (found.type) {
+    case "order": {
+      const order = found.record;
+      const status = order.refundDue ? `${order.status}, refund due` : order.status;
+      return card("Order", id, status, [...orderFacts(order), ["Hold", link(order.holdId)]], lineTable(order.lines, id));
+    }
+    case "hold": {
+      const hold = found.record;
+      /** @type {Fact[]} */
+      const facts = [["Owner", hold.owner], ["Reason", hold.reason], ["Expires", dateTime(hold.expiresAt)], ["Order", link(hold.orderId)]];
+      return card(hold.kind === "BLOCK" ? "Block" : "Hold", id, hold.status, facts, lineTable(hold.lines, id));
+    }
+    case "transfer":
+      return card(found.record.kind === "DELIVERY" ? "Delivery" : "Transfer", id, found.record.status, transferFacts(found.record));
+    case "movement": {
+      const { kind, at, storeId, itemId, qty, actor, reason } = found.record;
+      return card("Movement", id, kind, [["Row", rowButton(storeId, itemId)], ["Quantity", number(qty)], ["Time", dateTime(at)], ["Actor", actor], ["Reason", reason]]);
+    }
+  }
+}
+
+/**
+ * @param {Order} order
+ * @returns {Fact[]}
+ */
+function orderFacts(order) {
+  return [
+    ["Reference", order.reference],
+    ["Owner", order.owner],
+    ["Pay by", order.status === "PLACED" ? dateTime(order.expiresAt) : null],
+    ["Payments", order.payments.map(({ paymentId, status }) => `${paymentId} (${words(status)})`).join(", ")],
+    ["Fulfillments", order.fulfillments?.map(({ fulfillmentId }) => fulfillmentId).join(", ")],
+    ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
+    ["Returns", order.returns?.map(({ returnId }) => returnId).join(", ")],
+  ];
+}
+
+/**
+ * @param {Transfer} transfer
+ * @returns {Fact[]}
+ */
+function transferFacts(transfer) {
+  return [
+    ["From", transfer.fromStoreId ? rowButton(transfer.fromStoreId, transfer.itemId) : transfer.supplier],
+    ["To", rowButton(transfer.toStoreId, transfer.itemId)],
+    ["Expected", dateTime(transfer.expectedAt)],
+    ["Quantity", number(transfer.qty)],
+    ["In transit", number(transfer.inTransit)],
+    ["Received", number(transfer.received)],
+    ["Shortfall", transfer.shortfall > 0 ? number(transfer.shortfall) : null],
+    ["Returned", transfer.returned > 0 ? number(transfer.returned) : null],
+  ];
+}
+
+/**
+ * @param {string} title
+ * @param {string} id
+ * @param {string} status
+ * @param {Fact[]} facts Those without a value are left out.
+ * @param {HTMLElement} [lines]
+ * @returns {HTMLElement}
+ */
+function card(title, id, status, facts, lines) {
+  const entries = facts.filter(([, value]) => value).map(([name, value]) => h("div", {}, h("dt", {}, name), h("dd", { dir: "auto" }, value)));
+  return h(
+    "article",
+    { class: "record", "data-id": id },
+    h("div", { class: "found" }, h("h3", {}, title), h("span", { class: "mono" }, id), h("span", { class: "tag" }, words(status))),
+    entries.length > 0 ? h("dl", {}, entries) : null,
+    lines,
+  );
+}
+
+/**
+ * @param {Line[]} lines
+ * @param {string} id
+ * @returns {HTMLElement}
+ */
+function lineTable(lines, id) {
+  const columns = COUNTERS.filter(([counter]) => counter === "granted" || lines.some((line) => line[counter]));
+  const head = columns.map(([, name]) => h("th", { scope: "col", class: "number" }, name));
+  /** @param {Line} line */
+  const row = (line) =>
+    h("tr", {}, h("td", {}, rowButton(line.storeId, line.itemId)), columns.map(([counter]) => h("td", { class: "number" }, number(line[counter] ?? 0))));
+  const table = h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Row"), head)), h("tbody", {}, lines.map(row)));
+  return h("div", { class: "scroll", role: "group", "aria-label": `Lines of ${id}` }, table);
+}
