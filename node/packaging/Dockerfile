@@ -5,7 +5,7 @@ WORKDIR /src
 COPY . .
 ARG COMMIT=unknown
 ENV HOLDFAST_COMMIT=$COMMIT
-RUN scripts/release /out/bin && mkdir /out/data
+RUN scripts/release --no-tarball /out/bin && mkdir /out/data
 
 # With the C library that the programs are linked to, and nothing else.
 FROM gcr.io/distroless/cc-debian12:nonroot
