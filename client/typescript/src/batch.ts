@@ -1,0 +1,41 @@
+// Types each outcome of a batch by the command that it belongs to.
+import { ProtocolError, type RefusedError, refusal } from "./errors.js";
+import type * as api from "./generated.js";
+
+type RowOp = "createSku" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "reactivate" | "remove";
+type HoldOp = "reserve" | "replaceHoldLines" | "confirm" | "release" | "extend" | "block" | "releaseBlock" | "writeOff";
+
+type Bodies = Record<RowOp, api.Row> &
+  Record<HoldOp, api.Hold> &
+  Record<"transfer" | `${"receive" | "close" | "cancel"}Transfer`, api.Transfer> &
+  Record<"replaceOrderLines" | `${"place" | "pay" | "cancel" | "refund" | "extend" | "fulfil" | "return"}Order`, api.Order> &
+  Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
+  Record<"deadLetter" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {
+    setGroup: api.Group;
+    deleteGroup: api.GroupRef;
+  };
+
+/** A command that was applied. `body` is the response that it would have had on its own. */
+export interface Applied<Command extends api.BatchCommand = api.BatchCommand> extends Omit<api.BatchOutcome, "body"> {
+  ok: true;
+  body: Bodies[Command["op"]];
+}
+
+/** A command that was refused. If `error.problem.retryable` is set, it may succeed in a later batch. */
+export interface Refused extends Omit<api.BatchOutcome, "body"> {
+  ok: false;
+  error: RefusedError;
+}
+
+export type Outcomes<Commands extends readonly api.BatchCommand[], Failure = Refused> = {
+  -readonly [Index in keyof Commands]: Applied<Commands[Index]> | Failure;
+};
+
+export function outcomesOf({ outcomes }: api.BatchResult): (Applied | Refused)[] {
+  if (!Array.isArray(outcomes)) throw new ProtocolError("the response to a batch has no outcomes", 200);
+  return outcomes.map(({ body, ...rest }) =>
+    rest.status < 400
+      ? { ...rest, ok: true, body: body as Applied["body"] }
+      : { ...rest, ok: false, error: refusal(body as api.Problem) },
+  );
+}

@@ -1,0 +1,378 @@
+// One typed method for each route that a retail back end uses. Each write declares what makes it safe to retry.
+import { BaseClient, type Idempotency, type ListQuery } from "./base-client.js";
+import { type Outcomes, outcomesOf } from "./batch.js";
+import { buildPath } from "./encoding.js";
+import { Feed, type FeedOptions, type FeedQuery } from "./feed.js";
+import type * as api from "./generated.js";
+import { newDeadLetterId, newHoldId, newOrderId, newRefundId, newSubscriptionId, newTransferId } from "./ids.js";
+import { type CallOptions, type ClientOptions, type ReadOptions, type WriteOptions, optionsFromEnv } from "./options.js";
+import type { Paginated } from "./pages.js";
+import { type Snapshot, type SnapshotQuery, openSnapshot } from "./snapshot.js";
+import type { WithHoldOptions } from "./with-hold.js";
+
+/** A group may have 1,000 stores. */
+const GROUP_PAGE_SIZE = 100;
+
+/** A dead letter may have 256 KiB. */
+const DEAD_LETTER_PAGE_SIZE = 20;
+
+/** A fact with an event id, or a write that ends a whole hold or transfer, is idempotent without a key. */
+const keyUnless = (isIdempotent: boolean): Idempotency => (isIdempotent ? "inherent" : "key");
+
+/** A client for one cluster. Create one and share it: it keeps the connections and knows the leader. */
+export class Client extends BaseClient {
+  /**
+   * Creates a client from `HOLDFAST_ENDPOINTS`, `HOLDFAST_CA`, and `HOLDFAST_API_KEY` or else `HOLDFAST_API_KEY_FILE`.
+   * `overrides` take precedence.
+   */
+  static fromEnv(overrides: Partial<ClientOptions> = {}, env: Record<string, string | undefined> = process.env): Client {
+    return new Client(optionsFromEnv(overrides, env));
+  }
+
+  // Rows and facts
+
+  /** Creates a stock row: one item in one store. */
+  createSku(body: api.NewSku, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /admin/newSKU", { body }, "key", options);
+  }
+
+  row(storeId: string, itemId: string, options?: ReadOptions): Promise<api.Row> {
+    return this.read("GET /inventory/{storeId}/items/{itemId}", { path: { storeId, itemId } }, options) as Promise<api.Row>;
+  }
+
+  /** A row's balances as they were right after the ledger record `atSeq`. */
+  rowAt(storeId: string, itemId: string, atSeq: number, options?: ReadOptions): Promise<api.RowAt> {
+    const args = { path: { storeId, itemId }, query: { atSeq } };
+    return this.read("GET /inventory/{storeId}/items/{itemId}", args, options) as Promise<api.RowAt>;
+  }
+
+  /** A store's rows, in creation order. */
+  rowsOfStore(storeId: string, query: ListQuery<"GET /inventory/{storeId}/items"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
+    return this.list("GET /inventory/{storeId}/items", { path: { storeId }, query }, (page) => page.rows, options);
+  }
+
+  /** An item's rows in all stores. */
+  rowsOfItem(itemId: string, query: ListQuery<"GET /items/{itemId}"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
+    return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
+  }
+
+  /** Adds `delta` to a row's available quantity. */
+  adjust(storeId: string, itemId: string, body: api.Adjust, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/adjust", { path: { storeId, itemId }, body }, "key", options);
+  }
+
+  /** Records a physical stock count. */
+  count(storeId: string, itemId: string, body: api.Count, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/count", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
+  }
+
+  /** Records a sale that has already happened. It is never refused for lack of stock. */
+  sale(storeId: string, itemId: string, body: api.Sale, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/sale", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
+  }
+
+  /** Records a delivery or a return that has arrived. */
+  receive(storeId: string, itemId: string, body: api.Receive, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/receive", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
+  }
+
+  /** Sets a row's safety stock, backorder limit and low-stock level. An absent field stays unchanged. */
+  setPolicy(storeId: string, itemId: string, body: api.Policy, options?: WriteOptions): Promise<api.Row> {
+    return this.write("PUT /inventory/{storeId}/items/{itemId}/policy", { path: { storeId, itemId }, body }, "key", options);
+  }
+
+  /** Stops a row from taking new holds. */
+  retire(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/retire", { path: { storeId, itemId } }, "key", options);
+  }
+
+  /** Lets a retired row take holds again. */
+  reactivate(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/reactivate", { path: { storeId, itemId } }, "key", options);
+  }
+
+  /** Removes an empty row. */
+  removeSku(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write("DELETE /inventory/{storeId}/items/{itemId}", { path: { storeId, itemId } }, "key", options);
+  }
+
+  // Availability and groups
+
+  /** Reads many items in many stores, all at one sequence number. */
+  availability(body: api.AvailabilityQuery, options?: ReadOptions): Promise<api.Availability> {
+    return this.read("POST /availability", { body }, options);
+  }
+
+  /** Creates or replaces a group, with its stores in order of preference. */
+  setGroup(groupId: string, storeIds: readonly string[], options?: WriteOptions): Promise<api.Group> {
+    return this.write("PUT /groups/{groupId}", { path: { groupId }, body: { storeIds: storeIds as string[] } }, "key", options);
+  }
+
+  group(groupId: string, options?: ReadOptions): Promise<api.Group> {
+    return this.read("GET /groups/{groupId}", { path: { groupId } }, options);
+  }
+
+  /** All groups, ordered by id. */
+  groups(query: ListQuery<"GET /groups"> = {}, options?: ReadOptions): Paginated<api.Group, api.GroupPage> {
+    return this.list("GET /groups", { query }, (page) => page.groups, options, { pageSize: GROUP_PAGE_SIZE });
+  }
+
+  deleteGroup(groupId: string, options?: WriteOptions): Promise<api.GroupRef> {
+    return this.write("DELETE /groups/{groupId}", { path: { groupId } }, "key", options);
+  }
+
+  // Holds and blocks
+
+  /** Creates a hold on one row. */
+  reserve(storeId: string, itemId: string, body: api.Reserve, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/reserve", { path: { storeId, itemId }, body }, { holdId: newHoldId }, options);
+  }
+
+  /** Creates a hold on all its lines or on none. A line names a store or a group. */
+  hold(body: api.NewHold, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /holds", { body }, { holdId: newHoldId }, options);
+  }
+
+  /**
+   * Holds stock while `block` runs, and returns the block's result. If the block throws, the hold is released and the
+   * block's error is rethrown. Otherwise the hold is confirmed, unless the block has ended it through this client or
+   * handed it to an order. If it cannot be confirmed, for example because it has expired, that error is thrown.
+   */
+  withHold<Result>(request: api.NewHold, block: (hold: api.Hold) => Result | PromiseLike<Result>, options: WithHoldOptions = {}): Promise<Result> {
+    return this.holdScopes.run(this, request, block, options);
+  }
+
+  /** Reads a hold or a block. */
+  getHold(holdId: string, options?: ReadOptions): Promise<api.Hold> {
+    return this.read("GET /holds/{holdId}", { path: { holdId } }, options);
+  }
+
+  /** Holds and blocks. Without a `status`, only open ones. */
+  holds(query: ListQuery<"GET /holds"> = {}, options?: ReadOptions): Paginated<api.Hold, api.HoldList> {
+    return this.list("GET /holds", { query }, (page) => page.holds, options);
+  }
+
+  /** Sells a whole hold, or only the given lines. */
+  confirm(holdId: string, body: api.ConfirmHold = {}, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /holds/{holdId}/confirm", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+  }
+
+  /** Releases a whole hold, or only the given lines. */
+  release(holdId: string, body: api.ReleaseHold = {}, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /holds/{holdId}/release", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+  }
+
+  /** Sells a whole hold, or `qty` units of its line on this row. */
+  confirmLine(storeId: string, itemId: string, body: api.Confirm, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/confirm", { path: { storeId, itemId }, body }, keyUnless(body.qty == null), options);
+  }
+
+  /** Releases a whole hold, or `qty` units of its line on this row. */
+  releaseLine(storeId: string, itemId: string, body: api.Release, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/release", { path: { storeId, itemId }, body }, keyUnless(body.qty == null), options);
+  }
+
+  /** Moves a hold's deadline to `ttlSeconds` from now, unless it is later already. */
+  extend(holdId: string, ttlSeconds: number, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /holds/{holdId}/extend", { path: { holdId }, body: { ttlSeconds } }, "key", options);
+  }
+
+  /** Replaces the lines of an open hold, all or nothing. */
+  replaceHoldLines(holdId: string, body: api.NewHoldLines, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("PUT /holds/{holdId}/lines", { path: { holdId }, body }, "key", options);
+  }
+
+  /** Takes units off sale until they are released or written off. */
+  block(body: api.NewBlock, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /blocks", { body }, { holdId: newHoldId }, options);
+  }
+
+  /** Puts a whole block back on sale, or only the given lines. */
+  releaseBlock(holdId: string, body: api.EndBlock = {}, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /blocks/{holdId}/release", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+  }
+
+  /** Removes a whole block from the on-hand quantity, or only the given lines. */
+  writeOff(holdId: string, body: api.EndBlock = {}, options?: WriteOptions): Promise<api.Hold> {
+    return this.write("POST /blocks/{holdId}/write-off", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+  }
+
+  // Orders
+
+  /** Places an order for `lines`, or for the cart `fromHoldId`. */
+  placeOrder(body: api.PlaceOrder, options?: WriteOptions): Promise<api.Order> {
+    const ids = { orderId: newOrderId, ...(body.fromHoldId == null && { holdId: newHoldId }) };
+    return this.write("POST /orders", { body }, ids, options);
+  }
+
+  getOrder(orderId: string, options?: ReadOptions): Promise<api.Order> {
+    return this.read("GET /orders/{orderId}", { path: { orderId } }, options);
+  }
+
+  /** Orders, oldest first. */
+  orders(query: ListQuery<"GET /orders"> = {}, options?: ReadOptions): Paginated<api.Order, api.OrderPage> {
+    return this.list("GET /orders", { query }, (page) => page.orders, options);
+  }
+
+  /** The orders that compete for an oversold row, oldest first. Each page has the row's `shortBy`. */
+  ordersAtRisk(storeId: string, itemId: string, query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/orders-at-risk"> = {}, options?: ReadOptions): Paginated<api.Order, api.OrdersAtRisk> {
+    return this.list("GET /inventory/{storeId}/items/{itemId}/orders-at-risk", { path: { storeId, itemId }, query }, (page) => page.orders, options);
+  }
+
+  /** Replaces an unpaid order's lines, or moves the open units of a paid deferred order to other stores. */
+  replaceOrderLines(orderId: string, body: api.ReplaceOrderLines, options?: WriteOptions): Promise<api.Order> {
+    return this.write("PUT /orders/{orderId}/lines", { path: { orderId }, body }, { holdId: newHoldId }, options);
+  }
+
+  /** Moves an unpaid order's deadline to `ttlSeconds` from now, unless it is later already. */
+  extendOrder(orderId: string, ttlSeconds: number, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/extend", { path: { orderId }, body: { ttlSeconds } }, "key", options);
+  }
+
+  /** Reports a payment's result. Check its status in the response: `REFUND_DUE` means that nothing was sold for it. */
+  payOrder(orderId: string, body: api.PayOrder, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/payment", { path: { orderId }, body }, "inherent", options);
+  }
+
+  /** Records that all open units of a paid order have left their stores, or only the given lines. */
+  fulfilOrder(orderId: string, body: api.NewFulfillment, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/fulfillments", { path: { orderId }, body }, "inherent", options);
+  }
+
+  /** Cancels all open units, or only the given lines. After payment, this records a refund that is due. */
+  cancelOrder(orderId: string, body: api.CancelOrder = {}, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/cancel", { path: { orderId }, body }, body.lines == null ? "inherent" : { refundId: newRefundId }, options);
+  }
+
+  /** Records that a refund that was due has been paid. */
+  refundOrder(orderId: string, body: api.RefundOrder, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/refund", { path: { orderId }, body }, "inherent", options);
+  }
+
+  /** Takes back units that have left with an order. */
+  returnOrder(orderId: string, body: api.NewReturn, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/returns", { path: { orderId }, body }, "inherent", options);
+  }
+
+  // Transfers
+
+  /** Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. */
+  transfer(body: api.NewTransfer, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers", { body }, { transferId: newTransferId }, options);
+  }
+
+  getTransfer(transferId: string, options?: ReadOptions): Promise<api.Transfer> {
+    return this.read("GET /transfers/{transferId}", { path: { transferId } }, options);
+  }
+
+  /** Transfers and expected deliveries, oldest first. */
+  transfers(query: ListQuery<"GET /transfers"> = {}, options?: ReadOptions): Paginated<api.Transfer, api.TransferPage> {
+    return this.list("GET /transfers", { query }, (page) => page.transfers, options);
+  }
+
+  /** Records the arrival of all units in transit, or of `qty`. */
+  receiveTransfer(transferId: string, body: api.ReceiveTransfer = {}, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/receive", { path: { transferId }, body }, keyUnless(body.qty == null), options);
+  }
+
+  /** Records the units still in transit as a shortfall. */
+  closeTransfer(transferId: string, body: api.Close, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/close", { path: { transferId }, body }, "inherent", options);
+  }
+
+  /** Cancels a transfer of which nothing has been received. */
+  cancelTransfer(transferId: string, body: api.Cancel = {}, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/cancel", { path: { transferId }, body }, "inherent", options);
+  }
+
+  // Batches
+
+  /** Applies up to 10,000 commands, each of which succeeds or fails on its own. The outcomes are in their order. */
+  async batch<Commands extends readonly api.BatchCommand[]>(commands: readonly [...Commands], options?: WriteOptions): Promise<Outcomes<Commands>> {
+    const result = await this.write("POST /batch", { body: { commands: [...commands] } }, "key", options);
+    return outcomesOf(result) as Outcomes<Commands>;
+  }
+
+  /** Applies all commands, or throws `BatchAbortedError` and applies none. */
+  async batchAtomic<Commands extends readonly api.BatchCommand[]>(commands: readonly [...Commands], options?: WriteOptions): Promise<Outcomes<Commands, never>> {
+    const result = await this.write("POST /batch", { body: { atomic: true, commands: [...commands] } }, "key", options);
+    return outcomesOf(result) as Outcomes<Commands, never>;
+  }
+
+  // The ledger
+
+  /** Ledger records, oldest first, up to the ledger's current end. */
+  movements(query: ListQuery<"GET /movements"> = {}, options?: ReadOptions): Paginated<api.LedgerRecord, api.MovementPage> {
+    return this.list("GET /movements", { query }, (page) => page.movements, options);
+  }
+
+  /** A row's movements, newest first. */
+  history(storeId: string, itemId: string, query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/movements"> = {}, options?: ReadOptions): Paginated<api.LedgerRecord, api.MovementPage> {
+    return this.list("GET /inventory/{storeId}/items/{itemId}/movements", { path: { storeId, itemId }, query }, (page) => page.movements, options, { positionName: "before" });
+  }
+
+  /** Streams the rows of one store, or of all, as of one sequence number. */
+  async snapshot(query: SnapshotQuery = {}, options: ReadOptions = {}): Promise<Snapshot<api.Row>> {
+    const path = buildPath("/snapshot", {}, { ...query, consistency: options.consistency });
+    return openSnapshot(this.cluster, "row", path, options);
+  }
+
+  /** Streams the open holds as of one sequence number, each with the lines that still reserve stock. */
+  async openHolds(query: SnapshotQuery = {}, options: ReadOptions = {}): Promise<Snapshot<api.Hold>> {
+    const path = buildPath("/snapshot", {}, { ...query, of: "holds", consistency: options.consistency });
+    return openSnapshot(this.cluster, "hold", path, options);
+  }
+
+  /** Follows the change feed through node failures. It throws `CursorError` if it cannot continue without a gap. */
+  subscribe(query: FeedQuery = {}, options: FeedOptions = {}): Feed {
+    return new Feed(this.cluster, query, options);
+  }
+
+  // Webhook subscriptions and dead letters
+
+  /** Subscribes a URL to a store's movements, or rotates the secret of an existing subscription. */
+  addSubscription(body: api.NewSubscription, options?: WriteOptions): Promise<api.SubscriptionRef> {
+    return this.write("POST /subscriptions", { body }, { subscriptionId: newSubscriptionId }, options);
+  }
+
+  /** With `secrets: "1"`, the subscription includes its signing secrets. */
+  getSubscription(subscriptionId: string, query: { secrets?: "0" | "1" } = {}, options?: ReadOptions): Promise<api.Subscription> {
+    return this.read("GET /subscriptions/{subscriptionId}", { path: { subscriptionId }, query }, options);
+  }
+
+  subscriptions(query: ListQuery<"GET /subscriptions"> = {}, options?: ReadOptions): Paginated<api.Subscription, api.SubscriptionPage> {
+    return this.list("GET /subscriptions", { query }, (page) => page.subscriptions, options);
+  }
+
+  removeSubscription(subscriptionId: string, options?: WriteOptions): Promise<api.SubscriptionRef> {
+    return this.write("DELETE /subscriptions/{subscriptionId}", { path: { subscriptionId } }, "key", options);
+  }
+
+  /** Stores a message that could not be delivered or applied. */
+  keepDeadLetter(body: api.NewDeadLetter, options?: WriteOptions): Promise<api.DeadLetterRef> {
+    return this.write("POST /dead-letters", { body }, { deadLetterId: newDeadLetterId }, options);
+  }
+
+  getDeadLetter(deadLetterId: string, options?: ReadOptions): Promise<api.DeadLetter> {
+    return this.read("GET /dead-letters/{deadLetterId}", { path: { deadLetterId } }, options);
+  }
+
+  /** Dead letters, oldest first. */
+  deadLetters(query: ListQuery<"GET /dead-letters"> = {}, options?: ReadOptions): Paginated<api.DeadLetter, api.DeadLetterPage> {
+    return this.list("GET /dead-letters", { query }, (page) => page.deadLetters, options, { pageSize: DEAD_LETTER_PAGE_SIZE });
+  }
+
+  /** Marks a dead letter for replay by the sync service. */
+  requeueDeadLetter(deadLetterId: string, options?: WriteOptions): Promise<api.DeadLetterRef> {
+    return this.write("POST /dead-letters/{deadLetterId}/requeue", { path: { deadLetterId } }, "key", options);
+  }
+
+  removeDeadLetter(deadLetterId: string, options?: WriteOptions): Promise<api.DeadLetterRef> {
+    return this.write("DELETE /dead-letters/{deadLetterId}", { path: { deadLetterId } }, "key", options);
+  }
+
+  /** The name, roles and stores that the cluster grants to this client's key. */
+  whoAmI(options?: CallOptions): Promise<api.WhoAmI> {
+    return this.read("GET /whoami", {}, options);
+  }
+}

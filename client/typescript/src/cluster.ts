@@ -1,0 +1,188 @@
+// The retry loop: it follows redirects, fails over and backs off until a call succeeds, is refused or times out.
+import { Discovery } from "./discovery.js";
+import {
+  AbortError,
+  type HoldfastError,
+  InvalidArgumentError,
+  OutcomeUnknownError,
+  ProtocolError,
+  UnavailableError,
+  refusal,
+} from "./errors.js";
+import type { Problem } from "./generated.js";
+import { Nodes, type Target } from "./nodes.js";
+import { type CallOptions, type Config, checkTimeout } from "./options.js";
+import { type ApiResponse, type Attempt, type Failure, classify } from "./response.js";
+import { Backoff, Scope } from "./timing.js";
+import { Transport, transportFailure } from "./transport.js";
+
+/** Redirects that are followed without a delay. Nodes that disagree about the leader could cause a tight loop. */
+const MAX_REDIRECTS = 3;
+
+/** The cap on `Retry-After`, so that a response cannot put a client to sleep for hours. */
+export const MAX_RETRY_AFTER_MS = 5_000;
+
+/** A request that every attempt sends unchanged. */
+export interface Call {
+  method: string;
+  path: string;
+  body: string | undefined;
+  idempotencyKey: string | undefined;
+  /** A `non-idempotent` write is not retried once it may have been applied. */
+  kind: "read" | "idempotent" | "non-idempotent";
+}
+
+export class Cluster {
+  readonly #closer = new AbortController();
+  readonly #callTimeoutMs: number;
+  readonly closed: AbortSignal = this.#closer.signal;
+  readonly attemptTimeoutMs: number;
+  readonly nodes: Nodes;
+  readonly transport: Transport;
+  readonly discovery: Discovery;
+
+  constructor(config: Config) {
+    this.#callTimeoutMs = config.callTimeoutMs;
+    this.attemptTimeoutMs = config.attemptTimeoutMs;
+    this.nodes = new Nodes(config.seeds);
+    this.transport = new Transport(config);
+    this.discovery = new Discovery(this.nodes, this.transport, config.connectTimeoutMs, this.closed);
+  }
+
+  timeoutOf(options: CallOptions): number {
+    return checkTimeout("timeoutMs", options.timeoutMs ?? this.#callTimeoutMs);
+  }
+
+  async call(call: Call, options: CallOptions): Promise<ApiResponse<unknown>> {
+    const backoff = new Backoff(this.timeoutOf(options));
+    const headers = traceHeaders(options);
+    if (call.idempotencyKey !== undefined) headers["idempotency-key"] = call.idempotencyKey;
+    const scope = new Scope(this.closed, options.signal);
+    try {
+      return await this.#retry(call, headers, backoff, scope.signal);
+    } finally {
+      scope.dispose();
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closer.abort(new Error("the client is closed"));
+    this.discovery.stop();
+    await this.transport.close();
+  }
+
+  async #retry(
+    call: Call,
+    headers: Record<string, string>,
+    backoff: Backoff,
+    signal: AbortSignal,
+  ): Promise<ApiResponse<unknown>> {
+    // Describes an attempt that may have been applied. Only a verdict on the request itself overrides it.
+    let unknown: string | undefined;
+    const fail = (error: HoldfastError): HoldfastError =>
+      unknown === undefined ? error : new OutcomeUnknownError(unknown, { problem: error.problem, cause: error });
+    let last: Failure = { kind: "not-applied", detail: "no node responded in time" };
+    let problem: Problem | undefined;
+    let redirects = 0;
+    // Set once redirects go in a circle, as they do when a port mapping hides the leader behind another node.
+    let mustForward = false;
+
+    for (;;) {
+      await this.discovery.bootstrap(signal, backoff.remainingMs);
+      if (signal.aborted) break;
+      const { misconfiguration } = this.nodes;
+      if (misconfiguration !== undefined) throw fail(new UnavailableError(misconfiguration));
+      if (backoff.remainingMs < 1) break;
+
+      const { address, forwards } = this.nodes.target();
+      const target = { address, forwards: forwards || mustForward };
+      const timeoutMs = Math.min(backoff.remainingMs, this.attemptTimeoutMs);
+      const attempt = await this.#attempt(target, call, headers, timeoutMs, signal);
+      switch (attempt.kind) {
+        case "done":
+          this.nodes.responded(address, attempt.leader);
+          if (attempt.response.appliedSeq !== undefined) this.discovery.track();
+          return attempt.response;
+        case "refused":
+          throw isVerdict(attempt.problem) ? refusal(attempt.problem) : fail(refusal(attempt.problem));
+        case "invalid":
+          if (attempt.status < 400 && call.kind !== "read") unknown = attempt.detail;
+          throw fail(new ProtocolError(attempt.detail, attempt.status));
+        case "redirect":
+          last = { kind: "not-applied", detail: `${address}: redirected to the leader ${attempt.leader}` };
+          this.nodes.responded(address, attempt.leader);
+          if (this.nodes.target().address !== attempt.leader && !this.nodes.isCoolingDown(attempt.leader)) {
+            void this.discovery.probe(attempt.leader);
+          }
+          mustForward ||= attempt.leader === address;
+          if (++redirects <= MAX_REDIRECTS) continue;
+          mustForward = true;
+          break;
+        case "unknown":
+        case "not-applied":
+          this.nodes.failed(address);
+          last = attempt;
+          problem = attempt.problem ?? problem;
+          if (attempt.kind === "unknown" && call.kind !== "read") unknown = attempt.detail;
+          break;
+      }
+      if (unknown !== undefined && call.kind === "non-idempotent") break;
+      if (!(await backoff.wait(signal, Math.min(last.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS)))) break;
+      redirects = 0;
+    }
+    if (signal.aborted) throw fail(new AbortError(signal.reason));
+    throw fail(new UnavailableError(last.detail, { problem, retryAfterMs: last.retryAfterMs }));
+  }
+
+  /** Whenever an attempt is abandoned its connection is closed, which stops a node from applying it after the retry. */
+  async #attempt(
+    { address, forwards }: Target,
+    call: Call,
+    callHeaders: Record<string, string>,
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<Attempt> {
+    const headers = { ...callHeaders };
+    if (call.kind !== "read") {
+      headers["holdfast-redirect"] = forwards ? "0" : "1";
+      headers["holdfast-timeout-ms"] = String(Math.ceil(timeoutMs));
+    }
+    const scope = new Scope(signal).setTimeout(Math.ceil(timeoutMs), "the request timed out");
+    // A paused or partitioned node would keep the request waiting for the whole timeout.
+    const stopWatching =
+      call.kind === "non-idempotent"
+        ? undefined
+        : this.discovery.watch(address, () => scope.abort(new Error("no response, and another node is the leader")));
+    try {
+      const request = { method: call.method, path: call.path, body: call.body, headers };
+      const response = await this.transport.send(address, request, scope.signal);
+      return classify(address, response, await response.text());
+    } catch (error) {
+      return this.noResponse(address, error, signal);
+    } finally {
+      stopWatching?.();
+      scope.dispose();
+    }
+  }
+
+  /** Records a transport error against `node`, unless the caller's `signal` caused it. */
+  noResponse(node: string, error: unknown, signal: AbortSignal): Failure {
+    const { kind, detail } = transportFailure(node, error);
+    if (!signal.aborted) {
+      this.nodes.unreachable(node, kind === "misconfigured" ? detail : undefined);
+      void this.discovery.probeAll();
+    }
+    return { kind: kind === "unknown" ? "unknown" : "not-applied", detail };
+  }
+}
+
+/** Whether a refusal judges the request. One about the caller or the node says nothing about an earlier attempt. */
+function isVerdict({ status, code }: Problem): boolean {
+  return status < 500 && ![401, 403, 405, 429].includes(status) && code !== "unknown_route";
+}
+
+export function traceHeaders({ traceparent }: CallOptions): Record<string, string> {
+  if (traceparent === undefined) return {};
+  if (!/^[!-~]+$/.test(traceparent)) throw new InvalidArgumentError("traceparent must be printable ASCII without spaces");
+  return { traceparent };
+}

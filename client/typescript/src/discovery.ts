@@ -1,0 +1,117 @@
+// Probes `GET /livez` to learn the cluster's members, and to notice that a request is waiting for the wrong node.
+import { once } from "node:events";
+import { type Nodes, parseTopology } from "./nodes.js";
+import { Scope } from "./timing.js";
+import { type Transport, transportFailure } from "./transport.js";
+
+/** The pause between two rounds of background probes. */
+const REFRESH_INTERVAL_MS = 1_000;
+
+/** A request that has waited this long starts to check whether the leader has changed. An election takes longer. */
+const STALL_THRESHOLD_MS = 250;
+
+/** How often a stalled request checks. It is also the shortest interval between two probes of one node. */
+const STALL_CHECK_INTERVAL_MS = 100;
+
+export class Discovery {
+  readonly #inFlight = new Map<string, Promise<void>>();
+  readonly #startedAt = new Map<string, number>();
+  #isTracking = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly nodes: Nodes,
+    private readonly transport: Transport,
+    private readonly probeTimeoutMs: number,
+    private readonly closed: AbortSignal,
+  ) {}
+
+  /**
+   * Until some node has responded, probes the seeds and waits for the first response. The members are then known
+   * before the first request is sent, so its seed may die at any time, and a paused seed never receives it.
+   */
+  async bootstrap(signal: AbortSignal, timeoutMs: number): Promise<void> {
+    if (this.nodes.hasConnected || signal.aborted) return;
+    const scope = new Scope(signal).setTimeout(Math.min(timeoutMs, this.probeTimeoutMs), "timed out");
+    const done = once(scope.signal, "abort");
+    const probes = this.nodes.seeds.map(async (seed) => {
+      await this.probe(seed);
+      if (this.nodes.hasConnected) scope.abort();
+    });
+    await Promise.race([done, Promise.all(probes)]);
+    scope.dispose();
+  }
+
+  /** Starts following the membership in the background, unless that has started already. */
+  track(): void {
+    if (this.#isTracking) return;
+    this.#isTracking = true;
+    void this.#refresh();
+  }
+
+  /** Calls `onSuperseded` once a request to `node` would be better sent elsewhere. Returns a function that stops watching. */
+  watch(node: string, onSuperseded: () => void): () => void {
+    const { term } = this.nodes;
+    const since = performance.now() + STALL_THRESHOLD_MS;
+    const check = (): void => {
+      if (this.nodes.failOver(node, term, since)) return onSuperseded();
+      void this.probeAll();
+      timer = setTimeout(check, STALL_CHECK_INTERVAL_MS);
+    };
+    let timer = setTimeout(check, STALL_THRESHOLD_MS);
+    return () => clearTimeout(timer);
+  }
+
+  /** Probes every node for which a probe is due. A slow node does not delay the others. */
+  async probeAll(): Promise<void> {
+    const dueBefore = performance.now() - STALL_CHECK_INTERVAL_MS;
+    const due = this.nodes.probeTargets().filter((node) => (this.#startedAt.get(node) ?? -Infinity) <= dueBefore);
+    await Promise.all(due.map((node) => this.probe(node)));
+  }
+
+  /** Probes one address, or joins its probe in flight. It never rejects. */
+  probe(node: string): Promise<void> {
+    let probe = this.#inFlight.get(node);
+    if (!probe) {
+      probe = this.#send(node).finally(() => this.#inFlight.delete(node));
+      this.#inFlight.set(node, probe);
+      this.#startedAt.set(node, performance.now());
+    }
+    return probe;
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  async #send(node: string): Promise<void> {
+    const scope = new Scope(this.closed).setTimeout(this.probeTimeoutMs, "the probe timed out");
+    try {
+      const response = await this.transport.send(node, { method: "GET", path: "/livez", anonymous: true }, scope.signal);
+      await response.text();
+      if (response.status >= 500) return this.nodes.unreachable(node);
+      const topology = parseTopology(response.headers.get("holdfast-topology"));
+      this.nodes.probed(node, topology);
+      if (topology) this.track();
+    } catch (error) {
+      const { kind, detail } = transportFailure(node, error);
+      this.nodes.unreachable(node, kind === "misconfigured" ? detail : undefined);
+    } finally {
+      scope.dispose();
+    }
+  }
+
+  async #refresh(): Promise<void> {
+    await this.probeAll();
+    // The pause starts only when no probe is in flight, so a process that has nothing else to do can exit during it.
+    if (!this.closed.aborted) this.#timer = Discovery.#schedule(new WeakRef(this));
+  }
+
+  /** The weak reference lets a client that was dropped without `close` be garbage collected. */
+  static #schedule(reference: WeakRef<Discovery>): ReturnType<typeof setTimeout> {
+    return setTimeout(() => {
+      const discovery = reference.deref();
+      if (discovery) void discovery.#refresh();
+    }, REFRESH_INTERVAL_MS).unref();
+  }
+}

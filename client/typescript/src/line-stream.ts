@@ -1,0 +1,143 @@
+// Opens a response of JSON lines on one node and reads it, giving up on a node that falls silent.
+import { type Cluster, MAX_RETRY_AFTER_MS } from "./cluster.js";
+import { parseObject } from "./encoding.js";
+import { AbortError, ProtocolError, UnavailableError, refusal } from "./errors.js";
+import type { Problem } from "./generated.js";
+import { classify } from "./response.js";
+import { type Backoff, Scope } from "./timing.js";
+import { transportFailure } from "./transport.js";
+
+/** How often a silent stream checks whether the probes have found its node to be unreachable. */
+const HEALTH_CHECK_INTERVAL_MS = 100;
+
+export interface StreamRequest {
+  path: string;
+  headers: Record<string, string>;
+  openTimeoutMs: number;
+  idleTimeoutMs: number;
+}
+
+/** Its methods throw `UnavailableError` if another node, or the same one later, may serve the stream. */
+export class LineStream<Line> {
+  /** Decodes incrementally, because a chunk may end inside a character. */
+  readonly #decoder = new TextDecoder();
+  #lines: string[] = [];
+  #position = 0;
+  #partial = "";
+
+  private constructor(
+    private readonly cluster: Cluster,
+    readonly node: string,
+    private readonly chunks: AsyncIterator<Uint8Array>,
+    private readonly scope: Scope,
+    private readonly idleTimeoutMs: number,
+  ) {}
+
+  static async open<Line>(
+    cluster: Cluster,
+    node: string,
+    { path, headers, openTimeoutMs, idleTimeoutMs }: StreamRequest,
+    signal: AbortSignal,
+  ): Promise<LineStream<Line>> {
+    const { misconfiguration } = cluster.nodes;
+    if (misconfiguration !== undefined) throw new UnavailableError(misconfiguration);
+    const scope = new Scope(signal).setTimeout(openTimeoutMs, "the request timed out");
+    const stopWatching = watchHealth(cluster, node, scope);
+    let attempt;
+    try {
+      const request = { method: "GET", path, headers: { ...headers, accept: "application/x-ndjson" } };
+      const response = await cluster.transport.send(node, request, scope.signal);
+      if (response.body && response.status === 200 && response.headers.get("content-type")?.includes("ndjson")) {
+        scope.clearTimeout();
+        cluster.nodes.responded(node, undefined);
+        cluster.discovery.track();
+        return new LineStream(cluster, node, response.body[Symbol.asyncIterator](), scope, idleTimeoutMs);
+      }
+      attempt = classify(node, response, await response.text());
+      if (attempt.kind === "done" || attempt.kind === "redirect") {
+        attempt = { kind: "invalid", detail: `${node}: the response is not a stream`, status: response.status } as const;
+      }
+    } catch (error) {
+      attempt = cluster.noResponse(node, error, signal);
+    } finally {
+      stopWatching();
+    }
+    scope.dispose();
+    if (attempt.kind === "refused") throw streamError(node, attempt.problem);
+    if (attempt.kind === "invalid") throw new ProtocolError(attempt.detail, attempt.status);
+    throw new UnavailableError(attempt.detail, attempt);
+  }
+
+  /** Returns the next line. Every stream announces its end in a line, so the end of the response is an error. */
+  async next(): Promise<Line> {
+    for (;;) {
+      if (this.scope.signal.aborted) throw this.#interrupted(this.scope.signal.reason);
+      const text = this.#lines[this.#position++];
+      if (text === undefined) {
+        const chunk = this.#decoder.decode(await this.#read(), { stream: true });
+        this.#lines = (this.#partial + chunk).split("\n");
+        this.#partial = this.#lines.pop() ?? "";
+        this.#position = 0;
+      } else if (text.trim() !== "") {
+        const line = parseObject(text);
+        if (!line) throw this.broken("a line is not a JSON object");
+        return line as Line;
+      }
+    }
+  }
+
+  broken(detail: string): UnavailableError {
+    return new UnavailableError(`${this.node}: ${detail}`);
+  }
+
+  close(): void {
+    this.scope.abort(new Error("the stream is closed"));
+    this.scope.dispose();
+  }
+
+  /** The timers run only during a read, so a slow consumer is not mistaken for a silent node. */
+  async #read(): Promise<Uint8Array> {
+    this.scope.setTimeout(this.idleTimeoutMs, `the stream was silent for ${this.idleTimeoutMs} ms`);
+    const stopWatching = watchHealth(this.cluster, this.node, this.scope);
+    let result;
+    try {
+      result = await this.chunks.next();
+    } catch (error) {
+      throw this.#interrupted(error);
+    } finally {
+      stopWatching();
+      this.scope.clearTimeout();
+    }
+    if (result.done) throw this.broken("the stream ended early");
+    return result.value;
+  }
+
+  #interrupted(error: unknown): UnavailableError {
+    return new UnavailableError(transportFailure(this.node, error).detail);
+  }
+}
+
+/** Aborts `scope` if the background probes lose `node`, which is sooner than a timeout. Returns a function that stops watching. */
+function watchHealth(cluster: Cluster, node: string, scope: Scope): () => void {
+  const since = performance.now();
+  const timer = setInterval(() => {
+    if (cluster.nodes.hasBetterThan(node, since)) scope.abort(new Error("the node stopped responding"));
+  }, HEALTH_CHECK_INTERVAL_MS);
+  return () => clearInterval(timer);
+}
+
+/** A problem is final if every node would return it. */
+export function streamError(node: string, problem: Problem): Error {
+  if (!problem.retryable && problem.status < 500) return refusal(problem);
+  return new UnavailableError(`${node}: ${problem.code}: ${problem.detail}`, { problem });
+}
+
+/** Waits before a stream is opened again after `error`. Throws if retrying is pointless, aborted or out of time. */
+export async function awaitReconnect(cluster: Cluster, error: unknown, backoff: Backoff, signal: AbortSignal): Promise<void> {
+  const mayRetry =
+    error instanceof UnavailableError &&
+    cluster.nodes.misconfiguration === undefined &&
+    (await backoff.wait(signal, Math.min(error.retryAfterMs ?? 0, MAX_RETRY_AFTER_MS)));
+  if (signal.aborted) throw new AbortError(signal.reason);
+  if (!mayRetry) throw error;
+}

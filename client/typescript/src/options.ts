@@ -1,0 +1,135 @@
+// The options of a client and of a call, and their validation.
+import { X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { InvalidArgumentError, messageOf } from "./errors.js";
+
+export interface ClientOptions {
+  /** Some of the cluster's nodes, or a load balancer, as `host:port` or a URL. The other members are discovered. */
+  endpoints: string | readonly string[];
+  /** An API key or a bearer token. */
+  apiKey?: string | undefined;
+  /**
+   * The CA certificates to trust, as PEM or as the path of a PEM file. Setting it turns on TLS for every connection.
+   * So does an `https://` endpoint, which without `ca` uses Node's default CAs.
+   */
+  ca?: string | Uint8Array | undefined;
+  /** The time limit for a call, including all its retries. The default is 15 s. */
+  callTimeoutMs?: number | undefined;
+  /** The time limit for one attempt. The default is 6 s, which exceeds a node's own request timeout. */
+  attemptTimeoutMs?: number | undefined;
+  /** The time limit for establishing a connection. The default is 1 s. */
+  connectTimeoutMs?: number | undefined;
+}
+
+export interface CallOptions {
+  /** Ends the call with `AbortError`, or with `OutcomeUnknownError` if it is a write that may have been applied. */
+  signal?: AbortSignal | undefined;
+  /** Overrides the client's `callTimeoutMs`. */
+  timeoutMs?: number | undefined;
+  /** A W3C Trace Context header to send. */
+  traceparent?: string | undefined;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** `local` reads a node's applied state, which needs no quorum but may be stale. */
+  consistency?: "linearizable" | "local" | undefined;
+}
+
+export interface WriteOptions extends CallOptions {
+  /** Identifies this write across calls and processes. With it, the node chooses any id that the body lacks. */
+  idempotencyKey?: string | undefined;
+}
+
+/** Validated client options. */
+export interface Config {
+  seeds: string[];
+  tls: boolean;
+  ca: string | undefined;
+  apiKey: string | undefined;
+  callTimeoutMs: number;
+  attemptTimeoutMs: number;
+  connectTimeoutMs: number;
+}
+
+/** The nodes of a local cluster, which the CLI also defaults to. */
+const LOCAL_ENDPOINTS = "127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282";
+
+/** Node fires a timer with a longer delay at once. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+export function resolveOptions(options: ClientOptions): Config {
+  const given = typeof options.endpoints === "string" ? options.endpoints.split(",") : options.endpoints;
+  const endpoints = (given ?? []).map((text) => text.trim()).filter((text) => text !== "");
+  if (endpoints.length === 0) throw new InvalidArgumentError("no endpoint was given");
+  const tls = options.ca !== undefined || endpoints.some((text) => /^https:/i.test(text));
+  const seeds = endpoints.map((text) => {
+    const address = parseAddress(text);
+    if (address === undefined) {
+      const shown = JSON.stringify(text.replace(/[^/]*@/, "...@"));
+      throw new InvalidArgumentError(`an endpoint must be host:port, such as 127.0.0.1:8082, got ${shown}`);
+    }
+    if (tls && /^http:/i.test(text)) {
+      throw new InvalidArgumentError(`TLS is configured, but the endpoint ${text} is http://: use https://`);
+    }
+    return address;
+  });
+  const apiKey = options.apiKey?.trim();
+  if (apiKey !== undefined && !/^[ -~]+$/.test(apiKey)) {
+    throw new InvalidArgumentError("an API key must be printable ASCII, and not empty");
+  }
+  return {
+    seeds: [...new Set(seeds)],
+    tls,
+    ca: options.ca === undefined ? undefined : loadCa(options.ca),
+    apiKey,
+    callTimeoutMs: checkTimeout("callTimeoutMs", options.callTimeoutMs ?? 15_000),
+    attemptTimeoutMs: checkTimeout("attemptTimeoutMs", options.attemptTimeoutMs ?? 6_000),
+    connectTimeoutMs: checkTimeout("connectTimeoutMs", options.connectTimeoutMs ?? 1_000),
+  };
+}
+
+/** Fills in the options that `overrides` lacks from the variables that the CLI reads. */
+export function optionsFromEnv(overrides: Partial<ClientOptions>, env: Record<string, string | undefined>): ClientOptions {
+  const keyFile = env.HOLDFAST_API_KEY_FILE;
+  return {
+    ...overrides,
+    endpoints: overrides.endpoints ?? (env.HOLDFAST_ENDPOINTS || LOCAL_ENDPOINTS),
+    // An empty HOLDFAST_CA is an error and not "unset", so that a failed substitution cannot turn TLS off.
+    ca: overrides.ca ?? env.HOLDFAST_CA,
+    apiKey: overrides.apiKey ?? (env.HOLDFAST_API_KEY || (keyFile ? readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
+  };
+}
+
+/** Normalizes an endpoint to `host:port`. A URL may omit its scheme's default port. */
+export function parseAddress(text: string): string | undefined {
+  const match = /^(?:(https?):\/\/)?(\[[\da-f:.]+\]|[^\s/\\@?#:]+)(?::(\d+))?\/?$/i.exec(text);
+  if (!match) return undefined;
+  const [, scheme, host = "", port = scheme && (scheme.toLowerCase() === "https" ? "443" : "80")] = match;
+  const address = `${host.toLowerCase()}:${Number(port)}`;
+  return Number(port) > 0 && URL.canParse(`http://${address}`) ? address : undefined;
+}
+
+export function checkTimeout(name: string, ms: number): number {
+  if (typeof ms === "number" && ms > 0 && ms <= MAX_TIMEOUT_MS) return ms;
+  throw new InvalidArgumentError(`${name} must be above 0 and at most ${MAX_TIMEOUT_MS}, got ${ms}`);
+}
+
+function loadCa(ca: string | Uint8Array): string {
+  if (ca.length === 0) throw new InvalidArgumentError("ca (HOLDFAST_CA) is empty: name a PEM file, or unset it");
+  let pem = typeof ca === "string" ? ca : new TextDecoder().decode(ca);
+  if (typeof ca === "string" && !ca.includes("-----BEGIN")) pem = readText("ca (HOLDFAST_CA)", ca);
+  try {
+    new X509Certificate(pem);
+  } catch (cause) {
+    throw new InvalidArgumentError("ca (HOLDFAST_CA) contains no PEM certificate", { cause });
+  }
+  return pem;
+}
+
+function readText(setting: string, path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (cause) {
+    throw new InvalidArgumentError(`cannot read the file in ${setting}: ${messageOf(cause)}`, { cause });
+  }
+}

@@ -1,0 +1,74 @@
+// Cancellation and backoff.
+import { setMaxListeners } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+
+/** The upper bound of the random delay before the first retry. It doubles with each retry. */
+const FIRST_BACKOFF_MS = 10;
+
+/** The cap on the backoff, not counting `Retry-After`. It is short because an election takes less than a second. */
+const MAX_BACKOFF_MS = 400;
+
+/**
+ * An abort controller that follows other signals until it is disposed. `AbortSignal.any` has no way to detach, and on
+ * Node 20 it leaks memory for every call that shares a long-lived signal.
+ */
+export class Scope {
+  readonly #controller = new AbortController();
+  readonly #parents: AbortSignal[];
+  readonly #follow = (): void => this.abort(this.#parents.find((parent) => parent.aborted)?.reason);
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly signal: AbortSignal = this.#controller.signal;
+
+  constructor(...parents: (AbortSignal | undefined)[]) {
+    this.#parents = parents.filter((parent) => parent !== undefined);
+    for (const parent of this.#parents) {
+      // Any number of concurrent calls may share a signal, which Node would report as a listener leak.
+      setMaxListeners(0, parent);
+      parent.addEventListener("abort", this.#follow);
+    }
+    if (this.#parents.some((parent) => parent.aborted)) this.#follow();
+  }
+
+  abort(reason?: unknown): void {
+    this.#controller.abort(reason);
+  }
+
+  /** Aborts with `message` after `ms`, replacing any earlier time limit. */
+  setTimeout(ms: number, message: string): this {
+    this.clearTimeout();
+    this.#timer = setTimeout(() => this.abort(new Error(message)), ms);
+    return this;
+  }
+
+  clearTimeout(): void {
+    clearTimeout(this.#timer);
+  }
+
+  dispose(): void {
+    this.clearTimeout();
+    for (const parent of this.#parents) parent.removeEventListener("abort", this.#follow);
+  }
+}
+
+/** Exponential backoff with full jitter, so that clients that failed together do not retry together. */
+export class Backoff {
+  readonly #deadline: number;
+  #boundMs = FIRST_BACKOFF_MS;
+
+  constructor(timeoutMs: number) {
+    this.#deadline = performance.now() + timeoutMs;
+  }
+
+  get remainingMs(): number {
+    return Math.max(0, this.#deadline - performance.now());
+  }
+
+  /** Sleeps for `atLeastMs` plus jitter, or until `signal` aborts. Returns false if the deadline leaves no time to retry. */
+  async wait(signal: AbortSignal, atLeastMs = 0): Promise<boolean> {
+    const ms = atLeastMs + Math.random() * this.#boundMs;
+    if (ms >= this.remainingMs) return false;
+    this.#boundMs = Math.min(this.#boundMs * 2, MAX_BACKOFF_MS);
+    await sleep(Math.ceil(ms), undefined, { signal }).catch(() => undefined);
+    return this.remainingMs > 0;
+  }
+}

@@ -1,0 +1,42 @@
+// Verifies the signed messages that the sync service delivers to a subscription.
+import { randomBytes } from "node:crypto";
+import { Webhook } from "standardwebhooks";
+import { InvalidArgumentError, WebhookVerificationError, messageOf } from "./errors.js";
+import type { WebhookEvent } from "./generated.js";
+
+/** The headers of a `node:http` request, or of a fetch `Request`. */
+export type WebhookHeaders = Record<string, string | string[] | undefined> | { get(name: string): string | null };
+
+/** Generates a signing secret for `Client.addSubscription`. */
+export function newWebhookSecret(): string {
+  return `whsec_${randomBytes(32).toString("base64")}`;
+}
+
+/**
+ * Checks a message's signature and that its timestamp is within five minutes of now, and returns its content.
+ * `body` must be the bytes that were received: JSON that was parsed and serialized again does not verify.
+ */
+export function verifyWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): WebhookEvent {
+  if (typeof body !== "string" && !(body instanceof Uint8Array)) {
+    throw new InvalidArgumentError("a webhook's body must be the raw string or bytes, not parsed JSON");
+  }
+  let webhook;
+  try {
+    webhook = new Webhook(secret);
+  } catch (cause) {
+    throw new InvalidArgumentError("a webhook secret must be whsec_ followed by base64", { cause });
+  }
+  const names = ["webhook-id", "webhook-timestamp", "webhook-signature"];
+  const signed = Object.fromEntries(names.map((name) => [name, headerOf(headers, name)]));
+  try {
+    return webhook.verify(typeof body === "string" ? body : Buffer.from(body), signed) as WebhookEvent;
+  } catch (cause) {
+    throw new WebhookVerificationError(`the webhook message cannot be verified: ${messageOf(cause)}`, { cause });
+  }
+}
+
+function headerOf(headers: WebhookHeaders, name: string): string {
+  if (typeof headers.get === "function") return headers.get(name) ?? "";
+  const entries = Object.entries(headers as Record<string, string | string[] | undefined>);
+  return [entries.find(([key]) => key.toLowerCase() === name)?.[1] ?? []].flat().join(" ");
+}

@@ -1,0 +1,86 @@
+// Holds stock for the duration of a block of code.
+import { InvalidArgumentError, RefusedError, messageOf } from "./errors.js";
+import type { ErrorCode, Hold, NewHold } from "./generated.js";
+import type { CallOptions } from "./options.js";
+
+/** `signal` applies only to creating the hold, because confirming or releasing it must not be cut short. */
+export interface WithHoldOptions extends CallOptions {
+  /** Called if the block threw and the release failed too. The default emits a process warning. */
+  onReleaseError?: ((error: unknown, hold: Hold) => void) | undefined;
+}
+
+interface HoldClient {
+  hold(body: NewHold, options: CallOptions): Promise<Hold>;
+  confirm(holdId: string, body: object, options: CallOptions): Promise<Hold>;
+  release(holdId: string, body: object, options: CallOptions): Promise<Hold>;
+}
+
+/** Refusals of a release that leave nothing to clean up. */
+const NOTHING_TO_RELEASE: readonly ErrorCode[] = ["hold_confirmed", "hold_released", "hold_expired", "hold_of_order"];
+
+/**
+ * The holds whose blocks are running. The cluster does not say who released a hold, so a client notes its own
+ * releases: a release by anyone else must not pass for a sale.
+ */
+export class HoldScopes {
+  readonly #active = new Set<{ holdId: string; hasEnded: boolean }>();
+
+  /** Inspects the response to a write, which may be a batch. */
+  observe(body: unknown): void {
+    if (this.#active.size === 0) return;
+    const { holdId, status, outcomes } = (body ?? {}) as Partial<Hold> & { outcomes?: { body: unknown }[] };
+    for (const outcome of outcomes ?? []) this.observe(outcome.body);
+    if (status !== "RELEASED" && status !== "CONFIRMED") return;
+    for (const scope of this.#active) scope.hasEnded ||= scope.holdId === holdId;
+  }
+
+  async run<Result>(
+    client: HoldClient,
+    request: NewHold,
+    block: (hold: Hold) => Result | PromiseLike<Result>,
+    { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
+  ): Promise<Result> {
+    const options = { timeoutMs, traceparent };
+    const hold = await client.hold(request, { ...options, signal });
+    const { holdId } = hold;
+    if (hold.status !== "HELD") {
+      throw new InvalidArgumentError(`${holdId} is already ${hold.status} and reserves nothing: use a new holdId`);
+    }
+    const scope = { holdId, hasEnded: false };
+    this.#active.add(scope);
+    let result: Result;
+    try {
+      result = await block(hold);
+    } catch (blockError) {
+      try {
+        if (!scope.hasEnded) await client.release(holdId, {}, options);
+      } catch (error) {
+        if (!(error instanceof RefusedError && NOTHING_TO_RELEASE.includes(error.code))) {
+          report(onReleaseError, error, hold);
+        }
+      }
+      throw blockError;
+    } finally {
+      this.#active.delete(scope);
+    }
+    try {
+      if (!scope.hasEnded) await client.confirm(holdId, {}, options);
+    } catch (error) {
+      if (!(error instanceof RefusedError && error.code === "hold_of_order")) throw error;
+    }
+    return result;
+  }
+}
+
+/** Not even a failing callback may replace the block's error. */
+function report(callback: (error: unknown, hold: Hold) => void, error: unknown, hold: Hold): void {
+  try {
+    callback(error, hold);
+  } catch {
+    warn(error, hold);
+  }
+}
+
+function warn(error: unknown, hold: Hold): void {
+  process.emitWarning(`${hold.holdId} could not be released: ${messageOf(error)}`, "HoldfastWarning");
+}
