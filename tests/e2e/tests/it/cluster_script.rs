@@ -1,14 +1,14 @@
-//! Checks that `scripts/cluster` waits until a process has released its ports. `slow_exit.c` stands in for the programs.
+//! Checks `scripts/cluster`, and that `holdfast dev` behind it waits until a process has released its ports. `slow_exit.c` stands
+//! in for the nodes and services.
 
-use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use holdfast_e2e::eventually;
+use holdfast_e2e::{binary, eventually};
 use tempfile::TempDir;
 
-/// Replaces the script's SIGKILL with SIGTERM, on which the stand-in behaves like a large process after SIGKILL.
-const SLOW_KILL: &str = r#"kill() { [ "$1" != -KILL ] || set -- -TERM "$2"; builtin kill "$@"; }"#;
+use crate::dev::{free_base_port, is_open};
 
 struct Script {
     dir: TempDir,
@@ -23,26 +23,30 @@ impl Script {
         let compiled = Command::new("cc").arg("-pthread").arg(source).arg("-o").arg(&node).status();
         assert!(compiled.expect("a C compiler is installed").success());
         std::fs::hard_link(&node, dir.path().join("holdfast-sync")).unwrap();
-        std::fs::write(dir.path().join("bash-env"), SLOW_KILL).unwrap();
+        // Like the holdfast of release 42a3f96, this one has no dev command, so the script must use that of another profile.
+        symlink("/bin/false", dir.path().join("holdfast")).unwrap();
+        std::fs::create_dir_all(dir.path().join("target/other")).unwrap();
+        symlink(binary("holdfast"), dir.path().join("target/other/holdfast")).unwrap();
+        // Any attempt to build fails.
+        symlink("/bin/false", dir.path().join("cargo")).unwrap();
         std::fs::write(dir.path().join("env"), "").unwrap();
-        // Below the ephemeral range, so that no outgoing connection takes one of the ports.
-        let base_port = std::iter::repeat_with(|| fastrand::u16(10_000..20_000))
-            .find(|base| {
-                [0, 1, 5].iter().all(|offset| TcpListener::bind(("127.0.0.1", base + offset)).is_ok())
-            })
-            .unwrap();
-        Self { dir, base_port }
+        Self { dir, base_port: free_base_port() }
+    }
+
+    fn command(&self, args: &[&str]) -> Command {
+        let mut command = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts/cluster"));
+        command
+            .args(["--nodes", "1", "--base-port", &self.base_port.to_string(), "--dir"])
+            .arg(self.dir.path())
+            .args(args)
+            .env("HOLDFAST_BIN", self.dir.path())
+            .env("CARGO_TARGET_DIR", self.dir.path().join("target"))
+            .env("PATH", format!("{}:{}", self.dir.path().display(), std::env::var("PATH").unwrap()));
+        command
     }
 
     fn output(&self, args: &[&str]) -> Output {
-        Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts/cluster"))
-            .args(args)
-            .args(["--nodes", "1", "--base-port", &self.base_port.to_string(), "--dir"])
-            .arg(self.dir.path())
-            .env("HOLDFAST_BIN", self.dir.path())
-            .env("BASH_ENV", self.dir.path().join("bash-env"))
-            .output()
-            .unwrap()
+        self.command(args).output().unwrap()
     }
 
     fn run(&self, args: &[&str]) -> String {
@@ -75,10 +79,6 @@ impl Drop for Script {
     }
 }
 
-fn is_open(port: u16) -> bool {
-    TcpStream::connect(("127.0.0.1", port)).is_ok()
-}
-
 #[tokio::test]
 async fn kill_start_and_down_wait_for_a_process_that_exits_slowly() {
     let script = Script::new();
@@ -98,5 +98,26 @@ async fn kill_start_and_down_wait_for_a_process_that_exits_slowly() {
         script.end_externally(data_dir).await;
         script.run(&["down"]);
         assert!(!is_open(port), "down ignored {name}, which was exiting");
+    }
+}
+
+#[test]
+fn the_script_keeps_its_exit_codes_and_builds_only_to_start_something() {
+    let script = Script::new();
+    for (args, code, cause) in [
+        (&[][..], 2, "usage:"),
+        (&["--help"], 0, ""),
+        (&["restart"], 1, "unknown command"),
+        (&["up", "--fast"], 1, "unknown option"),
+        (&["down", "--nodes", "0"], 1, "--nodes"),
+        (&["kill", "1"], 1, "node 1 does not run"),
+        (&["logs", "2"], 1, "there is no node 2"),
+        (&["status"], 3, "no node is running"),
+        (&["down"], 0, ""),
+        (&["wipe"], 0, ""),
+    ] {
+        let output = script.command(args).env_remove("HOLDFAST_BIN").output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{args:?}: {output:?}");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(cause), "{args:?}: {output:?}");
     }
 }

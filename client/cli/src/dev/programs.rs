@@ -1,0 +1,79 @@
+//! Finds the Holdfast programs and prepares them to run as child processes.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use rustix::fs::{Access, access};
+use tokio::process::Command;
+
+use super::layout::Layout;
+use crate::failure::Failure;
+
+/// The shell may have these set for another cluster, or for one that has been wiped.
+const CLIENT_VARIABLES: [&str; 4] =
+    ["HOLDFAST_ENDPOINTS", "HOLDFAST_CA", "HOLDFAST_API_KEY", "HOLDFAST_API_KEY_FILE"];
+
+/// Looks only in `HOLDFAST_BIN` if that is set. Otherwise looks beside this executable, and then in `PATH`.
+pub fn find(program: &str) -> Result<PathBuf, Failure> {
+    let (found, searched) = match env::var_os("HOLDFAST_BIN").filter(|dir| !dir.is_empty()) {
+        Some(dir) => (executable(Path::new(&dir), program), format!("HOLDFAST_BIN ({})", dir.display())),
+        None => {
+            let dir = current_exe()?.with_file_name("");
+            (executable(&dir, program).or_else(|| in_path(program)), format!("{} or in PATH", dir.display()))
+        }
+    };
+    found.ok_or_else(|| {
+        Failure::Check(format!(
+            "cannot find {program} in {searched}: copy it there from the release tarball, or install the package {program} \
+             with cargo install, as you did holdfast-cli (see docs/install.md)"
+        ))
+    })
+}
+
+pub fn in_path(program: &str) -> Option<PathBuf> {
+    env::split_paths(&env::var_os("PATH")?).find_map(|dir| executable(&dir, program))
+}
+
+fn executable(dir: &Path, program: &str) -> Option<PathBuf> {
+    let path = std::path::absolute(dir.join(program)).ok()?;
+    (path.is_file() && access(&path, Access::EXEC_OK).is_ok()).then_some(path)
+}
+
+fn current_exe() -> Result<PathBuf, Failure> {
+    env::current_exe().map_err(|error| Failure::Check(format!("cannot locate this executable: {error}")))
+}
+
+pub fn command(program: &Path) -> Command {
+    let mut command = Command::new(program);
+    command.stdin(Stdio::null());
+    for variable in CLIENT_VARIABLES {
+        command.env_remove(variable);
+    }
+    command
+}
+
+/// This executable, without a cluster to talk to.
+pub fn cli() -> Result<Command, Failure> {
+    Ok(command(&current_exe()?))
+}
+
+/// This executable, configured as the cluster's admin.
+pub fn admin_cli(layout: &Layout) -> Result<Command, Failure> {
+    let mut command = cli()?;
+    command.env("HOLDFAST_ENDPOINTS", layout.endpoints());
+    if layout.is_secure() {
+        command.env("HOLDFAST_CA", layout.ca_file()).env("HOLDFAST_API_KEY_FILE", layout.admin_key_file());
+    }
+    Ok(command)
+}
+
+/// Runs a command to its end. `purpose` completes the error message "cannot ...".
+pub async fn stdout_of(command: &mut Command, purpose: &str) -> Result<String, Failure> {
+    let failed = |cause: &str| Failure::Check(format!("cannot {purpose}: {cause}"));
+    let output = command.output().await.map_err(|error| failed(&error.to_string()))?;
+    if !output.status.success() {
+        return Err(failed(String::from_utf8_lossy(&output.stderr).trim().trim_start_matches("holdfast: ")));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}

@@ -1,0 +1,98 @@
+//! The instructions that `up` prints, and the commands that error messages suggest. Each can be pasted into a shell.
+
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use super::directory::is_same_file;
+use super::layout::Layout;
+use super::programs::{admin_cli, in_path};
+use crate::failure::Failure;
+
+/// The row of the first sale. Its store is not one that the guides use.
+const ROW: [&str; 2] = ["DEMO", "MUG"];
+
+pub struct Welcome<'a> {
+    layout: &'a Layout,
+    dashboard: String,
+    first_sale: [String; 4],
+}
+
+impl<'a> Welcome<'a> {
+    pub async fn new(layout: &'a Layout) -> Result<Self, Failure> {
+        // Creating the row would be refused if an earlier session has already done so.
+        let lookup = admin_cli(layout)?.args(["sku", "get"]).args(ROW).output().await;
+        let stock = if lookup.is_ok_and(|output| output.status.success()) { "receive" } else { "create" };
+        let (holdfast, row) = (holdfast(), ROW.join(" "));
+        Ok(Self {
+            layout,
+            dashboard: format!("{}://localhost:{}/", layout.scheme(), layout.base_port),
+            first_sale: [
+                format!(". {}", quote(&layout.env_file())),
+                format!("{holdfast} sku {stock} {row} 12"),
+                format!("{holdfast} sku sale {row} 1"),
+                format!("{holdfast} sku get {row}"),
+            ],
+        })
+    }
+
+    pub fn text(&self) -> String {
+        let Self { layout, dashboard, first_sale } = self;
+        let mut lines = vec![
+            "the cluster is ready".to_owned(),
+            format!("  holdfast:   . {} && {} status", quote(&layout.env_file()), holdfast()),
+        ];
+        if layout.is_secure() {
+            let (key, ca) = (quote(&layout.admin_key_file()), quote(&layout.ca_file()));
+            lines.extend([
+                format!("  curl:       curl -K {} {dashboard}cluster", quote(&layout.curl_file())),
+                format!("  dashboard:  {dashboard}; sign in with the key in {key}"),
+                format!(
+                    "              (a browser warns about the certificate until it trusts the CA in {ca})"
+                ),
+            ]);
+        } else {
+            lines.extend([
+                format!("  curl:       curl {dashboard}cluster"),
+                format!("  dashboard:  {dashboard}"),
+                "  security is OFF: anyone who can reach a port has full access".to_owned(),
+            ]);
+        }
+        lines.push(format!("  stop:       {}", dev_command(layout, "down")));
+        lines.push("make a first sale (stock 12 mugs, sell one, see what is left):".to_owned());
+        lines.extend(first_sale.iter().map(|command| format!("  {command}")));
+        lines.join("\n")
+    }
+
+    pub fn json(&self) -> Value {
+        let Self { layout, dashboard, first_sale } = self;
+        let if_secure = |path: PathBuf| layout.is_secure().then_some(path);
+        json!({
+            "endpoints": layout.node_components().map(|node| layout.address(node)).collect::<Vec<_>>(),
+            "dashboard": dashboard,
+            "envFile": layout.env_file(),
+            "curlFile": if_secure(layout.curl_file()),
+            "ca": if_secure(layout.ca_file()),
+            "apiKeyFile": if_secure(layout.admin_key_file()),
+            "firstSale": first_sale,
+        })
+    }
+}
+
+/// A `holdfast dev` command for this cluster that works from any directory.
+pub fn dev_command(layout: &Layout, arguments: &str) -> String {
+    format!("{} dev {arguments} --dir {}", holdfast(), quote(&layout.dir))
+}
+
+/// The shell word that runs this executable.
+fn holdfast() -> String {
+    let Ok(this) = std::env::current_exe() else { return "holdfast".to_owned() };
+    let is_in_path =
+        in_path("holdfast").and_then(|it| it.metadata().ok()).is_some_and(|it| is_same_file(&this, &it));
+    if is_in_path { "holdfast".to_owned() } else { quote(&this) }
+}
+
+/// Quotes a path as one shell word.
+pub fn quote(path: &Path) -> String {
+    shlex::try_quote(&path.to_string_lossy()).expect("a path has no NUL byte").into_owned()
+}

@@ -1,0 +1,326 @@
+//! `holdfast dev`, installed in a prefix of its own and run from an empty directory.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{TcpListener, TcpStream};
+use std::os::unix::process::ExitStatusExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Output, Stdio};
+
+use holdfast_e2e::{binary, eventually};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+const PROGRAMS: [&str; 4] = ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync"];
+
+/// A base port whose cluster finds all its ports free. It is below the ephemeral range, so no outgoing connection takes one.
+pub fn free_base_port() -> u16 {
+    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
+    std::iter::repeat_with(|| fastrand::u16(10_000..19_000))
+        .find(|base| is_free(base - 1) && [0, 1, 5, 100, 105, 200, 205].iter().all(|it| is_free(base + it)))
+        .unwrap()
+}
+
+pub fn is_open(port: u16) -> bool {
+    TcpStream::connect(("127.0.0.1", port)).is_ok()
+}
+
+struct Install {
+    prefix: TempDir,
+    home: TempDir,
+    port: u16,
+}
+
+impl Install {
+    fn new(programs: &[&str]) -> Self {
+        // Hard links need the target directory's file system. Symbolic links would lead back to all four programs.
+        let prefix = TempDir::with_prefix_in("dev prefix ", env!("CARGO_TARGET_TMPDIR")).unwrap();
+        for program in programs {
+            fs::hard_link(binary(program), prefix.path().join(program)).unwrap();
+        }
+        Self { prefix, home: TempDir::with_prefix("holdfast's \"$dev\" ").unwrap(), port: free_base_port() }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.home.path().join(name)
+    }
+
+    /// A command in a shell whose settings are left over from a cluster that no longer exists.
+    fn command(&self, program: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new(program);
+        command.current_dir(self.home.path()).env_clear().env("PATH", self.prefix.path());
+        command.env("HOLDFAST_ENDPOINTS", "not an address").env("HOLDFAST_CA", self.path("deleted.crt"));
+        command.env("HOLDFAST_API_KEY", "stale").env("HOLDFAST_API_KEY_FILE", self.path("deleted-key"));
+        command
+    }
+
+    /// `PORT` in `arguments` stands for the base port.
+    fn dev(&self, arguments: &str) -> Command {
+        let mut command = self.command(self.prefix.path().join("holdfast"));
+        command.arg("dev").args(arguments.replace("PORT", &self.port.to_string()).split(' '));
+        command
+    }
+
+    fn run(&self, arguments: &str) -> String {
+        succeeds(&mut self.dev(arguments))
+    }
+
+    fn json(&self, arguments: &str) -> Value {
+        serde_json::from_str(&succeeds(self.dev(arguments).args(["-o", "json"]))).unwrap()
+    }
+
+    fn shell(&self, script: &str) -> Command {
+        let mut command = self.command("/bin/sh");
+        command.args(["-e", "-c", script]).current_dir("/");
+        command
+    }
+
+    fn files(&self) -> Vec<String> {
+        let entries = fs::read_dir(self.home.path()).unwrap();
+        let mut names: Vec<_> = entries.map(|it| it.unwrap().file_name().into_string().unwrap()).collect();
+        names.sort();
+        names
+    }
+}
+
+impl Drop for Install {
+    fn drop(&mut self) {
+        for arguments in ["down", "down --dir ."] {
+            let _ = self.dev(arguments).output();
+        }
+    }
+}
+
+struct KillOnDrop(Child);
+
+impl Drop for KillOnDrop {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+#[track_caller]
+fn succeeds(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{command:?}: {output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+#[track_caller]
+fn fails(command: &mut Command, code: i32, cause: &str) -> Output {
+    let output = command.output().unwrap();
+    assert_eq!(output.status.code(), Some(code), "{command:?}: {output:?}");
+    assert!(String::from_utf8_lossy(&output.stderr).contains(cause), "{command:?}: {output:?}");
+    output
+}
+
+/// The commands at the end of the output of `up`.
+fn first_sale(printed: &str) -> &str {
+    printed.split_once("make a first sale").unwrap().1.split_once('\n').unwrap().1
+}
+
+/// The available quantity in the last row that was printed.
+fn available(printed: &str) -> &str {
+    printed.lines().rfind(|line| line.contains("DEMO")).unwrap().split_whitespace().nth(2).unwrap()
+}
+
+fn states(report: &Value) -> Vec<&str> {
+    report["processes"].as_array().unwrap().iter().map(|it| it["state"].as_str().unwrap()).collect()
+}
+
+#[test]
+fn from_an_empty_directory_to_a_sale_a_crash_a_restart_and_a_wipe() {
+    let install = Install::new(&PROGRAMS);
+    let printed = install.run("up --base-port PORT");
+    let dashboard = format!("https://localhost:{}/; sign in with the key in", install.port);
+    assert!(printed.contains(&dashboard), "{printed}");
+    assert!(first_sale(&printed).contains("\n  holdfast sku create "), "{printed}");
+    assert_eq!(available(&succeeds(&mut install.shell(first_sale(&printed)))), "11");
+    let curl = printed.lines().find_map(|line| line.strip_prefix("  curl:")).unwrap();
+    succeeds(install.shell(&format!("{curl} --fail")).env("PATH", std::env::var_os("PATH").unwrap()));
+
+    let status = install.json("status");
+    assert_eq!(states(&status), ["running"; 5]);
+    assert!(status["cluster"]["leader"]["id"].is_u64(), "{status}");
+    let pid = &status["processes"][1]["pid"];
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap();
+    assert_eq!(stat.split(' ').nth(4).unwrap(), pid.to_string(), "the node has its own process group");
+
+    assert_eq!(install.run("kill 2"), format!("node 2 killed (process {pid})\n"));
+    fails(&mut install.dev("kill 2"), 1, "node 2 does not run");
+    let degraded = fails(&mut install.dev("status"), 1, "does not respond");
+    assert!(String::from_utf8_lossy(&degraded.stdout).contains("node 2 does not run\nnode 3 runs"));
+    let started = succeeds(install.dev("start 2 --dir").arg(install.path(".holdfast")).current_dir("/"));
+    assert!(started.starts_with(&format!("node 2 started: https://127.0.0.1:{}", install.port + 100)));
+    assert_eq!(states(&install.json("kill order")), ["killed"]);
+    assert_eq!(states(&install.json("up")), ["running", "running", "running", "started", "running"]);
+    fails(&mut install.dev("up --insecure"), 1, "requires API keys");
+
+    let stopped = "order stopped\nsync stopped\nnode 1 stopped\nnode 2 stopped\nnode 3 stopped\n";
+    assert_eq!(install.run("down"), stopped);
+    fails(&mut install.dev("status"), 3, "no node is running");
+    fails(&mut install.dev("up --nodes 5"), 1, "has --nodes 3");
+    fails(install.dev("up --base-port").arg((install.port + 1).to_string()), 1, "keep those values");
+
+    // Without holdfast in PATH, the printed commands name it by its path.
+    let printed = succeeds(install.dev("up").env("PATH", "/nonexistent"));
+    let sale = succeeds(install.shell(first_sale(&printed)).env("PATH", "/nonexistent"));
+    assert_eq!(available(&sale), "22");
+
+    assert!(install.run("wipe --nodes 1").ends_with("node 3 stopped\nthe data in .holdfast is gone\n"));
+    assert_eq!(install.files(), [""; 0]);
+    assert!(!is_open(install.port + 200));
+}
+
+#[tokio::test]
+async fn concurrent_ups_start_one_cluster_whose_log_can_be_followed() {
+    let install = Install::new(&PROGRAMS[..2]);
+    let up = || install.json("--nodes 1 --insecure up --nodes-only --base-port PORT");
+    let (first, second) = std::thread::scope(|scope| {
+        let first = scope.spawn(up);
+        let second = up();
+        (first.join().unwrap(), second)
+    });
+    let mut seen = [states(&first), states(&second)].concat();
+    seen.sort_unstable();
+    assert_eq!(seen, ["running", "started"]);
+    assert_eq!(first["processes"][0]["pid"], second["processes"][0]["pid"]);
+    assert_eq!(first["dashboard"], format!("http://localhost:{}/", install.port));
+    assert_eq!(first["apiKeyFile"], Value::Null);
+    fails(&mut install.dev("up --nodes-only"), 1, "node 1 runs without security");
+    fails(&mut install.dev("logs sync"), 1, "sync has no log");
+    install.run("down");
+
+    let log_file = install.path(".holdfast/node-1/output.log");
+    assert_eq!(install.run("logs 1 --no-follow"), fs::read_to_string(&log_file).unwrap());
+    fs::write(&log_file, (0..=100).map(|number| number.to_string() + "\n").collect::<String>()).unwrap();
+    let mut logs = KillOnDrop(install.dev("logs 1").stdout(Stdio::piped()).spawn().unwrap());
+    let mut lines = BufReader::new(logs.0.stdout.take().unwrap()).lines();
+    for number in 1..=100 {
+        assert_eq!(lines.next().unwrap().unwrap(), number.to_string());
+    }
+    fs::File::options().append(true).open(&log_file).unwrap().write_all(b"appended\n").unwrap();
+    assert_eq!(lines.next().unwrap().unwrap(), "appended");
+    fs::remove_file(&log_file).unwrap();
+    fs::write(&log_file, "recreated\n").unwrap();
+    assert_eq!(lines.next().unwrap().unwrap(), "recreated");
+    drop(lines);
+    let exit = eventually("logs notices the closed pipe", || std::future::ready(logs.0.try_wait().unwrap()));
+    assert!(exit.await.success());
+}
+
+#[test]
+fn a_failed_up_names_the_cause() {
+    let install = Install::new(&PROGRAMS[..2]);
+    let missing = fails(&mut install.dev("up --base-port PORT"), 1, "cannot find holdfast-order");
+    assert!(String::from_utf8_lossy(&missing.stderr).contains("cargo install"));
+    let up = || install.dev("up --nodes-only --base-port PORT");
+    fails(up().env("HOLDFAST_BIN", install.home.path()), 1, "cannot find holdfast-node in HOLDFAST_BIN");
+    let taken = TcpListener::bind(("127.0.0.1", install.port + 205)).unwrap();
+    fails(&mut up(), 1, &format!("port {} of node 3 is taken", install.port + 205));
+    drop(taken);
+    assert_eq!(install.files(), [""; 0], "nothing is written or started before the checks pass");
+
+    // The order and sync programs are only in PATH, so getting as far as a node shows that they are found there.
+    let mut up = install.dev("up --nodes 1 --base-port PORT");
+    up.env("PATH", binary("holdfast").with_file_name("")).env("HOLDFAST_HEARTBEAT_MS", "never");
+    let crashed = fails(&mut up, 1, "node 1 has stopped");
+    assert!(String::from_utf8_lossy(&crashed.stderr).contains("never"), "{crashed:?}");
+    fails(install.dev("start 1").env("HOLDFAST_HEARTBEAT_MS", "never"), 1, "node 1 has stopped");
+}
+
+#[test]
+fn files_that_dev_did_not_create_are_neither_overwritten_nor_wiped() {
+    let install = Install::new(&PROGRAMS);
+    fs::create_dir(install.path("order")).unwrap();
+    for file in ["env", "order/notes"] {
+        fs::write(install.path(file), "mine").unwrap();
+    }
+    let up = "up --dir . --nodes 1 --base-port PORT";
+    fails(&mut install.dev(up), 1, "env exists and was not created by holdfast dev");
+    assert!(install.run("wipe --dir .").contains("nothing was deleted"));
+    assert_eq!(fs::read_to_string(install.path("env")).unwrap(), "mine");
+
+    fs::rename(install.path("env"), install.path("other")).unwrap();
+    fails(&mut install.dev(up), 1, "order exists and was not created by holdfast dev");
+    install.run(&format!("{up} --nodes-only"));
+    install.run("wipe --dir .");
+    assert_eq!(install.files(), ["order", "other"]);
+    assert!(install.path("order/notes").exists());
+}
+
+/// Starts a node as `scripts/cluster` of release 42a3f96 does with its default, relative directory.
+fn start_as_released_script(install: &Install, cwd: &Path, port: u16) -> KillOnDrop {
+    let dir = cwd.join(".holdfast");
+    fs::create_dir_all(dir.join("node-1")).unwrap();
+    let env = format!(
+        "# For clients of the local cluster: . .holdfast/env\nunset HOLDFAST_CA HOLDFAST_API_KEY HOLDFAST_API_KEY_FILE\n\
+         export HOLDFAST_ENDPOINTS=127.0.0.1:{port}\n"
+    );
+    fs::write(dir.join("env"), env).unwrap();
+    let (http, peer) = (format!("127.0.0.1:{port}"), format!("127.0.0.1:{}", port + 5));
+    let log = fs::File::create(dir.join("node-1/output.log")).unwrap();
+    let mut node = Command::new(install.prefix.path().join("holdfast-node"));
+    node.args(["--id", "1", "--dir", ".holdfast/node-1", "--http", &http, "--peer", &peer]);
+    node.args(["--cluster", &format!("1={peer}/{http}")]).current_dir(cwd).env_clear();
+    let node = KillOnDrop(node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
+    fs::write(dir.join("node-1/pid"), format!("{}\n", node.0.id())).unwrap();
+    node
+}
+
+#[tokio::test]
+async fn a_process_is_signalled_only_if_it_runs_in_this_directory() {
+    let install = Install::new(&PROGRAMS[..2]);
+    let mut node = start_as_released_script(&install, &install.path("checkout"), install.port);
+    eventually("the node listens", || async { is_open(install.port).then_some(()) }).await;
+
+    // The PIDs have been reused: by a node with the same relative --dir in another place, and by an unrelated program.
+    let mut unrelated = KillOnDrop(Command::new("sleep").arg("300").spawn().unwrap());
+    let stale = [("node-1", node.0.id().to_string()), ("order", unrelated.0.id().to_string())];
+    for (name, pid) in stale.into_iter().chain([("sync", "0".to_owned()), ("node-2", "-1".to_owned())]) {
+        let dir = install.path(".holdfast").join(name);
+        fs::create_dir_all(&dir).unwrap();
+        fs::write(dir.join("pid"), pid).unwrap();
+    }
+    fails(&mut install.dev("kill 1"), 1, "node 1 does not run");
+    fails(&mut install.dev("kill order"), 1, "order does not run");
+    assert_eq!(states(&install.json("down")), ["notRunning"; 5]);
+    assert!(node.0.try_wait().unwrap().is_none() && unrelated.0.try_wait().unwrap().is_none());
+
+    let up = install.json("up --dir checkout/.holdfast --insecure --nodes-only");
+    assert_eq!(up["endpoints"], json!([format!("127.0.0.1:{}", install.port)]));
+    assert_eq!(up["processes"][0]["pid"], node.0.id());
+    install.run("kill 1 --dir checkout/.holdfast");
+    assert_eq!(node.0.wait().unwrap().signal(), Some(9));
+    install.run("wipe --dir checkout/.holdfast");
+    assert!(!install.path("checkout/.holdfast").exists());
+}
+
+#[test]
+fn bad_arguments_are_refused() {
+    let install = Install::new(&PROGRAMS[..1]);
+    fs::write(install.path("file"), "").unwrap();
+    for (arguments, code, cause) in [
+        ("up --nodes 0", 2, "--nodes"),
+        ("up --nodes 10", 2, "--nodes"),
+        ("up --base-port 80", 2, "--base-port"),
+        ("up --base-port 64001", 2, "--base-port"),
+        ("up --dir file", 2, "not a directory"),
+        ("up --dir a\nb", 2, "control characters"),
+        ("restart", 2, "restart"),
+        ("kill", 2, "<PROCESS>"),
+        ("kill 0", 2, "order or sync"),
+        ("logs leader", 2, "order or sync"),
+        ("start 4", 2, "from 1 to 3"),
+        ("start 1", 1, "there is no cluster"),
+        ("status", 1, "there is no cluster"),
+        ("logs 1", 1, "there is no cluster"),
+    ] {
+        fails(&mut install.dev(arguments), code, cause);
+    }
+    let error = fails(&mut install.dev("status -o json"), 1, "there is no cluster");
+    assert_eq!(serde_json::from_slice::<Value>(&error.stderr).unwrap()["exitCode"], 1);
+    assert_eq!(install.files(), ["file"]);
+}
