@@ -1,6 +1,6 @@
 //! The error type of every SDK call. Its variants tell the caller whether a failed write may have been applied.
 
-use holdfast_api::Problem;
+use holdfast_api::{ErrorCode, Problem};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -36,6 +36,12 @@ impl Error {
             Self::Unavailable { problem, .. } => problem.as_deref(),
             Self::Invalid(_) | Self::OutcomeUnknown(_) | Self::Protocol(_) => None,
         }
+    }
+
+    /// The code of the problem that the cluster returned, if any.
+    #[must_use]
+    pub fn code(&self) -> Option<ErrorCode> {
+        self.problem().map(|problem| problem.code)
     }
 
     /// Appends `advice` to the message if the outcome is unknown. Other errors are returned unchanged.

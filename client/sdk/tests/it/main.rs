@@ -6,4 +6,5 @@ mod feed;
 mod fulfillment;
 mod leader;
 mod retries;
+mod scoped_hold;
 mod support;
