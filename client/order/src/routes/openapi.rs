@@ -32,12 +32,16 @@ fn document() -> Document {
     openapi::describe_availability(&mut document);
     openapi::describe_service(&mut document, "Check readiness: the cluster must respond", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
+    openapi::describe_refund_webhook(&mut document);
     document
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, json};
+
     use super::*;
+    use crate::refund_message::due_refunds;
     use crate::routes;
 
     #[test]
@@ -45,5 +49,29 @@ mod tests {
         let served = routes::forwarded().merge(routes::own()).mounted();
         assert!(served.contains(&("PUT".to_owned(), "/orders/{orderId}/lines".to_owned())));
         assert_eq!(document().routes(), served);
+    }
+
+    #[test]
+    fn refund_messages_have_exactly_the_described_members() {
+        let order = json!({
+            "orderId": "O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5", "status": "PAID", "holdId": "H", "refundDue": true,
+            "lines": [], "payments": [{"paymentId": "p2", "status": "REFUND_DUE"}],
+            "refunds": [{"refundId": "r1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7}],
+        });
+        let due = due_refunds(&serde_json::from_value(order).unwrap());
+        let messages: Vec<Value> = due.into_iter().map(|one| one.unwrap().1).collect();
+        let document = document().into_json();
+        let names = |object: &Value| object.as_object().unwrap().keys().cloned().collect::<Vec<_>>();
+        for (name, message) in [
+            ("PaymentRefund", &messages[0]),
+            ("PartialRefund", &messages[1]),
+            ("RefundedPayment", &messages[1]["partOf"]),
+        ] {
+            assert_eq!(
+                names(&document["components"]["schemas"][name]["properties"]),
+                names(message),
+                "{name}"
+            );
+        }
     }
 }

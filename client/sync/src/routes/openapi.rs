@@ -19,8 +19,8 @@ use super::sinks::{NewCursor, SinkBody, SinkList};
 use super::subscriptions::Wanted;
 use crate::app::App;
 use crate::body::{
-    EventResults, Letter, LetterPage, Replayed, StateBody, StatePage, StoresBody, SubscriptionBody,
-    Subscriptions,
+    EventResults, Letter, LetterPage, Replayed, ResetBody, StateBody, StatePage, StoresBody,
+    SubscriptionBody, Subscriptions,
 };
 use crate::events::{MAX_EVENTS, StoreEvent};
 use holdfast_metrics::CONTENT_TYPE;
@@ -47,6 +47,9 @@ const CLUSTER: &[Code] = &[
     Code::LedgerDamaged,
 ];
 
+const FEED_EVENTS: &str = "Server-sent events whose id is the cursor. The data of `movement` is a `Movement`, of `reset` a \
+                           `ResetBody`, and of `error` a `Problem`.";
+
 fn document() -> Document {
     let about = "Maintains a view of the stock, pushes movements to stores and accepts their events.";
     let mut document = Document::new("Holdfast sync service", about);
@@ -59,6 +62,7 @@ fn document() -> Document {
     openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);
     openapi::describe_tickets(&mut document);
     openapi::describe_itself(&mut document);
+    openapi::describe_stock_webhooks::<ResetBody>(&mut document);
     document
 }
 
@@ -105,9 +109,7 @@ fn describe_state(document: &mut Document) {
                     "schema": {"type": "array", "items": {"type": "string", "enum": signals}},
                 }))
                 .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
-                .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
-                .refuses(&[Code::Unauthenticated, Code::Forbidden])
-                .refuses(&[Code::Overloaded]),
+                .answers_any(200, FEED_EVENTS, EVENT_STREAM),
         };
     }
 }
@@ -256,6 +258,17 @@ mod tests {
         let served = routes::all().mounted();
         assert!(served.contains(&("GET".to_owned(), "/state/{storeId}".to_owned())));
         assert_eq!(document().routes(), served);
+    }
+
+    #[test]
+    fn the_document_describes_each_webhook_message_and_the_rate_limit() {
+        let document = document().into_json();
+        for (kind, name) in [("stock.movements", "MovementsMessage"), ("stock.reset", "ResetMessage")] {
+            let body = &document["webhooks"][kind]["post"]["requestBody"]["content"]["application/json"];
+            assert_eq!(body["schema"]["$ref"], format!("#/components/schemas/{name}"));
+            assert_eq!(document["components"]["schemas"][name]["properties"]["type"]["const"], kind);
+        }
+        assert!(document["paths"]["/sinks"]["get"]["responses"]["429"].is_object());
     }
 
     #[test]

@@ -90,6 +90,8 @@ impl JsonSchema for BatchCommand {
 fn command_schema(OperationSchema { op, ids, body }: OperationSchema) -> Value {
     let mut schema = json!(body);
     let mut required = schema["required"].as_array().cloned().unwrap_or_default();
+    // Generators name a class after its title, and otherwise number the classes.
+    schema["title"] = json!(format!("{}{}Command", op[..1].to_uppercase(), &op[1..]));
     schema["properties"]["op"] = json!({"const": op});
     schema["properties"]["idempotencyKey"] =
         json!({"type": ["string", "null"], "minLength": 1, "maxLength": 255, "pattern": "^[ -~]+$"});

@@ -152,6 +152,9 @@ pub fn describe_cluster(document: &mut Document) {
             DashboardRoute::File => document
                 .operation(route, "dashboardFile", "Get a dashboard asset")
                 .answers_any(200, "A stylesheet, script or image.", "*/*")
+                // Generators drop a response that has only a wildcard media type.
+                .answers_any(200, "A stylesheet, script or image.", "text/css")
+                .answers_any(200, "A stylesheet, script or image.", "text/javascript")
                 .refuses(&[Code::UnknownRoute]),
         };
     }

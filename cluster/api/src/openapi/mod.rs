@@ -7,22 +7,30 @@ mod answers;
 mod archive;
 mod availability;
 mod batch;
+mod builder;
 mod cluster;
 mod document;
+#[cfg(test)]
+mod generator_tests;
 mod holds;
 mod keys;
 mod ledger;
+mod normalize;
+mod operation;
 mod orders;
+mod problem;
 mod registry;
 mod routes;
 mod schema;
 mod stock;
 mod tickets;
+mod webhooks;
 
 pub use answers::{DeadLetterRef, GroupRef, LedgerStart, Live, Ready, RowAt, SnapshotTaken, SubscriptionRef};
 pub use availability::describe_availability;
+pub use builder::OperationBuilder;
 pub use cluster::{describe_cluster, describe_settings};
-pub use document::{Document, OperationBuilder};
+pub use document::Document;
 pub use holds::describe_holds;
 pub use keys::describe_keys;
 pub use ledger::describe_ledger;
@@ -33,12 +41,16 @@ pub use routes::routes_in;
 pub use schema::{MAX_DELTA, MAX_TOTAL, MAX_TTL_SECONDS, base64, optional_utc, signals, utc};
 pub use stock::{describe_holds_of_a_row, describe_stock};
 pub use tickets::describe_tickets;
+pub use webhooks::{describe_refund_webhook, describe_stock_webhooks};
 
 use crate::ErrorCode;
 use crate::routes::{DocumentRoute, HealthRoute, Route};
 
 /// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
+
+/// The content type of most bodies.
+const JSON: &str = "application/json";
 
 /// Builds the OpenAPI document that a cluster node serves.
 #[must_use]

@@ -1,7 +1,11 @@
-//! Schemas for fields that are more constrained than their Rust type.
+//! Schemas for fields that are more constrained than their Rust type, and constructors for schemas that have no Rust type.
 
 use holdfast_model::{Setting, Signal};
 use schemars::{Schema, SchemaGenerator, json_schema};
+use serde_json::{Map, Value, json};
+
+/// The JSON pointer to a document's schemas.
+pub(super) const SCHEMAS: &str = "/components/schemas";
 
 /// The maximum of any quantity or total.
 pub const MAX_TOTAL: u64 = holdfast_model::MAX_TOTAL;
@@ -33,4 +37,38 @@ pub fn base64(_: &mut SchemaGenerator) -> Schema {
         "pattern": "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=|[A-Za-z0-9+/][AQgw]==)?$",
         "examples": ["e29vcHM="],
     })
+}
+
+pub(super) fn reference(name: &str) -> Value {
+    json!({"$ref": format!("#{SCHEMAS}/{name}")})
+}
+
+pub(super) fn integer(about: &str) -> Value {
+    json!({"type": "integer", "format": "int64", "description": about})
+}
+
+pub(super) fn string(about: &str) -> Value {
+    json!({"type": "string", "description": about})
+}
+
+pub(super) fn array(items: &Value, about: &str) -> Value {
+    json!({"type": "array", "items": items, "description": about})
+}
+
+pub(super) fn nullable(mut schema: Value) -> Value {
+    schema["type"] = json!([schema["type"], "null"]);
+    schema
+}
+
+pub(super) fn described(mut schema: Value, about: &str) -> Value {
+    schema["description"] = json!(about);
+    schema
+}
+
+/// The schema of an object whose properties are all required.
+pub(super) fn object(about: &str, properties: &[(&str, Value)]) -> Value {
+    let required: Vec<&str> = properties.iter().map(|(name, _)| *name).collect();
+    let properties: Map<String, Value> =
+        properties.iter().map(|(name, schema)| ((*name).to_owned(), schema.clone())).collect();
+    json!({"type": "object", "description": about, "properties": properties, "required": required})
 }
