@@ -12,6 +12,7 @@ use holdfast_sdk::api::{Audit, Status};
 use serde_json::{Value, json};
 
 use crate::CliResult;
+use crate::duration;
 use crate::failure::Failure;
 use crate::members::{NodeResponse, check_access, discover, fetch_statuses, statuses_of};
 use crate::output::Output;
@@ -31,9 +32,10 @@ const LEDGER: u8 = 4;
 /// Arguments of `holdfast audit`.
 #[derive(Debug, Args)]
 pub struct AuditArgs {
-    /// Maximum seconds to wait for all nodes to reach the same applied index, which may not happen while writes continue
-    #[arg(long, default_value_t = 60, value_name = "SECONDS")]
-    within: u64,
+    /// Maximum time to wait for all nodes to reach the same applied index, which may not happen while writes continue. A bare
+    /// number is in seconds
+    #[arg(long, default_value = "60s", value_name = "DURATION", value_parser = duration::wait)]
+    within: Duration,
     /// Audit only the nodes in --endpoints instead of all members, such as when the others are unreachable from here
     #[arg(long)]
     only_endpoints: bool,
@@ -102,8 +104,8 @@ async fn audit_each(client: &Client, endpoints: &[String], out: &Output) -> Vec<
 /// Waits until at least `nodes` nodes respond and all responding nodes have the same applied index.
 ///
 /// # Errors
-/// Fails if that does not happen in `within` seconds, or if the nodes' digests differ at that index.
-pub async fn agree(client: &Client, nodes: usize, within: u64) -> Result<Agreement, Failure> {
+/// Fails if that does not happen in the time `within`, or if the nodes' digests differ at that index.
+pub async fn agree(client: &Client, nodes: usize, within: Duration) -> Result<Agreement, Failure> {
     converge(client, async || fetch_statuses(client).await, nodes, within).await
 }
 
@@ -111,9 +113,9 @@ async fn converge(
     client: &Client,
     fetch: impl AsyncFn() -> Vec<NodeResponse<Status>>,
     nodes: usize,
-    within: u64,
+    within: Duration,
 ) -> Result<Agreement, Failure> {
-    let deadline = Instant::now() + Duration::from_secs(within);
+    let deadline = Instant::now() + within;
     loop {
         let responses = fetch().await;
         check_access(client, &responses)?;
@@ -129,7 +131,7 @@ async fn converge(
             return Ok(Agreement { nodes: statuses.len(), applied_index: applied[0], digest });
         }
         if Instant::now() >= deadline {
-            let answering = statuses.len();
+            let (answering, within) = (statuses.len(), within.as_secs_f64());
             return Err(Failure::Check(format!(
                 "the nodes did not converge within {within} s: {answering} of {nodes} responded, with applied indexes {applied:?}"
             )));

@@ -1,5 +1,7 @@
 //! `holdfast cluster`: manages membership, leadership, snapshots, the archive and replicated settings.
 
+use std::time::Duration;
+
 use clap::Subcommand;
 use comfy_table::Table;
 use holdfast_sdk::Client;
@@ -10,6 +12,7 @@ use serde_json::{Value, json};
 use crate::CliResult;
 use crate::archive;
 use crate::audit::{Agreement, agree};
+use crate::duration;
 use crate::failure::Failure;
 use crate::members::discover;
 use crate::output::Output;
@@ -65,9 +68,9 @@ pub enum ClusterCommand {
         /// Minimum number of nodes that must respond
         #[arg(long, default_value_t = 3)]
         nodes: usize,
-        /// Maximum seconds to wait
-        #[arg(long, default_value_t = 60, value_name = "SECONDS")]
-        within: u64,
+        /// Maximum time to wait, such as 2m. A bare number is in seconds
+        #[arg(long, default_value = "60s", value_name = "DURATION", value_parser = duration::wait)]
+        within: Duration,
     },
     /// Show each member's copy of the archive of ended holds, orders and transfers, event ids and idempotency keys
     Archive,
@@ -92,7 +95,7 @@ pub enum ConfigCommand {
     },
     /// Change one or more settings atomically
     Set {
-        /// Settings to change, each as NAME=VALUE
+        /// Settings to change, each as NAME=VALUE. A setting whose name ends in Ms also takes a duration, as in maxTtlMs=7d
         #[arg(required = true, value_parser = change)]
         changes: Vec<(String, u64)>,
     },
@@ -100,7 +103,11 @@ pub enum ConfigCommand {
 
 fn change(text: &str) -> Result<(String, u64), String> {
     let (name, value) = text.split_once('=').ok_or_else(|| format!("expected NAME=VALUE, got {text:?}"))?;
-    let value = value.parse().map_err(|_| format!("expected a whole number, got {value:?}"))?;
+    let value = if name.ends_with("Ms") {
+        duration::millis(value)?
+    } else {
+        value.parse().map_err(|_| format!("expected a whole number, got {value:?}"))?
+    };
     Ok((name.to_owned(), value))
 }
 
@@ -194,7 +201,7 @@ async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> CliResul
     })
 }
 
-async fn wait(client: &Client, out: &Output, nodes: usize, within: u64) -> CliResult {
+async fn wait(client: &Client, out: &Output, nodes: usize, within: Duration) -> CliResult {
     let Agreement { nodes, applied_index, digest } = agree(client, nodes, within).await?;
     let value = json!({"nodes": nodes, "appliedIndex": applied_index, "digest": digest});
     out.print(&value, |_| {
@@ -231,7 +238,10 @@ mod tests {
     #[test]
     fn a_change_is_a_name_and_a_whole_number() {
         assert_eq!(change("maxHoldLines=20"), Ok(("maxHoldLines".to_owned(), 20)));
-        for bad in ["maxHoldLines", "maxHoldLines=", "maxHoldLines=-1", "maxHoldLines=1.5"] {
+        assert_eq!(change("maxTtlMs=2h"), Ok(("maxTtlMs".to_owned(), 7_200_000)));
+        assert_eq!(change("maxTtlMs=2000"), Ok(("maxTtlMs".to_owned(), 2000)));
+        for bad in ["maxHoldLines=2h", "maxHoldLines", "maxHoldLines=", "maxHoldLines=-1", "maxHoldLines=1.5"]
+        {
             assert!(change(bad).is_err(), "{bad}");
         }
     }

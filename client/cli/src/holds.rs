@@ -10,7 +10,8 @@ use uuid::Uuid;
 
 use crate::line_args::{line, sourced_line, unless_empty};
 use crate::output::Output;
-use crate::{CliResult, paging, tables};
+use crate::row_name::{self, RowId};
+use crate::{CliResult, duration, paging, tables};
 
 /// Arguments of `holdfast reserve`.
 #[derive(Debug, Args)]
@@ -24,8 +25,8 @@ pub struct Reserve {
     /// slash as %2F and a percent sign as %25.
     #[arg(required = true, value_parser = sourced_line)]
     lines: Vec<SourcedLineBody>,
-    /// Seconds until the hold expires. Without it, the hold never expires
-    #[arg(long)]
+    /// Time until the hold expires, such as 10m or 1h30m. A bare number is in seconds. Without it, the hold never expires
+    #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
     ttl: Option<u64>,
     /// Reserve as much of each line as is in stock, instead of refusing the whole hold
     #[arg(long)]
@@ -72,7 +73,8 @@ pub struct Release {
 pub struct Extend {
     /// Hold ID
     hold: HoldId,
-    /// New expiry, in seconds from now. A hold is never shortened
+    /// New time until the hold expires, such as 10m. A bare number is in seconds. A hold is never shortened
+    #[arg(value_name = "DURATION", value_parser = duration::ttl_seconds)]
     ttl: u64,
 }
 
@@ -106,6 +108,9 @@ pub enum HoldCommand {
 /// Arguments of `holdfast hold list`.
 #[derive(Debug, Args)]
 pub struct ListArgs {
+    /// List only holds with a line of this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
     /// List only holds with a line in this store
     #[arg(long)]
     store: Option<StoreId>,
@@ -118,6 +123,9 @@ pub struct ListArgs {
     /// List only holds of this kind
     #[arg(long, value_enum)]
     kind: Option<Kind>,
+    /// List only holds of this owner
+    #[arg(long)]
+    owner: Option<Owner>,
     /// Maximum number of holds to list
     #[arg(long, default_value_t = 100)]
     limit: usize,
@@ -211,12 +219,13 @@ impl HoldCommand {
 impl ListArgs {
     async fn run(self, client: &Client, out: &Output) -> CliResult {
         let mut query = HoldQuery::default();
-        (query.store_id, query.item_id) = (self.store, self.item);
+        (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
+        query.owner = self.owner;
         (query.status, query.kind) = (paging::api_name(self.status), self.kind.and_then(paging::api_name));
-        let found = paging::collect(self.limit, async |after, size| {
+        let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
             client.find_holds(&query).await.map(|page| (page.holds, page.next))
         });
-        out.print(&found.await?[..], tables::holds)
+        paging::print(out, &found.await?, self.limit, tables::holds)
     }
 }

@@ -19,6 +19,7 @@ use tokio::task::JoinSet;
 
 use crate::CliResult;
 use crate::bench::{STORE, create_rows, failure_reason, reserve_command, row};
+use crate::duration;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::tables::{histogram, latency, millis, numbers, record, table};
@@ -37,8 +38,8 @@ pub struct Lag {
     /// Movements to generate per second
     #[arg(long, default_value_t = 1000, value_parser = clap::value_parser!(u32).range(100..=1_000_000))]
     rate: u32,
-    /// Duration of the measurement in seconds
-    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=3600))]
+    /// Duration of the measurement, such as 30s or 5m. A bare number is in seconds
+    #[arg(long, value_name = "DURATION", default_value = "10s", value_parser = duration::seconds_up_to::<3600>)]
     seconds: u64,
     /// Address of the sync service, to also measure its store feed and webhooks
     #[arg(long, value_name = "HOST:PORT")]

@@ -1,6 +1,10 @@
 //! The `holdfast` command-line client, for operators and scripts. This module parses the arguments and dispatches to one module
 //! per subcommand. The client keeps no state, and changes a running cluster only through its HTTP API.
 
+// These macros panic on a closed pipe.
+#![warn(clippy::print_stdout, clippy::print_stderr)]
+
+mod api_key;
 mod archive;
 mod audit;
 mod availability;
@@ -10,9 +14,13 @@ mod bench;
 mod blocks;
 mod cell_text;
 mod cert;
+mod closed_pipe;
 mod cluster;
 mod columns;
 mod compare;
+mod dead_letters;
+mod dev;
+mod duration;
 mod export;
 mod failure;
 #[cfg(test)]
@@ -37,25 +45,40 @@ mod recover;
 mod rejects;
 mod replay;
 mod restore;
+mod row_args;
 mod row_name;
 mod sink;
 mod sku;
 mod status;
+mod subscriptions;
 mod tables;
 mod top;
 mod transfers;
 mod watch;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
 use holdfast_process::Manual;
-use holdfast_sdk::{ApiKey, Client, Options};
+use holdfast_sdk::{Client, Options};
 
+use crate::api_key::KeySource;
 use crate::failure::Failure;
 use crate::output::{Format, Output};
+
+/// The example with which the top-level `--help` opens.
+const EXAMPLE: &str = "Example: start a local cluster and make a first sale
+  holdfast dev up
+  . .holdfast/env
+  holdfast sku create S1/MUG 10
+  holdfast sku sale S1/MUG 1
+  holdfast movements S1/MUG";
+
+/// Clap's default layout, but with the one-line description above the example.
+const HELP_TEMPLATE: &str =
+    "{about-with-newline}\n{before-help}{usage-heading} {usage}\n\n{all-args}{after-help}";
 
 /// The description of the exit codes that is appended to the top-level `--help`.
 const EXIT_CODES: &str = "Exit codes:
@@ -67,7 +90,16 @@ const EXIT_CODES: &str = "Exit codes:
 
 /// Command-line client for Holdfast, a distributed inventory store.
 #[derive(Debug, Parser)]
-#[command(name = "holdfast", version = holdfast_sdk::api::VERSION, after_help = EXIT_CODES, max_term_width = 110)]
+#[command(
+    name = "holdfast",
+    version = holdfast_sdk::api::VERSION,
+    help_template = HELP_TEMPLATE,
+    before_help = EXAMPLE,
+    after_help = EXIT_CODES,
+    next_help_heading = "Global options",
+    max_term_width = 110,
+    mut_subcommands = |command| row_args::with_both_usages(command, "holdfast")
+)]
 struct Cli {
     /// Comma-separated client addresses of some of the cluster's nodes, as host:port. The other members are discovered
     #[arg(
@@ -81,25 +113,14 @@ struct Cli {
     /// PEM file of the CA certificates to trust. Setting it turns on TLS for all connections
     #[arg(long, global = true, env = "HOLDFAST_CA", value_name = "FILE")]
     ca: Option<PathBuf>,
-    /// API key to authenticate with. Prefer the environment variable or --api-key-file: other users can see command-line
-    /// arguments
-    #[arg(long, global = true, env = "HOLDFAST_API_KEY", hide_env_values = true, value_name = "KEY")]
-    api_key: Option<String>,
-    /// File containing the API key
-    #[arg(
-        long,
-        global = true,
-        env = "HOLDFAST_API_KEY_FILE",
-        value_name = "FILE",
-        conflicts_with = "api_key"
-    )]
-    api_key_file: Option<PathBuf>,
+    #[command(flatten)]
+    api_key: KeySource,
     /// Output format. With json, errors are also JSON, on standard error
     #[arg(short, long, global = true, value_enum, default_value = "table")]
     output: Format,
-    /// Timeout for each request in seconds, including all retries
-    #[arg(long, global = true, default_value_t = 15, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
-    timeout: u64,
+    /// Timeout for each request, including all retries, such as 90s or 2m. A bare number is in seconds
+    #[arg(long, global = true, default_value = "15s", value_name = "DURATION", value_parser = duration::timeout)]
+    timeout: Duration,
     /// Idempotency key for this write: a retry with the same key takes effect only once. Keys expire after a day unless
     /// configured otherwise
     #[arg(long, global = true, value_name = "KEY")]
@@ -110,6 +131,14 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Run a local cluster for development
+    ///
+    /// Runs three nodes, the order service and the sync service on 127.0.0.1. The programs are taken from the directory in
+    /// HOLDFAST_BIN if that is set, and otherwise from beside this executable or from PATH. The connection options and their
+    /// environment variables are ignored.
+    ///
+    /// Example: holdfast dev up
+    Dev(dev::Dev),
     /// Show each node's role, term, applied index, replication lag and storage sizes
     Status,
     /// Show a live view of nodes, expiring holds, refusals, stores, dead letters and movements
@@ -124,6 +153,8 @@ enum Command {
     /// Reads up to 10,000 item and store pairs. A pair without a row is reported and is not an error.
     ///
     /// Example: holdfast availability MUG TEE --store S1 --store S2
+    ///
+    /// Example: holdfast availability S1/MUG S2/TEE
     Availability(availability::AvailabilityArgs),
     /// Manage groups of stores, from which holds and orders can be sourced
     #[command(subcommand)]
@@ -159,8 +190,9 @@ enum Command {
     Batch(batch::Batch),
     /// List ledger records, show a row's history, or show a row at a past sequence number
     ///
-    /// Records are listed oldest first. With both --store and --item, and without --after, lists that row's history, newest
-    /// first.
+    /// Records are listed oldest first. For one row, and without --after or --reference, lists that row's history, newest first.
+    ///
+    /// Example: holdfast movements S1/MUG
     Movements(movements::Movements),
     /// Stream the change feed, reconnecting if a node fails
     ///
@@ -199,6 +231,12 @@ enum Command {
     /// Show and set the cursors of the sync service's sinks (message brokers)
     #[command(subcommand)]
     Sink(sink::SinkCommand),
+    /// Manage the webhook subscriptions through which stores receive their movements
+    #[command(subcommand)]
+    Subscription(subscriptions::SubscriptionCommand),
+    /// List, replay and delete the store events and webhook messages that failed
+    #[command(subcommand)]
+    DeadLetter(dead_letters::DeadLetterCommand),
     /// Measure throughput and latency
     ///
     /// Creates rows in the store BENCH (and BENCH-1, BENCH-2 and so on, beyond 10,000 rows) and does not remove them. The holds
@@ -265,18 +303,22 @@ fn main() -> ExitCode {
 }
 
 async fn run(cli: Cli, out: &Output) -> CliResult {
+    if let Command::Dev(command) = cli.command {
+        return command.run(out).await;
+    }
     if let Command::Cert(command) = cli.command {
         return command.run(out);
     }
     let options = Options {
-        call_timeout: Duration::from_secs(cli.timeout),
+        call_timeout: cli.timeout,
         ca: ca_file(cli.ca)?,
-        api_key: api_key(cli.api_key, cli.api_key_file.as_deref())?,
+        api_key: cli.api_key.read()?,
         ..Options::default()
     };
     let client = Client::new(cli.endpoints, options)?;
     let makes_many_changes =
-        matches!(cli.command, Command::Import(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_));
+        matches!(cli.command, Command::Import(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_))
+            || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes());
     let client = match &cli.idempotency_key {
         Some(_) if makes_many_changes => {
             return Err(Failure::Usage(
@@ -303,13 +345,15 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Transfer(command) => command.run(&client, out).await,
         Command::Batch(command) => command.run(&client, out, cli.idempotency_key).await,
         Command::Movements(command) => command.run(&client, out).await,
-        Command::Watch(command) => command.run(&client, out).await,
+        Command::Watch(command) => closed_pipe::while_stdout_is_read(command.run(&client, out)).await,
         Command::Import(command) => command.run(&client, out).await,
         Command::Export(command) => command.run(&client, out).await,
         Command::Replay(command) => command.run(&client, out).await,
         Command::Audit(command) => command.run(&client, out).await,
         Command::Cluster(command) => command.run(&client, out).await,
         Command::Sink(command) => command.run(&client, out).await,
+        Command::Subscription(command) => command.run(&client, out, cli.timeout).await,
+        Command::DeadLetter(command) => command.run(&client, out).await,
         Command::Ledger(command) => command.run(&client, out).await,
         Command::Bench(command) => command.run(&client, out).await,
         Command::Compare(command) => command.run(&client, out).await,
@@ -318,6 +362,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Restore(command) => command.run(out).await,
         Command::Key(command) => command.run(&client, out).await,
         Command::Cert(command) => command.run(out),
+        Command::Dev(command) => command.run(out).await,
         Command::Recover(command) => command.run(out).await,
         Command::Manual(manual) => {
             let written = manual.write(Cli::command());
@@ -339,21 +384,6 @@ fn ca_file(file: Option<PathBuf>) -> Result<Option<PathBuf>, Failure> {
         )));
     }
     Ok(file)
-}
-
-/// Returns the API key from `--api-key` or `--api-key-file`, if either is set.
-fn api_key(key: Option<String>, file: Option<&Path>) -> Result<Option<ApiKey>, Failure> {
-    match (key, file) {
-        (Some(key), _) => Ok(Some(ApiKey::new(&key))),
-        (None, Some(path)) => {
-            let text = holdfast_process::read_text(path).map_err(|error| {
-                let fix = "set --api-key-file or HOLDFAST_API_KEY_FILE to a readable file with the API key";
-                Failure::file(path, &format!("{error}; {fix}"))
-            })?;
-            Ok(Some(ApiKey::new(&text)))
-        }
-        (None, None) => Ok(None),
-    }
 }
 
 #[cfg(test)]
@@ -413,6 +443,25 @@ mod tests {
         for (good, bad) in [
             ("availability A --store S1", "availability A"),
             ("availability A --group G", "availability A --group G --store S1"),
+            ("availability S1/A S2/B", "availability S1/A B"),
+            ("sku get S1/A", "sku get S1"),
+            ("sku adjust S1/A -2 --reason lost", "sku adjust S1/A --reason lost"),
+            ("sku create S1/A 0", "sku create S1/A -1"),
+            ("transfer ship S1/A S2 5", "transfer ship S1/A 5"),
+            ("transfer ship S1/A S2/A 5", "transfer ship S1/A S2/B 5"),
+            ("transfer expect S1/A 5 --supplier Acme", "transfer expect A 5 --supplier Acme"),
+            ("movements S1/A --at-seq 3", "movements --store S1 --at-seq 3"),
+            ("movements S1/A --reference r1", "movements S1/A --reference r1 --at-seq 3"),
+            ("hold list S1/A", "hold list S1/A --store S2"),
+            ("watch S1/A S2/B", "watch S1/A --item B"),
+            ("export rows S1/A", "export rows S1"),
+            ("extend HOLD 1h30m", "extend HOLD 1500ms"),
+            ("bench --seconds 2m", "bench --seconds 2d"),
+            ("top --interval 500ms", "top --interval 50ms"),
+            ("top --interval 0.5", "top --interval 2h"),
+            ("dead-letter delete --all --store S1", "dead-letter delete --store S1"),
+            ("subscription create S1 http://127.0.0.1/hook", "subscription create S1 hook"),
+            ("status --api-key K", "--api-key-file F status --api-key K"),
             ("group set G S1", "group set G"),
             ("block create S1/A=1 --reason damaged", "block create S1/A=1"),
             ("block write-off HOLD S1/A=1", "block write-off HOLD //G/A=1"),

@@ -3,50 +3,63 @@
 use clap::Args;
 use comfy_table::Table;
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_sdk::Client;
 use holdfast_sdk::api::Record;
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{ItemId, Reference, StoreId};
+use holdfast_sdk::{Client, MovementQuery};
 
-use crate::CliResult;
 use crate::output::Output;
+use crate::row_name::{self, RowId};
 use crate::tables::{self, numbers, table};
+use crate::{CliResult, paging};
 
 /// Arguments of `holdfast movements`.
 #[derive(Debug, Args)]
 pub struct Movements {
+    /// Show only records of this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
     /// Show only records of this store
     #[arg(long)]
     store: Option<StoreId>,
     /// Show only records of this item
     #[arg(long)]
     item: Option<ItemId>,
+    /// Show only records with this external reference, oldest first
+    #[arg(long)]
+    reference: Option<Reference>,
     /// Show only records after this sequence number, oldest first
     #[arg(long)]
     after: Option<u64>,
     /// Maximum number of records to show
     #[arg(long, default_value_t = 100)]
     limit: usize,
-    /// Show the row's state right after this sequence number instead of records. Requires --store and --item
-    #[arg(long, requires = "store", requires = "item", conflicts_with = "after")]
+    /// Show the row's state right after this sequence number instead of records. Requires STORE/ITEM, or --store and --item
+    #[arg(long, requires = "store", requires = "item", conflicts_with_all = ["after", "reference"])]
     at_seq: Option<u64>,
 }
 
 impl Movements {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let found: Vec<Record> = match (&self.store, &self.item, self.at_seq, self.after) {
-            (Some(store), Some(item), Some(seq), _) => {
-                let then = client.row_at(store, item, seq).await?;
+        let wanted = paging::one_more(self.limit);
+        let found: Vec<Record> = match (row_name::filter(self.row, self.store, self.item), self.at_seq) {
+            ((Some(store), Some(item)), Some(seq)) => {
+                let then = client.row_at(&store, &item, seq).await?;
                 return out.print(&then, past_row_table);
             }
-            (Some(store), Some(item), None, None) => {
-                client.history(store, item).take(self.limit).try_collect().await?
+            ((Some(store), Some(item)), None) if self.after.is_none() && self.reference.is_none() => {
+                client.history(&store, &item).take(wanted).try_collect().await?
             }
-            (store, item, _, after) => {
-                let after = after.unwrap_or_default();
-                client.movements(after, store.as_ref(), item.as_ref()).take(self.limit).try_collect().await?
+            (filter, _) => {
+                let mut query = MovementQuery::default();
+                ((query.store_id, query.item_id), query.reference) = (filter, self.reference);
+                let found = paging::collect(wanted, async |after: Option<u64>, size| {
+                    (query.after, query.limit) = (after.or(self.after), Some(size));
+                    client.find_movements(&query).await.map(|page| (page.movements, page.next))
+                });
+                found.await?
             }
         };
-        out.print(&found, |found: &Vec<Record>| tables::records(found))
+        paging::print(out, &found, self.limit, tables::records)
     }
 }
 

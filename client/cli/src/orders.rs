@@ -15,15 +15,16 @@ use uuid::Uuid;
 use crate::line_args::{line, sourced_line, unless_empty};
 use crate::order_output::{list, print};
 use crate::output::Output;
-use crate::sku::RowArgs;
-use crate::{CliResult, paging};
+use crate::row_args::RowArgs;
+use crate::row_name::{self, RowId};
+use crate::{CliResult, duration, paging};
 
 /// Subcommands of `holdfast order`.
 #[derive(Debug, Subcommand)]
 pub enum OrderCommand {
     /// Place an order, reserving all its lines or none
     ///
-    /// Example: holdfast order place //north/MUG=2 S1/TEE=1 --deferred --ttl 900
+    /// Example: holdfast order place //north/MUG=2 S1/TEE=1 --deferred --ttl 15m
     Place(PlaceArgs),
     /// Show an order
     Get {
@@ -54,7 +55,8 @@ pub enum OrderCommand {
     Extend {
         /// Order ID
         order: OrderId,
-        /// New expiry, in seconds from now. An order is never shortened
+        /// New time until the order expires, such as 10m. A bare number is in seconds. An order is never shortened
+        #[arg(value_name = "DURATION", value_parser = duration::ttl_seconds)]
         ttl: u64,
     },
     /// Record the outcome of a payment for an order
@@ -140,9 +142,9 @@ pub struct PlaceArgs {
     /// Let several stores share a group's line that no single store can supply
     #[arg(long)]
     allow_split: bool,
-    /// Seconds until the order expires if it is not paid. Without it, the order never expires, or keeps the deadline of
-    /// --from-hold
-    #[arg(long)]
+    /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
+    /// expires, or keeps the deadline of --from-hold
+    #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
     ttl: Option<u64>,
     /// Owner of the order
     #[arg(long)]
@@ -158,6 +160,9 @@ pub struct PlaceArgs {
 /// Arguments of `holdfast order list`.
 #[derive(Debug, Args)]
 pub struct ListArgs {
+    /// List only orders with a line of this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
     /// List only orders with this status. refund-due selects orders that are owed a refund
     #[arg(long, value_enum)]
     status: Option<Status>,
@@ -242,7 +247,7 @@ enum Status {
 impl OrderCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let order = match self {
-            Self::List(args) => return out.print(&args.fetch(client).await?[..], list),
+            Self::List(args) => return args.run(client, out).await,
             Self::AtRisk { row, limit } => return at_risk(client, out, &row, limit).await,
             Self::Place(args) => args.send(client).await?,
             Self::Get { order } => client.get_order(order).await?,
@@ -291,15 +296,15 @@ impl PlaceArgs {
 }
 
 impl ListArgs {
-    async fn fetch(self, client: &Client) -> Result<Vec<Order>, Error> {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
         let mut query = OrderQuery::default();
         (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
-        (query.store_id, query.item_id) = (self.store, self.item);
-        paging::collect(self.limit, async |after, size| {
+        (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
+        let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
             client.find_orders(&query).await.map(|page| (page.orders, page.next))
-        })
-        .await
+        });
+        paging::print(out, &found.await?, self.limit, list)
     }
 }
 

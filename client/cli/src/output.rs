@@ -5,6 +5,7 @@ use std::io::{ErrorKind, Write};
 
 use clap::ValueEnum;
 use comfy_table::Table;
+use holdfast_process::print_stderr;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
@@ -51,8 +52,7 @@ impl Output {
     /// Prints a remark to standard error in table format, and nothing in JSON format. The text may quote an input file.
     pub fn note(&self, text: &str) {
         if !self.is_json() {
-            // A closed standard error must not stop the command.
-            let _ = writeln!(std::io::stderr(), "{}", printable(text));
+            print_stderr(printable(text));
         }
     }
 
@@ -80,8 +80,8 @@ impl Output {
     pub fn failure(&self, failure: &Failure) {
         match failure {
             Failure::Program(_) if !self.is_json() => {}
-            failure if self.is_json() => eprintln!("{}", escape_json_controls(failure.value().to_string())),
-            failure => eprintln!("holdfast: {}", printable_lines(&failure.text())),
+            failure if self.is_json() => print_stderr(escape_json_controls(failure.value().to_string())),
+            failure => print_stderr(format_args!("holdfast: {}", printable_lines(&failure.text()))),
         }
     }
 

@@ -1,7 +1,12 @@
 //! Queries filtered lists page by page, for the `list` subcommands.
 
 use clap::ValueEnum;
+use comfy_table::Table;
 use holdfast_sdk::Error;
+use serde::Serialize;
+
+use crate::CliResult;
+use crate::output::Output;
 
 /// The largest page that every list route accepts.
 const MAX_PAGE_SIZE: usize = 1000;
@@ -28,6 +33,25 @@ pub async fn collect<T, C>(
     }
     found.truncate(limit);
     Ok(found)
+}
+
+/// The number of records to fetch so that [`print`] can tell whether the list goes on after `limit`.
+pub fn one_more(limit: usize) -> usize {
+    limit.saturating_add(1)
+}
+
+/// Prints the first `limit` records, and notes on standard error if there are more.
+pub fn print<T: Serialize>(
+    out: &Output,
+    found: &[T],
+    limit: usize,
+    table: impl FnOnce(&[T]) -> Table,
+) -> CliResult {
+    out.print(&found[..limit.min(found.len())], table)?;
+    if found.len() > limit {
+        out.note(&format!("showing the first {limit}; raise --limit to see more"));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
 
+use holdfast_process::{print_stderr, write_stdout};
 use tokio::process::Command;
 
 use crate::CliResult;
@@ -13,10 +14,16 @@ use crate::failure::Failure;
 /// The name of the node executable, which is looked up next to this executable first, then in `PATH`.
 const NODE_PROGRAM: &str = "holdfast-node";
 
-/// Runs `holdfast-node` with this process's standard output and error, and propagates its exit code.
+/// Runs `holdfast-node`, copies its output to this process's, and propagates its exit code. The child prints only when it has
+/// finished. It does not inherit the descriptors, so that a closed pipe cannot change its exit code.
 pub async fn run_node(args: Vec<OsString>) -> CliResult {
-    let status = node(args).status().await.map_err(|error| cannot_run(&error))?;
-    match exit_code(status)? {
+    let output = node(args).output().await.map_err(|error| cannot_run(&error))?;
+    if !output.stderr.is_empty() {
+        print_stderr(String::from_utf8_lossy(&output.stderr).trim_end());
+    }
+    write_stdout(&output.stdout)
+        .map_err(|error| Failure::Usage(format!("cannot write to standard output: {error}")))?;
+    match exit_code(output.status)? {
         0 => Ok(()),
         code => Err(Failure::Program(code)),
     }

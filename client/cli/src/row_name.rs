@@ -34,8 +34,40 @@ pub fn parse_group_item(text: &str) -> Result<(GroupId, ItemId), String> {
     Ok((group_id.map_err(|error| error.to_string())?, ItemId::new(item).map_err(|error| error.to_string())?))
 }
 
+/// A row's store and item.
+pub type RowId = (StoreId, ItemId);
+
+/// Returns the store and item to filter by, from a row's name or else from `--store` and `--item`.
+pub fn filter(
+    row: Option<RowId>,
+    store: Option<StoreId>,
+    item: Option<ItemId>,
+) -> (Option<StoreId>, Option<ItemId>) {
+    row.map_or((store, item), |(store, item)| (Some(store), Some(item)))
+}
+
+/// Returns the distinct stores and items of `rows`. The cluster selects every combination of them, so a caller must drop those for
+/// which [`is_among`] is false.
+pub fn stores_and_items(rows: &[RowId]) -> (Vec<StoreId>, Vec<ItemId>) {
+    let (mut stores, mut items) = (Vec::new(), Vec::new());
+    for (store, item) in rows {
+        if !stores.contains(store) {
+            stores.push(store.clone());
+        }
+        if !items.contains(item) {
+            items.push(item.clone());
+        }
+    }
+    (stores, items)
+}
+
+/// Returns whether `rows` contains the row of `store` and `item`.
+pub fn is_among(rows: &[RowId], store: &str, item: &str) -> bool {
+    rows.iter().any(|row| (row.0.as_str(), row.1.as_str()) == (store, item))
+}
+
 /// Parses a row's name.
-pub fn parse(text: &str) -> Result<(StoreId, ItemId), String> {
+pub fn parse(text: &str) -> Result<RowId, String> {
     let encoded = text.strip_prefix('/');
     let (store, item) = encoded
         .unwrap_or(text)

@@ -7,18 +7,14 @@ use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId}
 use holdfast_sdk::{Client, RowQuery};
 
 use crate::output::Output;
+use crate::row_args::{Operands, Positional, RowArgs, value};
 use crate::{CliResult, paging, tables};
 
 /// Subcommands of `holdfast sku`.
 #[derive(Debug, Subcommand)]
 pub enum Sku {
     /// Create a row
-    Create {
-        #[command(flatten)]
-        row: RowArgs,
-        /// Opening stock
-        available: u64,
-    },
+    Create(RowArgs<Opening>),
     /// Show a row
     Get(RowArgs),
     /// List a store's rows, or an item's rows in all stores
@@ -42,10 +38,7 @@ pub enum Sku {
     /// Adjust a row's available quantity
     Adjust {
         #[command(flatten)]
-        row: RowArgs,
-        /// Units to add, or to subtract if negative
-        #[arg(allow_negative_numbers = true)]
-        delta: i64,
+        row: RowArgs<Delta>,
         /// Reason to record in the ledger
         #[arg(long)]
         reason: Reason,
@@ -59,9 +52,7 @@ pub enum Sku {
     /// Record a physical stock count
     Count {
         #[command(flatten)]
-        row: RowArgs,
-        /// Units counted
-        counted: u64,
+        row: RowArgs<Counted>,
         /// Sequence number of the last movement that the count already reflects
         #[arg(long)]
         as_of_seq: Option<u64>,
@@ -71,20 +62,14 @@ pub enum Sku {
     /// Record a sale that has already happened, without a hold
     Sale {
         #[command(flatten)]
-        row: RowArgs,
-        /// Units sold
-        #[arg(value_parser = quantity)]
-        qty: Quantity,
+        row: RowArgs<Units>,
         #[command(flatten)]
         about: About,
     },
     /// Record a delivery or a customer return
     Receive {
         #[command(flatten)]
-        row: RowArgs,
-        /// Units received
-        #[arg(value_parser = quantity)]
-        qty: Quantity,
+        row: RowArgs<Units>,
         /// Record a customer return instead of a delivery
         #[arg(long)]
         r#return: bool,
@@ -123,13 +108,52 @@ pub enum Sku {
     Reactivate(RowArgs),
 }
 
-/// The arguments that identify a row.
-#[derive(Debug, Args)]
-pub struct RowArgs {
-    /// Store ID
-    pub store: StoreId,
-    /// Item ID
-    pub item: ItemId,
+/// The quantity of `holdfast sku create`.
+#[derive(Debug)]
+pub struct Opening(u64);
+
+impl Operands for Opening {
+    const REST: &[Positional] = &[("AVAILABLE", "Opening stock")];
+
+    fn parse(words: &[&str], _: Option<&ItemId>) -> Result<Self, String> {
+        value("AVAILABLE", words[0], str::parse).map(Self)
+    }
+}
+
+/// The quantity of `holdfast sku adjust`.
+#[derive(Debug)]
+pub struct Delta(i64);
+
+impl Operands for Delta {
+    const REST: &[Positional] = &[("DELTA", "Units to add, or to subtract if negative")];
+
+    fn parse(words: &[&str], _: Option<&ItemId>) -> Result<Self, String> {
+        value("DELTA", words[0], str::parse).map(Self)
+    }
+}
+
+/// The quantity of `holdfast sku count`.
+#[derive(Debug)]
+pub struct Counted(u64);
+
+impl Operands for Counted {
+    const REST: &[Positional] = &[("COUNTED", "Units counted")];
+
+    fn parse(words: &[&str], _: Option<&ItemId>) -> Result<Self, String> {
+        value("COUNTED", words[0], str::parse).map(Self)
+    }
+}
+
+/// The quantity of a sale or a receipt.
+#[derive(Debug)]
+pub struct Units(Quantity);
+
+impl Operands for Units {
+    const REST: &[Positional] = &[("QTY", "Number of units")];
+
+    fn parse(words: &[&str], _: Option<&ItemId>) -> Result<Self, String> {
+        value("QTY", words[0], quantity).map(Self)
+    }
 }
 
 /// The options that counts, sales and receipts share.
@@ -163,29 +187,28 @@ impl Sku {
                 (query.prefix, query.low_stock, query.oversold) = (prefix, low_stock, oversold);
                 return list(client, out, store, item, query).await;
             }
-            Self::Create { row: RowArgs { store, item }, available } => {
+            Self::Create(RowArgs { store, item, rest: Opening(available) }) => {
                 client.create_sku(&NewSku { store_id: store, item_id: item, available }).await?
             }
-            Self::Get(RowArgs { store, item }) => client.row(&store, &item).await?,
-            Self::Adjust { row, delta, reason, reference, expected_version } => {
-                client
-                    .adjust(&row.store, &row.item, &Adjust { delta, reason, reference, expected_version })
-                    .await?
+            Self::Get(row) => client.row(&row.store, &row.item).await?,
+            Self::Adjust { row, reason, reference, expected_version } => {
+                let body = Adjust { delta: row.rest.0, reason, reference, expected_version };
+                client.adjust(&row.store, &row.item, &body).await?
             }
-            Self::Count { row, counted, as_of_seq, about } => {
+            Self::Count { row, as_of_seq, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;
-                let body = Count { counted, as_of_seq, reason, reference, event_id, occurred_at };
+                let body = Count { counted: row.rest.0, as_of_seq, reason, reference, event_id, occurred_at };
                 client.count(&row.store, &row.item, &body).await?
             }
-            Self::Sale { row, qty, about } => {
+            Self::Sale { row, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;
-                let body = Sale { qty, reason, reference, event_id, occurred_at };
+                let body = Sale { qty: row.rest.0, reason, reference, event_id, occurred_at };
                 client.sale(&row.store, &row.item, &body).await?
             }
-            Self::Receive { row, qty, r#return, about } => {
+            Self::Receive { row, r#return, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;
                 let kind = if r#return { "RETURN" } else { "DELIVERY" }.to_owned();
-                let body = Receive { qty, kind, reason, reference, event_id, occurred_at };
+                let body = Receive { qty: row.rest.0, kind, reason, reference, event_id, occurred_at };
                 client.receive(&row.store, &row.item, &body).await?
             }
             Self::Policy {
@@ -204,7 +227,7 @@ impl Sku {
             }
             Self::Retire { row, remove: false } => client.retire(&row.store, &row.item).await?,
             Self::Retire { row, remove: true } => client.remove_sku(&row.store, &row.item).await?,
-            Self::Reactivate(RowArgs { store, item }) => client.reactivate(&store, &item).await?,
+            Self::Reactivate(row) => client.reactivate(&row.store, &row.item).await?,
         };
         out.print(&row, |row| tables::rows(std::slice::from_ref(row)))
     }

@@ -51,7 +51,8 @@ pub fn sparse_table(always: &[&str], optional: &[&str], lines: Vec<Vec<String>>)
     table
 }
 
-fn or_blank(value: Option<impl ToString>) -> String {
+/// Formats an optional cell.
+pub fn or_blank(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
@@ -176,6 +177,7 @@ pub fn records(records: &[Record]) -> Table {
         "reserved",
         "version",
         "by",
+        "actor",
         "reason",
         "occurred at",
         "receipt",
@@ -195,24 +197,40 @@ pub fn records(records: &[Record]) -> Table {
                 movement.reserved.to_string(),
                 movement.version.to_string(),
                 or_blank(by),
+                or_blank(movement.actor.as_ref()),
                 or_blank(movement.reason.as_ref()),
                 or_blank(movement.occurred_at.as_ref()),
                 or_blank(movement.receipt_kind.as_ref()),
                 or_blank(movement.committed),
                 or_blank(movement.blocked),
                 movement.signals.join(" "),
+                String::new(),
+                or_blank(movement.reference.as_ref()),
             ]
         }
         Record::Order(event) => {
             let mut cells = vec![event.seq.to_string(), event.at.clone(), event.kind.clone()];
             cells.resize(9, String::new());
-            cells.extend([event.order_id.clone(), or_blank(event.reason.as_ref())]);
-            cells.resize(16, String::new());
-            cells.push(or_blank(order_part(event)));
+            cells.extend([
+                event.order_id.clone(),
+                or_blank(event.actor.as_ref()),
+                or_blank(event.reason.as_ref()),
+            ]);
+            cells.resize(17, String::new());
+            cells.extend([or_blank(order_part(event)), or_blank(event.reference.as_ref())]);
             cells
         }
     };
-    sparse_table(&always, &["committed", "blocked", "signals", "part"], records.iter().map(line).collect())
+    let optional = ["committed", "blocked", "signals", "part", "reference"];
+    sparse_table(&always, &optional, records.iter().map(line).collect())
+}
+
+/// The name of the API key or token with which a record's command was sent.
+pub fn actor(record: &Record) -> Option<&String> {
+    match record {
+        Record::Movement(movement) => movement.actor.as_ref(),
+        Record::Order(event) => event.actor.as_ref(),
+    }
 }
 
 /// The ID of the fulfillment, refund or return that an order event records.

@@ -7,6 +7,8 @@ use holdfast_sdk::{Client, Error, TransferQuery};
 use uuid::Uuid;
 
 use crate::output::Output;
+use crate::row_args::{ITEM, Operands, Positional, RowArgs, value};
+use crate::row_name::{self, RowId};
 use crate::sku::quantity;
 use crate::{CliResult, paging, tables};
 
@@ -14,16 +16,11 @@ use crate::{CliResult, paging, tables};
 #[derive(Debug, Subcommand)]
 pub enum TransferCommand {
     /// Ship stock from one store to another
+    ///
+    /// Example: holdfast transfer ship S1/MUG S2 6
     Ship {
-        /// Item ID
-        item: ItemId,
-        /// Source store
-        from: StoreId,
-        /// Destination store
-        to: StoreId,
-        /// Units to ship
-        #[arg(value_parser = quantity)]
-        qty: Quantity,
+        #[command(flatten)]
+        source: RowArgs<Shipment>,
         /// Record the receipt at the destination in the same step
         #[arg(long, conflicts_with = "expected_at")]
         at_once: bool,
@@ -34,15 +31,10 @@ pub enum TransferCommand {
     ///
     /// Receive, close or cancel it like a transfer. No stock arrives just because the expected time has passed.
     ///
-    /// Example: holdfast transfer expect MUG S1 48 --supplier Acme --expected-at 2026-11-24T09:00:00+01:00
+    /// Example: holdfast transfer expect S1/MUG 48 --supplier Acme --expected-at 2026-11-24T09:00:00+01:00
     Expect {
-        /// Item ID
-        item: ItemId,
-        /// Destination store
-        to: StoreId,
-        /// Units expected
-        #[arg(value_parser = quantity)]
-        qty: Quantity,
+        #[command(flatten)]
+        destination: RowArgs<Delivery>,
         /// Name of the supplier. Required without --expected-at
         #[arg(long, required_unless_present = "expected_at")]
         supplier: Option<Reference>,
@@ -82,6 +74,59 @@ pub enum TransferCommand {
     },
 }
 
+/// The arguments of `holdfast transfer ship` that follow the source row.
+#[derive(Debug)]
+pub struct Shipment {
+    to: StoreId,
+    qty: Quantity,
+}
+
+impl Operands for Shipment {
+    const ROW: [Positional; 2] = [
+        (ITEM, "Item ID, or the whole source row as FROM/ITEM (see reserve --help)"),
+        ("FROM", "Source store. Omit it after FROM/ITEM"),
+    ];
+    const REST: &[Positional] = &[
+        ("TO", "Destination store. After FROM/ITEM, it may also be written as TO/ITEM"),
+        ("QTY", "Units to ship"),
+    ];
+
+    fn parse(words: &[&str], short_form_item: Option<&ItemId>) -> Result<Self, String> {
+        let to = match short_form_item {
+            Some(item) if words[0].contains('/') => value("TO", words[0], |text| destination(text, item))?,
+            _ => value("TO", words[0], str::parse)?,
+        };
+        Ok(Self { to, qty: value("QTY", words[1], quantity)? })
+    }
+}
+
+/// Returns the store of a destination that is written as a row.
+fn destination(text: &str, item: &ItemId) -> Result<StoreId, String> {
+    match row_name::parse(text) {
+        Ok((store, same)) if same == *item => Ok(store),
+        _ => Err(format!(
+            "the destination must be a store or a row of the same item; if this is a store's ID, write {}",
+            row_name::row_name(text, item.as_str())
+        )),
+    }
+}
+
+/// The quantity of `holdfast transfer expect`.
+#[derive(Debug)]
+pub struct Delivery(Quantity);
+
+impl Operands for Delivery {
+    const ROW: [Positional; 2] = [
+        (ITEM, "Item ID, or the whole destination row as TO/ITEM (see reserve --help)"),
+        ("TO", "Destination store. Omit it after TO/ITEM"),
+    ];
+    const REST: &[Positional] = &[("QTY", "Units expected")];
+
+    fn parse(words: &[&str], _: Option<&ItemId>) -> Result<Self, String> {
+        value("QTY", words[0], quantity).map(Self)
+    }
+}
+
 /// The options that transfers and expected deliveries share.
 #[derive(Debug, Args)]
 pub struct ShipmentArgs {
@@ -102,6 +147,9 @@ pub struct ShipmentArgs {
 /// Arguments of `holdfast transfer list`.
 #[derive(Debug, Args)]
 pub struct ListArgs {
+    /// List only transfers from or to this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
     /// List only transfers from or to this store
     #[arg(long)]
     store: Option<StoreId>,
@@ -117,6 +165,9 @@ pub struct ListArgs {
     /// List only transfers with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
+    /// List only transfers that were created with this external reference
+    #[arg(long)]
+    reference: Option<Reference>,
     /// Maximum number of transfers to list
     #[arg(long, default_value_t = 100)]
     limit: usize,
@@ -147,29 +198,30 @@ impl ShipmentArgs {
 }
 
 impl ListArgs {
-    async fn fetch(self, client: &Client) -> Result<Vec<Transfer>, Error> {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
         let mut query = TransferQuery::default();
-        (query.store_id, query.from_store_id, query.to_store_id) = (self.store, self.from, self.to);
-        (query.item_id, query.status) = (self.item, self.status.and_then(paging::api_name));
-        paging::collect(self.limit, async |after, size| {
+        (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
+        (query.from_store_id, query.to_store_id) = (self.from, self.to);
+        (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
+        let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
             client.find_transfers(&query).await.map(|page| (page.transfers, page.next))
-        })
-        .await
+        });
+        paging::print(out, &found.await?, self.limit, tables::transfers)
     }
 }
 
 impl TransferCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let transfer = match self {
-            Self::List(args) => return out.print(&args.fetch(client).await?[..], tables::transfers),
-            Self::Ship { item, from, to, qty, at_once, details } => {
-                let mut body = NewShipment::new(item, to, qty);
-                (body.from_store_id, body.at_once) = (Some(from), at_once);
+            Self::List(args) => return args.run(client, out).await,
+            Self::Ship { source, at_once, details } => {
+                let mut body = NewShipment::new(source.item, source.rest.to, source.rest.qty);
+                (body.from_store_id, body.at_once) = (Some(source.store), at_once);
                 details.send(client, body).await?
             }
-            Self::Expect { item, to, qty, supplier, details } => {
-                let mut body = NewShipment::new(item, to, qty);
+            Self::Expect { destination, supplier, details } => {
+                let mut body = NewShipment::new(destination.item, destination.store, destination.rest.0);
                 body.supplier = supplier;
                 details.send(client, body).await?
             }

@@ -11,12 +11,15 @@ use crate::cell_text::printable;
 use crate::failure::Failure;
 use crate::order_output::units;
 use crate::output::Output;
-use crate::row_name::row_name;
-use crate::tables::order_part;
+use crate::row_name::{self, RowId, row_name};
+use crate::tables::{actor, order_part};
 
 /// Arguments of `holdfast watch`.
 #[derive(Debug, Args)]
 pub struct Watch {
+    /// Show only movements of these rows
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    rows: Vec<RowId>,
     /// Show only records of this store. May be repeated
     #[arg(long, value_name = "STORE")]
     store: Vec<StoreId>,
@@ -37,20 +40,28 @@ pub struct Watch {
     count: Option<u64>,
 }
 
-/// Also accepts the spelling of the other options' values, such as `low-stock`.
-fn signal(text: &str) -> Result<Signal, SignalError> {
+/// Parses a signal. Also accepts the spelling of the other options' values, such as `low-stock`.
+pub fn signal(text: &str) -> Result<Signal, SignalError> {
     text.replace('-', "_").to_ascii_uppercase().parse()
 }
 
 impl Watch {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let filter = FeedFilter { stores: self.store, items: self.item, kinds: self.kind };
+        let (stores, items) = if self.rows.is_empty() {
+            (self.store, self.item)
+        } else {
+            row_name::stores_and_items(&self.rows)
+        };
+        let filter = FeedFilter { stores, items, kinds: self.kind };
         let mut feed = client.subscribe_to_signals(self.after, &filter, &self.signal);
         let (mut left, mut has_seen_any) = (self.count.unwrap_or(u64::MAX), false);
         while let Some(next) = feed.next().await {
             match next {
                 Ok(event) => {
                     has_seen_any = true;
+                    if !is_selected(&self.rows, &event) {
+                        continue;
+                    }
                     left -= u64::from(matches!(event, FeedEvent::Record { .. }));
                     if !out.stream(text(event, out.is_json()))? || left == 0 {
                         return Ok(());
@@ -65,6 +76,12 @@ impl Watch {
         }
         Ok(())
     }
+}
+
+fn is_selected(rows: &[RowId], event: &FeedEvent) -> bool {
+    let FeedEvent::Record { record, .. } = event else { return true };
+    let Record::Movement(movement) = &**record else { return true };
+    rows.is_empty() || row_name::is_among(rows, &movement.store_id, &movement.item_id)
 }
 
 /// Formats a feed event as one line. Bookmarks, which carry only a cursor to report progress, are printed only in JSON format.
@@ -100,6 +117,7 @@ fn line(cursor: &Cursor, record: &Record) -> String {
         line.extend(receipt_kind.as_ref().map(|kind| format!("  {kind}")).into_iter().chain(occurred));
     }
     line.extend(annotations(record).iter().map(|text| format!("  {text}")));
+    line.extend(actor(record).map(|actor| format!("  actor {actor}")));
     format!("{}\n", printable(&line))
 }
 

@@ -1,10 +1,10 @@
-//! Filtered lists of holds, orders, transfers and rows. Each call returns one page, whose `next` is the `after` of the following
-//! query.
+//! Filtered lists of holds, orders, transfers, rows and ledger records. Each call returns one page, whose `next` is the `after` of
+//! the following query.
 
 use std::fmt::Display;
 
-use holdfast_api::{HoldList, OrderPage, OrdersAtRisk, RowPage, TransferPage, path_segment};
-use holdfast_model::{ItemId, Reference, StoreId};
+use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage, path_segment};
+use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
 use crate::calls::row_path;
 use crate::pages::parameter;
@@ -22,6 +22,8 @@ pub struct HoldQuery {
     pub status: Option<String>,
     /// `RESERVATION`, `COMMITTED` or `BLOCK`.
     pub kind: Option<String>,
+    /// The owner with which the hold was created.
+    pub owner: Option<Owner>,
     /// The `next` of the previous page.
     pub after: Option<String>,
     /// The page size. Without it, the node's default applies.
@@ -60,6 +62,8 @@ pub struct TransferQuery {
     pub item_id: Option<ItemId>,
     /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
     pub status: Option<String>,
+    /// The external reference with which the transfer was created. With it, a page can be short or empty and still have a `next`.
+    pub reference: Option<Reference>,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -77,6 +81,22 @@ pub struct RowQuery {
     /// Selects only oversold rows.
     pub oversold: bool,
     /// The `next` of the previous page.
+    pub after: Option<u64>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+/// Selects ledger records. A record must meet every condition that is set.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MovementQuery {
+    /// The store of the movement's row.
+    pub store_id: Option<StoreId>,
+    /// The item of the movement's row.
+    pub item_id: Option<ItemId>,
+    /// The record's external reference.
+    pub reference: Option<Reference>,
+    /// The sequence number to start after, such as the `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
     pub limit: Option<usize>,
@@ -108,6 +128,7 @@ impl Client {
             .with("itemId", query.item_id.as_ref())
             .with("status", query.status.as_ref())
             .with("kind", query.kind.as_ref())
+            .with("owner", query.owner.as_ref())
             .with("after", query.after.as_ref())
             .with("limit", query.limit);
         self.get(&url.0).await
@@ -133,6 +154,18 @@ impl Client {
             .with("toStoreId", query.to_store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
             .with("status", query.status.as_ref())
+            .with("reference", query.reference.as_ref())
+            .with("after", query.after)
+            .with("limit", query.limit);
+        self.get(&url.0).await
+    }
+
+    /// Returns a page of ledger records, oldest first. A page can be short or empty and still have a `next`.
+    pub async fn find_movements(&self, query: &MovementQuery) -> Result<MovementPage, Error> {
+        let url = Url("/movements".to_owned())
+            .with("storeId", query.store_id.as_ref())
+            .with("itemId", query.item_id.as_ref())
+            .with("reference", query.reference.as_ref())
             .with("after", query.after)
             .with("limit", query.limit);
         self.get(&url.0).await

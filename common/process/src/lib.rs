@@ -4,6 +4,10 @@
 //! its settings name with [`read_text`] and [`read_pem`]. The `daemon` feature adds what the node, the order service and the sync
 //! service need as well: settings, logging, the async runtime, shutdown signals and exit codes. The CLI leaves that feature off.
 
+// These macros panic on a closed pipe.
+#![warn(clippy::print_stdout, clippy::print_stderr)]
+
+mod args;
 #[cfg(feature = "daemon")]
 mod lifecycle;
 #[cfg(feature = "daemon")]
@@ -16,13 +20,16 @@ mod paths;
 pub mod settings;
 #[cfg(feature = "daemon")]
 mod shutdown;
+mod stdio;
 
+pub use args::parse_args;
 pub use holdfast_file::{read_pem, read_text};
 #[cfg(feature = "daemon")]
 pub use lifecycle::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, Process, run_process};
 #[cfg(feature = "daemon")]
 pub use logging::LogOptions;
 pub use manual::Manual;
-pub use paths::{expand_home, parse_args};
+pub use paths::expand_home;
 #[cfg(feature = "daemon")]
 pub use shutdown::ShutdownSignal;
+pub use stdio::{print_stderr, write_stdout};

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use tokio::runtime;
 
 use crate::logging::{self, LogOptions};
+use crate::print_stderr;
 use crate::settings::ConfigError;
 
 /// The exit code for an invalid setting, or a directory or address that cannot be used.
@@ -31,11 +32,11 @@ impl Outcome {
         match self {
             Self::ShutDown => ExitCode::SUCCESS,
             Self::Stopped(reason) => {
-                eprintln!("{program}: stopped: {reason}");
+                print_stderr(format_args!("{program}: stopped: {reason}"));
                 ExitCode::from(EXIT_STOPPED)
             }
             Self::CannotStart(error) => {
-                eprintln!("{program}: {error}");
+                print_stderr(format_args!("{program}: {error}"));
                 ExitCode::from(EXIT_CANNOT_START)
             }
         }

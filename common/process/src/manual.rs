@@ -1,6 +1,6 @@
 //! The `man` and `completions` subcommands of every program. Both are generated from the program's clap definition alone.
 
-use std::io::{self, Write};
+use std::io;
 use std::path::PathBuf;
 
 use clap::{Command, Subcommand};
@@ -38,10 +38,7 @@ impl Manual {
                 let name = program.get_name().to_owned();
                 let mut script = Vec::new();
                 clap_complete::generate(*shell, &mut program, name, &mut script);
-                match io::stdout().write_all(&script) {
-                    Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-                    written => written,
-                }
+                crate::write_stdout(&script)
             }
         }
     }

@@ -5,7 +5,7 @@ use std::any::TypeId;
 use std::path::{Path, PathBuf};
 
 use clap::builder::{PathBufValueParser, TypedValueParser};
-use clap::{Arg, Command, Parser};
+use clap::{Arg, Command};
 
 /// The name of the setting for the data directory, in every program that has one.
 const DATA_DIR_SETTING: &str = "dir";
@@ -29,10 +29,10 @@ pub fn expand_home(path: &Path) -> Result<PathBuf, &'static str> {
 pub(crate) fn expand_setting(name: &str, path: &Path) -> Result<PathBuf, &'static str> {
     if name == DATA_DIR_SETTING && path.starts_with("~") && path.is_dir() {
         let literal = Path::new(".").join(path);
-        eprintln!(
+        crate::print_stderr(format_args!(
             "warning: using the existing directory {0}, which is not in the home directory; move it there, or set dir to {0}",
             literal.display()
-        );
+        ));
         return Ok(literal);
     }
     expand_home(path)
@@ -49,14 +49,6 @@ fn with_expansion(arg: Arg) -> Arg {
     }
     let name = arg.get_id().to_string();
     arg.value_parser(PathBufValueParser::new().try_map(move |path: PathBuf| expand_setting(&name, &path)))
-}
-
-/// Parses the command line like [`Parser::parse`], and expands `~` in every path.
-#[must_use]
-pub fn parse_args<P: Parser>() -> P {
-    let mut command = with_expanded_paths(P::command());
-    let mut matches = command.get_matches_mut();
-    P::from_arg_matches_mut(&mut matches).unwrap_or_else(|error| error.format(&mut command).exit())
 }
 
 #[cfg(test)]

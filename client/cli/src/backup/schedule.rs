@@ -23,6 +23,7 @@ use super::repository::{Repository, now};
 use super::writer_lock::LeaseObserver;
 use super::{confirm, nodes, verify_args};
 use crate::CliResult;
+use crate::duration;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::program::run_node_captured;
@@ -41,22 +42,17 @@ pub struct Schedule {
     #[arg(long, value_name = "PLACE")]
     to: String,
     /// Interval between backups, such as 15m
-    #[arg(long, value_name = "TIME", default_value = "15m", value_parser = duration)]
+    #[arg(long, value_name = "DURATION", default_value = "15m", value_parser = duration::period)]
     every: Duration,
     /// Interval between full backups. The backups in between are incremental
-    #[arg(long, value_name = "TIME", default_value = "24h", value_parser = duration)]
+    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = duration::period)]
     full_every: Duration,
     /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
-    #[arg(long, value_name = "TIME", default_value = "14d", value_parser = duration)]
+    #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
     keep: Duration,
     /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
     #[arg(long, value_name = "NODE")]
     node: Option<String>,
-}
-
-fn duration(text: &str) -> Result<Duration, String> {
-    let duration = humantime::parse_duration(text).map_err(|error| error.to_string())?;
-    if duration.is_zero() { Err("must be greater than zero".to_owned()) } else { Ok(duration) }
 }
 
 impl Schedule {

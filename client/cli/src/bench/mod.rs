@@ -22,6 +22,7 @@ use uuid::Uuid;
 use self::raw_http::RawConnection;
 use self::schedule::{LoadSchedule, Measurements, Requests};
 use crate::CliResult;
+use crate::duration;
 use crate::failure::Failure;
 use crate::import::BATCH;
 use crate::output::Output;
@@ -61,8 +62,8 @@ pub struct Bench {
     /// Maximum number of concurrent requests
     #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     connections: u32,
-    /// Duration of the measurement in seconds
-    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    /// Duration of the measurement, such as 30s or 5m. A bare number is in seconds
+    #[arg(long, value_name = "DURATION", default_value = "10s", value_parser = duration::seconds_up_to::<86_400>)]
     seconds: u64,
     /// Number of rows to spread the load over uniformly
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..=100_000_000))]

@@ -11,15 +11,17 @@ use clap::{Args, ValueEnum};
 use futures_util::TryStreamExt;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::HoldLine;
-use holdfast_sdk::model::StoreId;
+use holdfast_sdk::model::{ItemId, StoreId};
 use serde::Serialize;
 use serde_json::json;
 
 use self::lines::{ExportWriter, Form, Target};
 use crate::CliResult;
 use crate::backup::AtomicFile;
+use crate::closed_pipe::{PipeMonitor, while_stdout_is_read};
 use crate::failure::Failure;
 use crate::output::Output;
+use crate::row_name::{self, RowId};
 use crate::tables::one_row;
 
 /// The permissions of a newly created file, before the umask is applied.
@@ -143,6 +145,9 @@ pub struct Export {
     /// Data to export
     #[arg(value_enum)]
     what: What,
+    /// Export only this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
     /// Output file. Defaults to standard output
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
@@ -156,6 +161,9 @@ pub struct Export {
     /// Export only this store
     #[arg(long)]
     store: Option<StoreId>,
+    /// Export only this item
+    #[arg(long)]
+    item: Option<ItemId>,
     /// Export only records after this sequence number (movements only)
     #[arg(long, value_name = "SEQ", default_value_t = 0)]
     after: u64,
@@ -166,10 +174,31 @@ impl Export {
         if self.what != What::Movements && self.after > 0 {
             return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
         }
-        let (target, partial) = match &self.to {
-            None => (Box::new(std::io::stdout()) as Target, None),
-            Some(path) => open(path)?,
+        let pipe = PipeMonitor::default();
+        let done = match &self.to {
+            None => {
+                let target = Box::new(pipe.observe(std::io::stdout()));
+                while_stdout_is_read(async { self.write(client, target).await.map(drop) }).await
+            }
+            Some(path) => self.write_file(client, out, path, &pipe).await,
         };
+        if pipe.is_closed() { Ok(()) } else { done }
+    }
+
+    async fn write_file(&self, client: &Client, out: &Output, path: &Path, pipe: &PipeMonitor) -> CliResult {
+        let (target, partial) = open(path)?;
+        let count = self.write(client, Box::new(pipe.observe(target))).await?;
+        if let Some(file) = partial {
+            file.finish()?;
+        }
+        out.print(&json!({"exported": count}), |_| one_row(&["exported"], vec![count.to_string()]))
+    }
+
+    /// Writes the export and returns its number of lines.
+    async fn write(&self, client: &Client, target: Target) -> Result<u64, Failure> {
+        let (store, item) = row_name::filter(self.row.clone(), self.store.clone(), self.item.clone());
+        // A snapshot can be filtered only by store.
+        let is_selected = |id: &str| item.as_ref().is_none_or(|item| item.as_str() == id);
         let columns = match self.what {
             What::Rows => ROW,
             What::Movements => RECORD,
@@ -179,37 +208,32 @@ impl Export {
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
-                let mut rows = client.snapshot(self.store.as_ref()).await?.into_rows();
+                let mut rows = client.snapshot(store.as_ref()).await?.into_rows();
                 while let Some(row) = rows.try_next().await? {
-                    lines.put(&row)?;
+                    if is_selected(&row.item_id) {
+                        lines.put(&row)?;
+                    }
                 }
             }
             What::Movements => {
-                let mut records = client.movements(self.after, self.store.as_ref(), None);
+                let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
                 while let Some(record) = records.try_next().await? {
                     lines.put(&record)?;
                 }
             }
             What::Holds => {
-                let mut holds = client.open_holds(self.store.as_ref()).await?;
+                let mut holds = client.open_holds(store.as_ref()).await?;
                 while let Some(hold) = holds.try_next().await? {
                     let (hold_id, owner) = (&hold.hold_id, &hold.owner);
                     let (order_id, expires_at) = (&hold.order_id, &hold.expires_at);
                     let (kind, reason) = (&hold.kind, &hold.reason);
-                    for line in &hold.lines {
+                    for line in hold.lines.iter().filter(|line| is_selected(&line.item_id)) {
                         lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at, kind, reason })?;
                     }
                 }
             }
         }
-        let count = lines.finish()?;
-        if let Some(file) = partial {
-            file.finish()?;
-        }
-        if self.to.is_none() {
-            return Ok(());
-        }
-        out.print(&json!({"exported": count}), |_| one_row(&["exported"], vec![count.to_string()]))
+        lines.finish()
     }
 }
 

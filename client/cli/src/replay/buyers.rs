@@ -176,7 +176,7 @@ pub async fn run_at_half(program: Option<&str>, bar: &ProgressBar) -> CliResult 
     let output = ran.map_err(|error| Failure::Usage(format!("cannot run the --at-half command: {error}")))?;
     for line in [&output.stdout, &output.stderr].iter().flat_map(|text| text.split(|&byte| byte == b'\n')) {
         if !line.is_empty() {
-            bar.suspend(|| eprintln!("{}", String::from_utf8_lossy(line)));
+            bar.suspend(|| holdfast_process::print_stderr(String::from_utf8_lossy(line)));
         }
     }
     if output.status.success() {

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::iter::repeat_n;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use clap::{Args, value_parser};
 use holdfast_sdk::Client;
@@ -33,8 +33,8 @@ use crate::output::Output;
 use crate::paths::check_outputs;
 use crate::rejects::Rejects;
 
-/// How many seconds the nodes may take to converge after the last basket.
-const AGREE_WITHIN: u64 = 60;
+/// How long the nodes may take to converge after the last basket.
+const AGREE_WITHIN: Duration = Duration::from_secs(60);
 
 /// Arguments of `holdfast replay`.
 #[derive(Debug, Args)]

@@ -11,9 +11,9 @@ use holdfast_sdk::Client;
 
 use self::sample::ClusterSample;
 use self::screen::{Renderer, Size};
-use crate::CliResult;
 use crate::members::check_access;
 use crate::output::Output;
+use crate::{CliResult, duration};
 
 /// Switches to the terminal's alternate screen and hides the cursor.
 const ENTER_SCREEN: &str = "\u{1b}[?1049h\u{1b}[?25l";
@@ -23,17 +23,21 @@ const LEAVE_SCREEN: &str = "\u{1b}[?25h\u{1b}[?1049l";
 /// Arguments of `holdfast top`.
 #[derive(Debug, Args)]
 pub struct Top {
-    /// Seconds between refreshes
-    #[arg(long, value_name = "SECONDS", default_value_t = 1.0, value_parser = interval)]
-    interval: f64,
+    /// Time between refreshes, such as 500ms or 5s. A bare number is in seconds
+    #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = interval)]
+    interval: Duration,
     /// Print once and exit, as when standard output is not a terminal
     #[arg(long)]
     once: bool,
 }
 
-fn interval(text: &str) -> Result<f64, String> {
-    let seconds = text.parse().ok().filter(|seconds: &f64| (0.1..=3600.0).contains(seconds));
-    seconds.ok_or_else(|| "must be between 0.1 and 3600 seconds".to_owned())
+fn interval(text: &str) -> Result<Duration, String> {
+    let seconds = text.parse().or_else(|_| duration::wait(text).map(|interval| interval.as_secs_f64()))?;
+    if (0.1..=3600.0).contains(&seconds) {
+        Ok(Duration::from_secs_f64(seconds))
+    } else {
+        Err("must be between 100ms and 1h".to_owned())
+    }
 }
 
 impl Top {
@@ -73,7 +77,7 @@ impl Top {
             if !out.stream(format!("\u{1b}[H{}\u{1b}[J", look.text(&seen)))? {
                 return Ok(());
             }
-            tokio::time::sleep(Duration::from_secs_f64(self.interval)).await;
+            tokio::time::sleep(self.interval).await;
         }
     }
 }

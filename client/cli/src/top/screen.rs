@@ -6,6 +6,7 @@ use unicode_width::UnicodeWidthChar;
 
 use super::sample::ClusterSample;
 use crate::row_name::row_name;
+use crate::tables::actor;
 
 /// An ANSI text style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -279,7 +280,7 @@ fn letters(seen: &ClusterSample) -> Vec<Line> {
 }
 
 fn record(record: &Record) -> Line {
-    match record {
+    let mut line = match record {
         Record::Movement(movement) => vec![
             (Style::Dim, format!("  {:>10}  ", movement.seq)),
             (
@@ -298,7 +299,9 @@ fn record(record: &Record) -> Line {
             (Style::Dim, format!("  {:>10}  ", event.seq)),
             (Style::Plain, format!("{:<23}{} is {}", event.kind, event.order_id, event.status)),
         ],
-    }
+    };
+    line.extend(actor(record).map(|actor| (Style::Dim, format!("  actor {actor}"))));
+    line
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ struct Help {
     subcommands: Vec<String>,
     /// Flags, with their short forms, environment variables and possible values.
     options: BTreeSet<String>,
-    /// How many arguments and flags the usage line requires.
+    /// How many arguments and flags the longest usage line requires.
     required: usize,
 }
 
@@ -58,11 +58,15 @@ fn parse(text: &str) -> Help {
     let mut entries: Vec<(&str, String)> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty()) {
         let indent = line.len() - line.trim_start().len();
-        if let Some(usage) = line.strip_prefix("Usage:") {
-            help.required = usage.split(' ').filter(|word| word.starts_with('<')).count();
-        }
         if indent == 0 {
             section = line;
+        }
+        // Every form counts, since a released command line may be any of them. A further form that takes a subcommand has its own help.
+        if section.starts_with("Usage:") && (indent == 0 || !line.ends_with("<COMMAND>")) {
+            help.required = help.required.max(line.split(' ').filter(|word| word.starts_with('<')).count());
+        }
+        if indent == 0 || section.starts_with("Usage:") {
+            continue;
         } else if indent == 2 || (indent == 6 && line.trim_start().starts_with("--")) {
             entries.push((section, line.trim().to_owned()));
         } else if let Some((_, entry)) = entries.last_mut() {
@@ -141,5 +145,22 @@ Options:
             "argument 1 value rows",
         ];
         assert_eq!(Vec::from_iter(help.options), expected);
+    }
+
+    #[test]
+    fn examples_further_usage_lines_and_global_options_are_parsed() {
+        let help = parse(
+            "Example: read a row
+  tool get S1/A
+
+Usage: tool get [OPTIONS] <STORE/ITEM>
+       tool get [OPTIONS] <STORE> <ITEM>
+
+Global options:
+      --ca <FILE>  Certificates [env: TOOL_CA=]
+",
+        );
+        assert_eq!(help.required, 2);
+        assert_eq!(Vec::from_iter(help.options), ["--ca VALUE", "--ca env TOOL_CA"]);
     }
 }

@@ -16,6 +16,8 @@ const SERVICES: [&str; 3] = ["holdfast-node", "holdfast-order", "holdfast-sync"]
 /// In `--help`, an option is indented by at most this many spaces, and its description by more.
 const OPTION_INDENT: usize = 6;
 
+const OPTION_HEADINGS: [&str; 2] = ["Options:", "Global options:"];
+
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
@@ -75,7 +77,7 @@ impl Help {
         let mut text = Vec::new();
         let mut options: Vec<Vec<&str>> = Vec::new();
         let mut in_option = false;
-        for line in stdout.lines().map(str::trim_end).filter(|line| *line != "Options:") {
+        for line in stdout.lines().map(str::trim_end).filter(|line| !OPTION_HEADINGS.contains(line)) {
             let content = line.trim_start();
             let indent = line.len() - content.len();
             if (1..=OPTION_INDENT).contains(&indent) && content.starts_with('-') && !content.starts_with("- ")
@@ -142,7 +144,8 @@ fn add_command(blocks: &mut Vec<String>, command: &[&str], global: &[String]) {
         .filter(|option| !is_service && !global.contains(&unwrapped(option)))
         .map(String::as_str)
         .collect();
-    let options = if own.is_empty() { String::new() } else { format!("\n\nOptions:\n{}", own.join("\n")) };
+    let heading = OPTION_HEADINGS[usize::from(name == "holdfast")];
+    let options = if own.is_empty() { String::new() } else { format!("\n\n{heading}\n{}", own.join("\n")) };
     let level = if command.len() == 1 { "##" } else { "###" };
     blocks.push(format!("{level} {name}\n\n```text\n{}{options}\n```", help.text));
     if is_service {

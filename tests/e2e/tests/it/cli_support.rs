@@ -1,0 +1,67 @@
+//! A one-node cluster with authentication, and helpers that run command lines against it, for the `cli_*` tests.
+
+use holdfast_e2e::compat::current_bin;
+use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, PATIENCE, Sync};
+use serde_json::Value;
+use tempfile::TempDir;
+use tokio::process::Command;
+
+pub struct Shell {
+    cluster: Cluster,
+    cli: Cli,
+    pub dir: TempDir,
+}
+
+impl Shell {
+    pub async fn start() -> Self {
+        let (cluster, dir) = (Cluster::start_asking(1, &[]).await, TempDir::new().unwrap());
+        std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).unwrap();
+        Self { cli: Cli::new(&current_bin(), &cluster, dir.path()), cluster, dir }
+    }
+
+    /// Starts a sync service that polls often and gives up on a webhook at once. Returns it with an admin's client.
+    pub async fn start_sync(&self, more: &[&str]) -> (Sync, Http) {
+        let key = self.dir.path().join("admin-key");
+        let key = key.to_str().unwrap();
+        let flags = ["--api-key-file", key, "--subscriptions-every-ms", "20", "--webhook-attempts", "1"];
+        let sync = Sync::start(&self.cluster, &[&flags, more].concat()).await;
+        let http = sync.http().with_key(Some(ADMIN_KEY));
+        (sync, http)
+    }
+
+    /// Builds a command from a line, which is split at spaces.
+    pub fn command(&self, line: &str) -> Command {
+        self.cli.command(&Vec::from_iter(line.split(' ')))
+    }
+
+    /// Runs a line with `-o json`, which must succeed.
+    pub async fn json(&self, line: &str) -> Value {
+        self.cli.json(&Vec::from_iter(line.split(' '))).await
+    }
+
+    /// Runs a list command and returns one member of each entry.
+    pub async fn listed(&self, line: &str, member: &str) -> Vec<String> {
+        self.json(line).await.as_array().expect(line).iter().map(|entry| text_of(entry, member)).collect()
+    }
+
+    /// Checks a line's exit code, and that its output contains each of `parts`. Returns the output.
+    pub async fn shows(&self, line: &str, code: i32, parts: &[&str]) -> String {
+        let text = output(&mut self.command(line), code).await;
+        for part in parts {
+            assert!(text.contains(part), "{line}: {part:?} is not in {text:?}");
+        }
+        text
+    }
+}
+
+/// Runs a command and checks its exit code. Returns all its output, with runs of whitespace reduced to one space.
+pub async fn output(command: &mut Command, code: i32) -> String {
+    let output = tokio::time::timeout(PATIENCE, command.output()).await.expect("it ends in time").unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{:?}: {text}", command.as_std().get_args());
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+pub fn text_of(value: &Value, member: &str) -> String {
+    value[member].as_str().unwrap_or_else(|| panic!("no {member} in {value}")).to_owned()
+}
