@@ -1,0 +1,156 @@
+"""Holds and blocks."""
+
+import logging
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+from holdfast import types
+from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._core.calls import route, row_route, write
+from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
+from holdfast.ids import new_hold_id
+
+_logger = logging.getLogger("holdfast")
+
+_ENDED_BY_BLOCK = ("hold_confirmed", "hold_released", "hold_of_order")
+_NOTHING_TO_RELEASE = (*_ENDED_BY_BLOCK, "hold_expired", "unknown_hold")
+
+
+class AsyncHolds(AsyncBase):
+    async def hold(self, body: types.NewHold, *, idempotency_key: str | None = None) -> types.Hold:
+        """Reserves all lines or none. Without `ttlSeconds` the hold never expires."""
+        call = write("POST", "/holds", body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Hold, call)
+
+    @asynccontextmanager
+    async def holding(self, body: types.NewHold) -> AsyncIterator[types.Hold]:
+        """Holds stock for a block of code: confirms the hold if the block succeeds, and releases it if not.
+
+        A hold that the block has confirmed, released or handed to an order is left as it is. The block's own
+        error always propagates; if the release fails too, that is added to it as a note. Set `ttlSeconds`, so
+        that the units return even if this process dies.
+
+        Raises:
+            HoldExpiredError: The hold expired before the block ended, so its units were not sold.
+        """
+        hold_id = body.get("holdId") or new_hold_id()
+        try:
+            hold = await self.hold({**body, "holdId": hold_id})
+        except BaseException as error:
+            # After an interruption or an unknown outcome, the hold may exist.
+            if not isinstance(error, HoldfastError) or error.may_have_applied:
+                await self._release_after(error, hold_id)
+            raise
+        if hold["status"] != "HELD":
+            raise InvalidRequestError(f"{hold_id} is already {hold['status']}; use a new holdId")
+        try:
+            yield hold
+        except BaseException as error:
+            await self._release_after(error, hold_id)
+            raise
+        try:
+            hold.update(await self._end_hold(hold_id, "confirm"))
+        except HoldfastError as error:
+            if not (isinstance(error, RefusedError) and error.code in _ENDED_BY_BLOCK):
+                error.ids = {"holdId": hold_id}
+                raise
+
+    async def _end_hold(self, hold_id: str, action: str) -> types.Hold:
+        call = write("POST", route("/holds/{}/{}", hold_id, action), None, None)
+        hold: types.Hold = await self._backend.run_shielded(lambda session: session.call(call, self._options))
+        return hold
+
+    async def _release_after(self, cause: BaseException, hold_id: str) -> None:
+        try:
+            await self._end_hold(hold_id, "release")
+        except HoldfastError as error:
+            if not (isinstance(error, RefusedError) and error.code in _NOTHING_TO_RELEASE):
+                cause.add_note(f"The hold {hold_id} could not be released: {error}")
+                # Nobody prints the notes of a cancellation.
+                _logger.warning("the hold %s could not be released: %s", hold_id, error)
+
+    async def reserve(
+        self, store_id: str, item_id: str, body: types.Reserve, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Creates a hold with one line."""
+        call = write("POST", row_route(store_id, item_id, "/reserve"), body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Hold, call)
+
+    async def get_hold(self, hold_id: str) -> types.Hold:
+        """Returns a hold or a block, open or ended."""
+        return await self._send(types.Hold, self._read(route("/holds/{}", hold_id)))
+
+    def holds(
+        self,
+        *,
+        store_id: str | None = None,
+        item_id: str | None = None,
+        status: str | None = None,
+        kind: str | None = None,
+        owner: str | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncIterator[types.Hold]:
+        """Iterates over holds and blocks. Without `status`, it lists the open ones by deadline."""
+        query = {"storeId": store_id, "itemId": item_id, "status": status, "kind": kind, "owner": owner}
+        return self._pages("/holds", "holds", query, page_size)
+
+    async def confirm(
+        self, hold_id: str, body: types.ConfirmHold | None = None, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Sells the whole hold, or only `lines`."""
+        call = write("POST", route("/holds/{}/confirm", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def release(
+        self, hold_id: str, body: types.ReleaseHold | None = None, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Puts the whole hold back on sale, or only `lines`."""
+        call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def confirm_line(
+        self, store_id: str, item_id: str, body: types.Confirm, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Sells `qty` units of a hold's line on this row, or the whole hold."""
+        call = write("POST", row_route(store_id, item_id, "/confirm"), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def release_line(
+        self, store_id: str, item_id: str, body: types.Release, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Releases `qty` units of a hold's line on this row, or the whole hold."""
+        call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def extend(
+        self, hold_id: str, ttl_seconds: int, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Moves a hold's deadline to `ttl_seconds` from now, unless it is later already."""
+        call = write("POST", route("/holds/{}/extend", hold_id), {"ttlSeconds": ttl_seconds}, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def replace_hold_lines(
+        self, hold_id: str, body: types.NewHoldLines, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Replaces a cart's lines, all or nothing. The hold keeps its id and deadline."""
+        call = write("PUT", route("/holds/{}/lines", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def block(self, body: types.NewBlock, *, idempotency_key: str | None = None) -> types.Hold:
+        """Takes units off sale until they are released or written off."""
+        call = write("POST", "/blocks", body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Hold, call)
+
+    async def release_block(
+        self, hold_id: str, body: types.EndBlock | None = None, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Puts a block's units back on sale, or only `lines`."""
+        call = write("POST", route("/blocks/{}/release", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def write_off(
+        self, hold_id: str, body: types.EndBlock | None = None, *, idempotency_key: str | None = None
+    ) -> types.Hold:
+        """Removes a block's units from the on-hand quantity, or only `lines`."""
+        call = write("POST", route("/blocks/{}/write-off", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)

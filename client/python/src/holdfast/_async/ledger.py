@@ -1,0 +1,57 @@
+"""The ledger: movements, snapshots and the change feed."""
+
+from collections.abc import AsyncIterator, Iterable
+
+from holdfast import types
+from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._async.streams import AsyncFeed, AsyncSnapshot
+from holdfast._core.calls import as_list, row_route
+from holdfast._io.readers import FeedReader, SnapshotReader
+
+
+class AsyncLedger(AsyncBase):
+    def movements(
+        self,
+        *,
+        after: int = 0,
+        store_id: str | None = None,
+        item_id: str | None = None,
+        reference: str | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncIterator[types.Record]:
+        """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
+        query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
+        return self._pages("/movements", "movements", query, page_size)
+
+    def history(
+        self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE
+    ) -> AsyncIterator[types.Movement]:
+        """Iterates over a row's movements, newest first."""
+        return self._pages(row_route(store_id, item_id, "/movements"), "movements", {}, page_size, "before")
+
+    def subscribe(
+        self,
+        after: str | int | None = None,
+        *,
+        stores: str | Iterable[str] = (),
+        items: str | Iterable[str] = (),
+        kinds: str | Iterable[str] = (),
+        signals: str | Iterable[str] = (),
+    ) -> AsyncFeed:
+        """Follows the change feed after a cursor. Without one, it starts when the feed is opened.
+
+        Each record arrives once and in order, even when nodes fail. An empty filter matches everything.
+        """
+        filters = {"storeId": stores, "itemId": items, "kind": kinds, "signal": signals}
+        reader = FeedReader(after, {name: as_list(it) for name, it in filters.items()}, self._options)
+        return AsyncFeed(self._backend, reader)
+
+    def snapshot(self, store_id: str | None = None) -> AsyncSnapshot[types.Row]:
+        """Streams the rows of one store, or of all, as of one sequence number."""
+        query = {"storeId": store_id, "consistency": self._options.consistency}
+        return AsyncSnapshot(self._backend, SnapshotReader("row", query, self._options))
+
+    def open_holds(self, store_id: str | None = None) -> AsyncSnapshot[types.Hold]:
+        """Streams the open holds as of one sequence number, each with the lines that still reserve stock."""
+        query = {"of": "holds", "storeId": store_id, "consistency": self._options.consistency}
+        return AsyncSnapshot(self._backend, SnapshotReader("hold", query, self._options))

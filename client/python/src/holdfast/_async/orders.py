@@ -1,0 +1,88 @@
+"""Orders, payments, fulfillment and returns."""
+
+from collections.abc import AsyncIterator
+
+from holdfast import types
+from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._core.calls import route, row_route, write
+
+
+class AsyncOrders(AsyncBase):
+    async def place_order(self, body: types.PlaceOrder, *, idempotency_key: str | None = None) -> types.Order:
+        """Places an order for `lines`, or for the cart `fromHoldId`."""
+        prefixes = {"orderId": "O"} if body.get("fromHoldId") else {"orderId": "O", "holdId": "H"}
+        return await self._send(types.Order, write("POST", "/orders", body, idempotency_key, prefixes))
+
+    async def get_order(self, order_id: str) -> types.Order:
+        """Returns an order with its lines, payments, fulfillments, refunds and returns."""
+        return await self._send(types.Order, self._read(route("/orders/{}", order_id)))
+
+    def orders(
+        self,
+        *,
+        status: str | None = None,
+        store_id: str | None = None,
+        item_id: str | None = None,
+        reference: str | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncIterator[types.Order]:
+        """Iterates over the matching orders, oldest first."""
+        query = {"status": status, "storeId": store_id, "itemId": item_id, "reference": reference}
+        return self._pages("/orders", "orders", query, page_size)
+
+    def orders_at_risk(
+        self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE
+    ) -> AsyncIterator[types.Order]:
+        """Iterates over the orders that reserve units on an oversold row, oldest first."""
+        return self._pages(row_route(store_id, item_id, "/orders-at-risk"), "orders", {}, page_size)
+
+    async def replace_order_lines(
+        self, order_id: str, body: types.ReplaceOrderLines, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Replaces an unpaid order's lines, or moves a paid deferred order's open units to other stores."""
+        call = write("PUT", route("/orders/{}/lines", order_id), body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Order, call)
+
+    async def extend_order(
+        self, order_id: str, ttl_seconds: int, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already."""
+        call = write(
+            "POST", route("/orders/{}/extend", order_id), {"ttlSeconds": ttl_seconds}, idempotency_key
+        )
+        return await self._send(types.Order, call)
+
+    async def pay_order(
+        self, order_id: str, body: types.PayOrder, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Records a payment's result. Check its status in the response: `REFUND_DUE` sold nothing."""
+        call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def cancel_order(
+        self, order_id: str, body: types.CancelOrder | None = None, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Cancels all open units, or only `lines`. After payment, this makes a refund due."""
+        call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def refund_order(
+        self, order_id: str, body: types.RefundOrder, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Records that a due refund has been paid."""
+        call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def fulfil_order(
+        self, order_id: str, body: types.NewFulfillment, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Records that all open units of a paid deferred order have left, or only `lines`."""
+        call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def return_order(
+        self, order_id: str, body: types.NewReturn, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Takes back units that have left with an order."""
+        call = write("POST", route("/orders/{}/returns", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)

@@ -1,0 +1,1 @@
+"""The protocol rules, without I/O: requests, routing, retries and stream positions."""

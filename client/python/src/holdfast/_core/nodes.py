@@ -1,0 +1,202 @@
+"""Chooses the node for the next request: the leader if it is known and reachable, otherwise round robin.
+
+The configured endpoints are seeds, to which probes add the cluster's members. Behind a load balancer or a
+port mapping the members' own addresses are unreachable, and a seed is asked to forward writes instead.
+"""
+
+import math
+import time
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from holdfast._core.attempts import parse_object
+from holdfast._core.settings import address_of
+
+# An unreachable node is left alone for this long.
+_COOLDOWN_SECONDS = 2.0
+# Limits the probes that many stalled requests cause together.
+_MIN_PROBE_INTERVAL_SECONDS = 0.1
+
+
+@dataclass(frozen=True)
+class Topology:
+    """One node's view of the cluster, from the `Holdfast-Topology` header of `GET /livez`."""
+
+    epoch: str
+    node_id: int
+    term: int
+    applied_index: int
+    leader_id: int | None
+    members: dict[int, str]
+
+    @staticmethod
+    def parse(header: str) -> "Topology | None":
+        view = parse_object(header) or {}
+        try:
+            members = {int(n): address for n, text in view["members"] if (address := address_of(text))}
+            term, applied_index = int(view["term"]), int(view["appliedIndex"])
+            return Topology(view["epoch"], view["nodeId"], term, applied_index, view.get("leaderId"), members)
+        except (KeyError, TypeError, ValueError):
+            return None
+
+
+@dataclass
+class _Health:
+    is_up: bool = False
+    failed_at: float | None = None
+    """When the last request or probe failed, unless one has succeeded since."""
+    node_id: int | None = None
+    probed_at: float = -math.inf
+    is_probing: bool = False
+
+    @property
+    def is_cooling_down(self) -> bool:
+        return self.failed_at is not None and time.monotonic() - self.failed_at < _COOLDOWN_SECONDS
+
+
+class Nodes:
+    """A cluster's seeds, members and leader, as far as one client knows them."""
+
+    def __init__(self, seeds: Sequence[str]) -> None:
+        self._seeds = seeds
+        self._health: defaultdict[str, _Health] = defaultdict(_Health)
+        self._preferred: str | None = None
+        self._turn = 0
+        self._topology: Topology | None = None
+        self._topology_seen_at = -math.inf
+        self._has_connected = False
+        self._tls_mismatch: str | None = None
+        self.must_forward = False
+        """Whether the leader's address is unreachable, so that a redirect to it would be useless."""
+        self.has_probed = False
+        """Whether any probe has had a response."""
+
+    @property
+    def term(self) -> int:
+        return self._topology.term if self._topology else 0
+
+    def target(self) -> str:
+        if self._preferred:
+            return self._preferred
+        candidates = self.candidates()
+        self._turn += 1
+        return candidates[(self._turn - 1) % len(candidates)]
+
+    def candidates(self) -> list[str]:
+        """The nodes that are worth a request or, if none is, all that could be. Never empty."""
+        usable, possible = [], []
+        for node in self._known():
+            health, is_seed = self._health[node], node in self._seeds
+            is_suspect = health.is_cooling_down or health.is_probing
+            if health.is_up or (is_seed and not is_suspect):
+                usable.append(node)
+            if is_seed or health.node_id is not None:
+                possible.append(node)
+        return usable or possible
+
+    def served(self, node: str, leader: str | None) -> None:
+        """Records that `node` served or redirected a request, and the leader that it named."""
+        self._mark_up(node)
+        if address := address_of(leader):
+            self._follow(address, via=node)
+
+    def declined(self, node: str) -> None:
+        if self._preferred == node:
+            self._preferred = None
+
+    def unreachable(self, node: str, tls_mismatch: str | None = None) -> None:
+        self.declined(node)
+        health = self._health[node]
+        health.is_up, health.failed_at = False, time.monotonic()
+        self._tls_mismatch = tls_mismatch or self._tls_mismatch
+
+    def tls_error(self) -> str | None:
+        """The TLS failure that makes retrying pointless, if every seed has failed and none ever responded."""
+        have_failed = all(self._health[seed].failed_at is not None for seed in self._seeds)
+        return self._tls_mismatch if have_failed and not self._has_connected else None
+
+    def fail_over(self, node: str, term: int, since: float) -> bool:
+        """Switches to the leader if probes after `since` show that a request waits for the wrong node.
+
+        `term` is the term that was known when the request was sent to `node`.
+        """
+        view = self._topology
+        if view is None or view.leader_id is None or self._topology_seen_at < since:
+            return False
+        leader = view.members.get(view.leader_id)
+        if leader is None or leader == node:
+            return False
+        # `node` may be a second address of the leader.
+        is_leader = self._health[node].node_id == view.leader_id
+        has_route = self._health[leader].is_up or self._seed_of(leader) is not None
+        is_superseded = 0 < term < view.term or (has_route and not is_leader)
+        if is_superseded:
+            self._follow(leader, via=None)
+        return is_superseded
+
+    def begin_probes(self) -> list[str]:
+        """Returns the nodes that are due for a probe. Each must be followed by `end_probe`."""
+        now, due = time.monotonic(), []
+        for node in self._known():
+            health = self._health[node]
+            is_recent = now - health.probed_at < _MIN_PROBE_INTERVAL_SECONDS
+            # The first discovery must not skip a seed that has just come up.
+            if not health.is_probing and not (self.has_probed and (is_recent or health.is_cooling_down)):
+                health.probed_at, health.is_probing = now, True
+                due.append(node)
+        return due
+
+    def end_probe(self, node: str) -> None:
+        self._health[node].is_probing = False
+
+    def is_probing(self) -> bool:
+        return any(health.is_probing for health in self._health.values())
+
+    def probed(self, node: str, view: Topology | None) -> None:
+        """Records a probe's response. A service, or a node of an older release, sends no topology."""
+        self.has_probed = True
+        known = self._topology
+        if view and known and view.epoch != known.epoch:
+            if node not in self._seeds:
+                # Another cluster has taken over a member's address. Only a seed can announce a restore.
+                self.unreachable(node)
+                return
+            known = None
+        self._mark_up(node)
+        if view is None:
+            return
+        self._health[node].node_id = view.node_id
+        if known and known.term > view.term:
+            return
+        if known and known.term == view.term:
+            # A term has one leader, which not every member knows yet.
+            newer = known if known.applied_index > view.applied_index else view
+            view = replace(newer, leader_id=view.leader_id if known.leader_id is None else known.leader_id)
+        self._topology, self._topology_seen_at = view, time.monotonic()
+
+    def _known(self) -> list[str]:
+        return list(dict.fromkeys([*self._seeds, *self._members().values()]))
+
+    def _members(self) -> dict[int, str]:
+        return self._topology.members if self._topology else {}
+
+    def _seed_of(self, advertised: str) -> str | None:
+        """A reachable seed at which the member that advertises this address has responded."""
+        ids = [node_id for node_id, address in self._members().items() if address == advertised]
+        seeds = (it for it in self._seeds if self._health[it].is_up and self._health[it].node_id in ids)
+        return next(seeds, None)
+
+    def _follow(self, leader: str, via: str | None) -> None:
+        health = self._health[leader]
+        if leader in self._seeds:
+            self.must_forward = health.is_cooling_down
+        else:
+            # Only a probe vouches for a doubtful member, so that no request pays for a connection timeout.
+            self.must_forward = not health.is_up and (health.failed_at is not None or health.is_probing)
+        self._preferred = (self._seed_of(leader) or via) if self.must_forward else leader
+
+    def _mark_up(self, node: str) -> None:
+        self._has_connected = True
+        health = self._health[node]
+        health.is_up, health.failed_at = True, None

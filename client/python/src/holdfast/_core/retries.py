@@ -1,0 +1,75 @@
+"""Decides when a call is retried, and which error ends it."""
+
+import random
+import time
+
+from holdfast._core.attempts import Failed
+from holdfast._core.calls import Call
+from holdfast.errors import HoldfastError, OutcomeUnknownError, RefusedError, UnavailableError
+
+_FIRST_BACKOFF_SECONDS = 0.01
+# Short, because an election takes less than a second.
+_MAX_BACKOFF_SECONDS = 0.4
+# An attempt with less time could hardly succeed, but could turn "not applied" into "unknown".
+_MIN_ATTEMPT_SECONDS = 0.05
+# Nodes that disagree about the leader would otherwise keep a client in a tight loop.
+_MAX_REDIRECTS = 3
+# These are decided before the cluster looks at the idempotency key.
+_CALLER_STATUSES = (401, 403, 429)
+
+
+class Retries:
+    """The deadline, the backoff and the failures so far of one call."""
+
+    def __init__(self, call: Call, timeout: float) -> None:
+        self._call = call
+        self._deadline = time.monotonic() + timeout
+        self._backoff = _FIRST_BACKOFF_SECONDS
+        self._redirects = 0
+        self._last = Failed("no node responded in time")
+        self._last_response: Failed | None = None
+        self._unknown: Failed | None = None
+
+    @property
+    def seconds_left(self) -> float:
+        return self._deadline - time.monotonic()
+
+    def may_follow_redirect(self) -> bool:
+        self._redirects += 1
+        return self._redirects <= _MAX_REDIRECTS
+
+    def delay_after(self, failure: Failed) -> float | None:
+        """Records a failure. Returns the seconds until the next attempt, or None if there is none."""
+        self._last = failure
+        if failure.status is not None:
+            self._last_response = failure
+        if failure.may_have_applied and self._call.is_write:
+            self._unknown = failure
+            if not self._call.is_idempotent:
+                return None
+        # Full jitter keeps clients that failed together from retrying together.
+        delay = failure.min_delay + random.uniform(0, self._backoff)
+        self._backoff = min(self._backoff * 2, _MAX_BACKOFF_SECONDS)
+        self._redirects = 0
+        return delay if delay + _MIN_ATTEMPT_SECONDS < self.seconds_left else None
+
+    def exhausted(self) -> HoldfastError:
+        """The error for a call that has no attempt left."""
+        seen = self._last_response or self._last
+        return self.final(
+            UnavailableError(
+                self._last.detail, problem=seen.problem, status=seen.status, retry_after=seen.retry_after
+            )
+        )
+
+    def final(self, error: HoldfastError) -> HoldfastError:
+        """The error to raise. Only the cluster's verdict on a write settles an earlier unknown outcome."""
+        status = error.status or 0
+        is_verdict = isinstance(error, RefusedError) and status < 500 and status not in _CALLER_STATUSES
+        if self._unknown and not is_verdict:
+            detail = "; then ".join(dict.fromkeys([self._unknown.detail, error.detail]))
+            error = OutcomeUnknownError(
+                detail, problem=error.problem, status=error.status, retry_after=error.retry_after
+            )
+        error.idempotency_key, error.ids = self._call.idempotency_key, self._call.ids
+        return error

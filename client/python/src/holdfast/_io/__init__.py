@@ -1,0 +1,1 @@
+"""Runs the rules of `_core` over httpx. Both clients use this one asyncio implementation."""

@@ -1,0 +1,955 @@
+# Generated from the OpenAPI document of holdfast-sync. Do not edit: run scripts/sdk-python generate.
+
+from __future__ import annotations
+
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+
+Cursor: TypeAlias = str
+"""
+A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is
+written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked.
+"""
+
+
+class DatedQuantity(TypedDict):
+    """The quantity that is expected at one time."""
+
+    expectedAt: NotRequired[str | None]
+    """When they are expected, in RFC 3339. Absent if the sender stated no time."""
+    qty: int
+    """The number of units."""
+
+
+DeadLetterId: TypeAlias = str
+"""A dead letter."""
+
+
+Description: TypeAlias = str
+"""A human-readable description."""
+
+
+ErrorCode: TypeAlias = Literal[
+    "malformed",
+    "idempotency_key_required",
+    "unauthenticated",
+    "forbidden",
+    "unknown_route",
+    "unknown_item",
+    "unknown_hold",
+    "unknown_transfer",
+    "unknown_member",
+    "unknown_order",
+    "unknown_payment",
+    "unknown_subscription",
+    "unknown_dead_letter",
+    "unknown_api_key",
+    "not_acceptable",
+    "method_not_allowed",
+    "request_timeout",
+    "sku_exists",
+    "item_retired",
+    "insufficient_stock",
+    "hold_exists",
+    "hold_expired",
+    "hold_released",
+    "hold_confirmed",
+    "exceeds_hold",
+    "hold_of_order",
+    "order_exists",
+    "order_conflict",
+    "payment_exists",
+    "refund_not_due",
+    "too_many_payments",
+    "subscription_exists",
+    "api_key_exists",
+    "security_off",
+    "dead_letter_exists",
+    "below_zero",
+    "version_conflict",
+    "transfer_exists",
+    "over_receipt",
+    "transfer_conflict",
+    "not_empty",
+    "event_exists",
+    "event_too_old",
+    "membership_busy",
+    "cursor_ahead",
+    "cursor_other_epoch",
+    "cursor_compacted",
+    "too_large",
+    "dead_letter_too_large",
+    "unsupported_media_type",
+    "idempotency_key_reused",
+    "no_lines",
+    "too_many_lines",
+    "too_many_stores",
+    "ttl_out_of_range",
+    "quantity_out_of_range",
+    "seq_ahead",
+    "same_store",
+    "setting_out_of_range",
+    "model_version",
+    "rate_limited",
+    "invalid_membership",
+    "ledger_damaged",
+    "overloaded",
+    "slow_reader",
+    "no_leader",
+    "outcome_unknown",
+    "stopped",
+    "key_table_full",
+    "event_table_full",
+    "delivery_failed",
+    "view_rebuilding",
+    "no_sync",
+    "sync_unavailable",
+    "subscriptions_full",
+    "dead_letters_full",
+    "backup_base",
+    "backup_failed",
+    "storage_low",
+    "api_keys_full",
+    "ledger_rebuilding",
+    "unknown_group",
+    "unknown_refund",
+    "hold_is_block",
+    "not_a_block",
+    "exceeds_order",
+    "over_return",
+    "totals_changed",
+    "fulfillment_exists",
+    "refund_exists",
+    "return_exists",
+    "refund_exceeds_payment",
+    "order_history_full",
+    "groups_full",
+    "batch_aborted",
+    "group_size",
+    "too_many_pairs",
+    "no_archive_loss",
+]
+"""
+A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
+request may have taken effect.
+
+- `malformed`: The request could not be parsed, or one of its values is invalid.
+- `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key.
+- `unauthenticated`: The request has no valid credentials.
+- `forbidden`: The caller lacks the required role or has no access to the store.
+- `unknown_route`: No route matches the path.
+- `unknown_item`: The store has no stock row for the item.
+- `unknown_hold`: No hold has this id.
+- `unknown_transfer`: No transfer has this id.
+- `unknown_member`: No cluster member has this id.
+- `unknown_order`: No order has this id.
+- `unknown_payment`: The order has no payment with this id.
+- `unknown_subscription`: No subscription has this id.
+- `unknown_dead_letter`: No dead letter has this id.
+- `unknown_api_key`: No API key has this name.
+- `not_acceptable`: The route cannot respond in any media type that the client accepts.
+- `method_not_allowed`: The path exists but does not support the HTTP method.
+- `request_timeout`: The request body did not arrive before the timeout.
+- `sku_exists`: The stock row already exists.
+- `item_retired`: The row is retired and accepts no new holds.
+- `insufficient_stock`: At least one row has too little stock for the request.
+- `hold_exists`: A hold with this id was created with different parameters.
+- `hold_expired`: The hold's deadline has passed.
+- `hold_released`: The hold has already been released.
+- `hold_confirmed`: The hold has already been confirmed.
+- `exceeds_hold`: The request confirms or releases more than the hold still reserves.
+- `hold_of_order`: The hold belongs to an order and can only be ended through that order.
+- `order_exists`: An order with this id was placed with different parameters.
+- `order_conflict`: The operation is not valid in the order's current state.
+- `payment_exists`: The payment was already reported with a different outcome or amount.
+- `refund_not_due`: The payment is not awaiting a refund.
+- `too_many_payments`: The order has reached its limit of recorded payments.
+- `subscription_exists`: A subscription with this id was created with different parameters.
+- `api_key_exists`: Another API key has the same name or secret.
+- `security_off`: The operation requires authentication to be enabled.
+- `dead_letter_exists`: A dead letter with this id has a different store or body.
+- `below_zero`: The adjustment would make available stock negative.
+- `version_conflict`: The row's version differs from `expectedVersion`.
+- `transfer_exists`: A transfer with this id was created with different parameters.
+- `over_receipt`: The receipt is for more units than are still in transit.
+- `transfer_conflict`: The operation is not valid in the transfer's current state.
+- `not_empty`: The row still has stock on hand, reserved or in transit.
+- `event_exists`: The store already sent an event with this id and different content.
+- `event_too_old`: The event is too old to be checked for duplicates.
+- `membership_busy`: Another membership change has not finished yet.
+- `cursor_ahead`: The cursor is past the last committed record.
+- `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history.
+- `cursor_compacted`: The ledger no longer contains the records that the request needs.
+- `too_large`: The request exceeds a size limit.
+- `dead_letter_too_large`: The dead letter's body exceeds the size limit.
+- `unsupported_media_type`: The route does not support the request's `Content-Type`.
+- `idempotency_key_reused`: The idempotency key was already used for a different request.
+- `no_lines`: The request's list of lines is empty.
+- `too_many_lines`: The request has more lines than the limit allows.
+- `too_many_stores`: The API key's list of stores exceeds the limit.
+- `ttl_out_of_range`: The time to live is outside the allowed range.
+- `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range.
+- `seq_ahead`: The sequence number is past the last committed record.
+- `same_store`: The transfer's source and destination are the same store.
+- `setting_out_of_range`: A setting's value is outside the allowed range.
+- `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one.
+- `rate_limited`: The caller has exceeded its rate limit.
+- `invalid_membership`: The change is not valid for the cluster's current membership.
+- `ledger_damaged`: The node's ledger is corrupt or unreadable.
+- `overloaded`: The node is shedding load. Retry with backoff.
+- `slow_reader`: The server closed a stream because the client stopped reading it for too long.
+- `no_leader`: The node knows of no leader that could handle the request.
+- `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key.
+- `stopped`: The node has stopped and no longer takes part in the cluster.
+- `key_table_full`: The table of idempotency keys has reached its size limit.
+- `event_table_full`: The table that deduplicates store events has reached its size limit.
+- `delivery_failed`: The webhook receiver did not accept the message.
+- `view_rebuilding`: The sync service is still building its view.
+- `no_sync`: The node was started without the address of a sync service.
+- `sync_unavailable`: The sync service did not respond.
+- `subscriptions_full`: The cluster has reached its limit of subscriptions.
+- `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it.
+- `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named.
+- `backup_failed`: The node cannot produce a backup at the moment.
+- `storage_low`: Free disk space is below the required minimum.
+- `api_keys_full`: The cluster has reached its limit of API keys.
+- `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied.
+- `unknown_group`: The group does not exist.
+- `unknown_refund`: The order has no refund with this `refundId`.
+- `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`.
+- `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`.
+- `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity.
+- `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
+- `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
+- `fulfillment_exists`: The order has a fulfillment with this id and different lines.
+- `refund_exists`: The order has a refund with this id and different lines or a different amount.
+- `return_exists`: The order has a return with this id and different content.
+- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+- `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
+- `groups_full`: There are already 10,000 groups. Delete one first.
+- `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
+- `group_size`: A group must have 1 to 1,000 stores.
+- `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
+- `no_archive_loss`: The node knows of no archived records that every member has lost.
+"""
+
+
+EventId: TypeAlias = str
+"""The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+EventStatus: TypeAlias = Literal["APPLIED", "REPEATED", "DEAD_LETTERED", "RETRY"]
+"""
+The outcome of processing a store event.
+
+- `APPLIED`: This request applied the event.
+- `REPEATED`: The event is a duplicate of one already applied.
+- `DEAD_LETTERED`: The event cannot be applied and was stored as a dead letter.
+- `RETRY`: The event was not applied. Send it again.
+"""
+
+
+class FeedTicket(TypedDict):
+    """A feed ticket."""
+
+    expiresInMs: int
+    """Milliseconds until the ticket expires."""
+    ticket: str
+    """The value for a feed's `ticket` parameter. It needs no URL encoding."""
+
+
+GroupId: TypeAlias = str
+"""An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class IncomingTransfer(TypedDict):
+    """The units of one transfer or expected delivery that are in transit."""
+
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339."""
+    qty: int
+    """The quantity that is still in transit."""
+    toStoreId: str
+    """The destination store."""
+    transferId: str
+    """The transfer."""
+
+
+ItemId: TypeAlias = str
+"""An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class ItemTotal(TypedDict):
+    """An item whose total in the new lines differs from the order's."""
+
+    itemId: str
+    """The item."""
+    open: int
+    """The order's open units."""
+    requested: int
+    """The total in the new lines."""
+
+
+class Letter(TypedDict):
+    """A dead letter: a message that could not be delivered or an event that could not be applied."""
+
+    at: str
+    """When the letter was first stored, in RFC 3339 format."""
+    body: Any
+    """The failed message or event: JSON if it parses as JSON, otherwise a string."""
+    direction: str
+    """`TO_STORE` for an undelivered webhook message, or `FROM_STORE` for a store event that could not be applied."""
+    letterId: str
+    """The ID with which to replay or delete this dead letter."""
+    reason: str
+    """Why the message or event failed."""
+    status: str
+    """`DEAD` if the letter awaits an operator, or `REQUEUED` if it has been marked for replay."""
+    storeId: str
+    """The ID of the store that the message was for, or that sent the event."""
+
+
+class LetterPage(TypedDict):
+    """A page of dead letters."""
+
+    letters: list[Letter]
+    """The dead letters on this page, oldest first."""
+    next: int | None
+    """Pass this as `after` to get the next page. Null on the last page."""
+
+
+class Live(TypedDict):
+    """The liveness response."""
+
+    live: bool
+    """Always true: a process that can respond is alive."""
+
+
+class Movement(TypedDict):
+    """A ledger record of one change to one stock row."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    available: int
+    """The row's available quantity after the movement."""
+    backorderLimit: NotRequired[int | None]
+    """The backorder limit that a policy change set."""
+    blocked: NotRequired[int | None]
+    """The row's blocked quantity after the movement. Absent if it is 0."""
+    committed: NotRequired[int | None]
+    """The row's committed quantity after the movement. Absent if it is 0."""
+    eventId: NotRequired[str | None]
+    """The id that the store assigned to the sale, receipt or count that caused the movement."""
+    holdId: NotRequired[str | None]
+    """The hold that caused the movement."""
+    incoming: NotRequired[IncomingTransfer | None]
+    """For a movement of a transfer, what is still in transit, and to which store."""
+    itemId: str
+    """The item of the row that changed."""
+    kind: str
+    """
+    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
+    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+    `WRITTEN_OFF` or `EXPECTED`.
+    """
+    lowStockAt: NotRequired[int | None]
+    """The row's low-stock level after the movement. Absent if it has none."""
+    occurredAt: NotRequired[str | None]
+    """
+    When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
+    `at` applies.
+    """
+    onHand: int
+    """The row's quantity on hand after the movement."""
+    orderId: NotRequired[str | None]
+    """The order that the hold belongs to, or that the units were returned from."""
+    prevSeq: int
+    """The sequence number of the row's previous movement, or 0 if this is the first."""
+    qty: int
+    """The number of units that the movement concerns. Its meaning depends on `kind`."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    receiptKind: NotRequired[str | None]
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
+    reference: NotRequired[str | None]
+    """An external reference, such as a document number."""
+    reserved: int
+    """The row's reserved quantity after the movement."""
+    safetyStock: NotRequired[int | None]
+    """The safety stock that a policy change set."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    signals: NotRequired[list[str]]
+    """
+    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+    `LOW_STOCK_CLEARED`. Absent if there are none.
+    """
+    storeId: str
+    """The store of the row that changed."""
+    transferId: NotRequired[str | None]
+    """The transfer that caused the movement."""
+    version: int
+    """The row's version after the movement."""
+
+
+class MovementsBody(TypedDict):
+    """A store's next movements."""
+
+    after: str
+    """The `cursor` of the previous message."""
+    cursor: str
+    """The feed cursor after the last movement."""
+    movements: list[Movement]
+    """The movements, oldest first."""
+    storeId: str
+    """The store."""
+
+
+class MovementsMessage(TypedDict):
+    """A webhook message."""
+
+    data: MovementsBody
+    timestamp: str
+    """When the message was built, in RFC 3339."""
+    type: Literal["stock.movements"]
+
+
+class NewCursor(TypedDict):
+    """A request to set where a sink continues."""
+
+    cursor: str
+    """Publishing continues after this cursor: `EPOCH.SEQ`, `SEQ` in the current epoch, `oldest` or `latest`."""
+
+
+Quantity: TypeAlias = int
+"""A quantity, in the item's own smallest unit."""
+
+
+class Ready(TypedDict):
+    """The readiness response."""
+
+    checks: NotRequired[dict[str, Any] | None]
+    """The result of each check by name. Present only with `verbose`."""
+    ready: bool
+    """Whether all checks pass."""
+
+
+Reason: TypeAlias = str
+"""A human-readable reason for a change."""
+
+
+Reference: TypeAlias = str
+"""A reference to the business document behind a change."""
+
+
+class ReplayResult1(TypedDict):
+    """The webhook message was delivered, or the subscription that the letter had disabled was enabled."""
+
+    status: str
+    """`DELIVERED` or `ENABLED`."""
+
+
+class RowBody(TypedDict):
+    """A stock row in the view."""
+
+    available: int
+    """Units on hand minus units reserved. May be negative."""
+    backorderLimit: int
+    """Units that may be sold beyond the stock on hand."""
+    blocked: int
+    """The part of `reserved` that is blocked."""
+    committed: int
+    """The part of `reserved` that paid orders have yet to fulfil."""
+    incoming: int
+    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
+    itemId: str
+    """The ID of the item whose stock this row tracks."""
+    lastSeq: int
+    """The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Absent if the row has no such level."""
+    onHand: int
+    """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
+    oversold: bool
+    """Whether reservations and sales exceed the stock plus the backorder limit."""
+    reserved: int
+    """Units reserved by holds."""
+    retired: bool
+    """Whether the row is retired and accepts no new holds."""
+    safetyStock: int
+    """Units kept back as a buffer, which holds may not reserve."""
+    sellable: int
+    """Units that a new hold could reserve. Always 0 for a retired row."""
+    storeId: str
+    """The ID of the store that holds this stock."""
+    version: int
+    """The row's version number, which increases whenever the row changes."""
+
+
+class RowRef(TypedDict):
+    """Identifies a stock row."""
+
+    itemId: str
+    """The row's item."""
+    storeId: str
+    """The row's store."""
+
+
+Secret: TypeAlias = str
+"""The webhook signing secret: a prefix and the base64 of 24 to 64 bytes."""
+
+
+class ShortLine(TypedDict):
+    """A line that asks for more than there is."""
+
+    available: int
+    """The quantity that the line could have had."""
+    groupId: NotRequired[str]
+    """The line's group, if it names one."""
+    itemId: str
+    """The line's item."""
+    requested: int
+    """The quantity that the line asks for."""
+    storeId: NotRequired[str]
+    """The line's store. Absent if the line names a group."""
+
+
+class SinkBody(TypedDict):
+    """A message broker that the feed is published to."""
+
+    cursor: Cursor | None
+    """Every record up to this cursor has been published. Null until the sink has found where to start."""
+    lag: int
+    """The number of records that the view has applied but the broker has not acknowledged."""
+    lastError: str | None
+    """The latest failure. Null once a batch has been published again."""
+    sinkId: str
+    """Identifies the sink."""
+    url: str
+    """The sink's URL, without credentials, virtual host and options."""
+
+
+class SinkList(TypedDict):
+    """The sinks of one instance of the sync service."""
+
+    sinks: list[SinkBody]
+    """The sinks, in the order in which they are configured."""
+
+
+class StateBody(TypedDict):
+    """A row, with the position and lag of the view that it was read from."""
+
+    available: int
+    """Units on hand minus units reserved. May be negative."""
+    backorderLimit: int
+    """Units that may be sold beyond the stock on hand."""
+    blocked: int
+    """The part of `reserved` that is blocked."""
+    committed: int
+    """The part of `reserved` that paid orders have yet to fulfil."""
+    cursor: str
+    """The feed cursor for `seq`, which includes the epoch."""
+    incoming: int
+    """Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5."""
+    itemId: str
+    """The ID of the item whose stock this row tracks."""
+    lagMs: int
+    """How far the view is behind the cluster, in milliseconds."""
+    lastSeq: int
+    """The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Absent if the row has no such level."""
+    onHand: int
+    """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
+    oversold: bool
+    """Whether reservations and sales exceed the stock plus the backorder limit."""
+    reserved: int
+    """Units reserved by holds."""
+    retired: bool
+    """Whether the row is retired and accepts no new holds."""
+    safetyStock: int
+    """Units kept back as a buffer, which holds may not reserve."""
+    sellable: int
+    """Units that a new hold could reserve. Always 0 for a retired row."""
+    seq: int
+    """The sequence number of the last feed record applied to the view."""
+    storeId: str
+    """The ID of the store that holds this stock."""
+    version: int
+    """The row's version number, which increases whenever the row changes."""
+
+
+class StatePage(TypedDict):
+    """A consistent page of one store's rows."""
+
+    cursor: str
+    """The feed cursor for `seq`, which includes the epoch."""
+    lagMs: int
+    """How far the view is behind the cluster, in milliseconds."""
+    next: str | None
+    """Pass this as `after` to get the next page. Null on the last page."""
+    rows: list[RowBody]
+    """The rows, ordered by item ID."""
+    seq: int
+    """The sequence number of the last feed record applied to the view."""
+    storeId: str
+    """The ID of the store whose rows are listed."""
+
+
+class StoreBody(TypedDict):
+    """The webhook delivery progress of one store."""
+
+    behind: int | None
+    """The number of feed records from `deliveredSeq` to the store's last movement. Null when `deliveredSeq` is null."""
+    deliveredSeq: int | None
+    """
+    The last sequence number delivered to the store's slowest webhook receiver. Null if the store has no receiver, or while
+    any of them awaits a reset.
+    """
+    disabled: int
+    """The number of subscriptions that a 410 response has disabled. They do not count towards `deliveredSeq`."""
+    failing: int
+    """The number of subscriptions whose last delivery attempt failed."""
+    kept: int
+    """The number of movements retained in the store's outbox, delivered or not."""
+    lastError: str | None
+    """The error from the last delivery attempt of one of the store's failing or disabled subscriptions, or null."""
+    lastSeq: int
+    """The sequence number of the store's last movement, or 0 if it has had none since the view was built."""
+    storeId: str
+    """The ID of the store that this entry describes."""
+    subscriptions: int
+    """The number of webhook subscriptions that the store has."""
+
+
+class StoreEvent(TypedDict):
+    """An event reported by a store: a sale, a receipt, a return or a count."""
+
+    asOfSeq: NotRequired[int | None]
+    counted: NotRequired[int | None]
+    eventId: EventId
+    itemId: ItemId
+    occurredAt: str
+    qty: NotRequired[Quantity | None]
+    reason: NotRequired[Reason | None]
+    reference: NotRequired[Reference | None]
+    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
+
+
+StoreId: TypeAlias = str
+"""A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class StoresBody(TypedDict):
+    """A page of stores with their webhook delivery progress."""
+
+    cursor: str
+    """The feed cursor for `seq`, which includes the epoch."""
+    lagMs: int
+    """How far the view is behind the cluster, in milliseconds."""
+    next: str | None
+    """Pass this as `after` to get the next page. Null on the last page."""
+    seq: int
+    """The sequence number of the last feed record applied to the view."""
+    stores: list[StoreBody]
+    """The stores that have movements or subscriptions, ordered by ID."""
+
+
+class SubscriptionBody(TypedDict):
+    """A webhook subscription and its delivery status. Stored secrets are never listed."""
+
+    circuit: str
+    """The state of the circuit breaker: `CLOSED` while deliveries succeed, `OPEN` while they fail or are disabled."""
+    deliveredSeq: int | None
+    """The last sequence number that was delivered to the receiver or skipped by its filter. Null while it awaits a reset or is disabled."""
+    description: NotRequired[str | None]
+    """The free-text description that was given when the subscription was created."""
+    disabled: bool
+    """Whether delivery has stopped because the receiver answered 410 Gone. It resumes when the subscription is enabled."""
+    failures: int
+    """The number of failed attempts since the last successful delivery."""
+    lastError: str | None
+    """The error from the last delivery attempt, if that attempt failed."""
+    secret: NotRequired[str | None]
+    """The signing secret. Present only in the response to the request that created or changed it."""
+    signals: NotRequired[list[str]]
+    """The signals of which a movement must have one to be delivered. Absent if every movement is delivered."""
+    storeId: str
+    """The ID of the store whose movements are delivered."""
+    subscriptionId: str
+    """The ID that identifies this subscription in requests to rotate its secret or delete it."""
+    url: str
+    """The URL that messages are posted to."""
+
+
+SubscriptionId: TypeAlias = str
+"""A webhook subscription."""
+
+
+class Subscriptions(TypedDict):
+    """The response that lists a store's webhook subscriptions."""
+
+    subscriptions: list[SubscriptionBody]
+    """All subscriptions of the store."""
+
+
+class UnknownPair(TypedDict):
+    """An item that a store has no row for."""
+
+    itemId: ItemId
+    """The item."""
+    storeId: StoreId
+    """The store."""
+
+
+WebhookUrl: TypeAlias = str
+"""The URL that webhook messages are posted to."""
+
+
+class AvailabilityQuery(TypedDict):
+    """
+    Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
+    `groupId` is required. A repeated id counts once.
+    """
+
+    groupId: NotRequired[GroupId | None]
+    """A group whose stores are read."""
+    itemIds: list[ItemId]
+    """The items."""
+    storeIds: NotRequired[list[StoreId] | None]
+    """The stores."""
+
+
+class Events1(TypedDict):
+    events: list[StoreEvent]
+
+
+Events: TypeAlias = StoreEvent | list[StoreEvent] | Events1
+
+
+class NewFeedTicket(TypedDict):
+    """Requests a feed ticket."""
+
+    stores: NotRequired[list[StoreId] | None]
+    """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
+    ttlSeconds: NotRequired[int | None]
+    """How long the ticket can open streams, in seconds. Defaults to 300."""
+
+
+class Problem(TypedDict):
+    """An error response, with the data that a client needs to handle it."""
+
+    archive: NotRequired[str]
+    """Why the archive cannot be read: `CATCHING_UP`, `UNREADABLE` or `LOST`."""
+    available: NotRequired[int]
+    """The row's available quantity."""
+    capBytes: NotRequired[int]
+    """The capacity of the table or queue that is full."""
+    code: ErrorCode
+    """The stable error code. Clients should branch on this and not on the title or detail."""
+    currency: NotRequired[str]
+    """The ISO 4217 code of the payment's currency."""
+    current: NotRequired[int]
+    """The cluster's active model version."""
+    currentVersion: NotRequired[int]
+    """The row's version."""
+    cursor: NotRequired[str]
+    """The feed cursor for `seq`."""
+    deadLetterId: NotRequired[str]
+    """The dead letter in which the sync service stored the malformed request."""
+    delta: NotRequired[int]
+    """The refused adjustment."""
+    detail: str
+    """A human-readable explanation of this occurrence."""
+    epoch: NotRequired[str]
+    """The cluster's current epoch."""
+    failures: NotRequired[list[Problem]]
+    """The problem of each refused command of an atomic batch."""
+    groupId: NotRequired[str]
+    """The group that does not exist."""
+    inTransit: NotRequired[int]
+    """The row's quantity in transit."""
+    index: NotRequired[int]
+    """In `failures`, the command's position in the batch, from 0."""
+    items: NotRequired[list[ItemTotal]]
+    """The items whose totals differ from the paid order's."""
+    lagMs: NotRequired[int]
+    """How far the sync service's view is behind the cluster."""
+    lastSeq: NotRequired[int]
+    """The ledger's last sequence number."""
+    leader: NotRequired[str]
+    """The `host:port` of the presumed leader."""
+    limit: NotRequired[int]
+    """The limit that was reached, as a count."""
+    limitBytes: NotRequired[int]
+    """The maximum size of a dead letter."""
+    limitMs: NotRequired[int]
+    """How long a client may leave a stream unread."""
+    lines: NotRequired[list[ShortLine]]
+    """The lines that ask for more than there is."""
+    max: NotRequired[int]
+    """The highest allowed value."""
+    min: NotRequired[int]
+    """The lowest allowed value."""
+    oldestSeq: NotRequired[int]
+    """The oldest sequence number that the ledger retains."""
+    omitted: NotRequired[int]
+    """The number of entries left out of `lines`, `rows` or `items`."""
+    onHand: NotRequired[int]
+    """The row's quantity on hand."""
+    orderId: NotRequired[str]
+    """The order that the hold belongs to."""
+    perSecond: NotRequired[int]
+    """The caller's rate limit, in requests per second."""
+    queued: NotRequired[int]
+    """The number of commands waiting on the overloaded node."""
+    received: NotRequired[int]
+    """The transfer's units that have arrived."""
+    remaining: NotRequired[int]
+    """The transfer's units that are still in transit."""
+    remainingMinor: NotRequired[int]
+    """The amount that can still be refunded, in minor units of `currency`."""
+    reserved: NotRequired[int]
+    """The row's reserved quantity."""
+    retryable: bool
+    """Whether the same request may succeed later."""
+    role: NotRequired[str]
+    """The role that the caller lacks."""
+    row: NotRequired[RowRef]
+    """The row that is not empty, or whose total would be out of range."""
+    rows: NotRequired[list[RowRef]]
+    """The rows that are unknown, retired or already exist."""
+    seq: NotRequired[int]
+    """The sequence number of the sync service's view."""
+    setting: NotRequired[str]
+    """The setting that is out of range."""
+    state: NotRequired[str]
+    """The status of the hold, order, payment or transfer."""
+    status: int
+    """The HTTP status."""
+    storeId: NotRequired[str]
+    """The store that the caller has no access to."""
+    supported: NotRequired[int]
+    """The highest supported model version."""
+    title: str
+    """A short human-readable summary of the code."""
+    type: str
+    """The problem type: `urn:holdfast:problem:` followed by the code."""
+    windowMs: NotRequired[int]
+    """How long store events are deduplicated."""
+
+
+class ResetBody(TypedDict):
+    """One part of a reset."""
+
+    cursor: str
+    """The feed cursor after which movements resume."""
+    isLast: bool
+    part: int
+    """The number of this part, starting at 1."""
+    reason: str
+    """`START`, `DEAD_LETTER`, `BEHIND` or `OTHER_EPOCH`."""
+    rows: list[RowBody]
+    """The rows."""
+    storeId: str
+    """The store."""
+
+
+class ResetMessage(TypedDict):
+    """A webhook message."""
+
+    data: ResetBody
+    timestamp: str
+    """When the message was built, in RFC 3339."""
+    type: Literal["stock.reset"]
+
+
+class StoreAvailability(TypedDict):
+    """The availability of an item in one store."""
+
+    incoming: NotRequired[list[DatedQuantity]]
+    """The quantities in transit to the store, earliest first and the undated one last. Absent if there are none."""
+    onHand: int
+    """The quantity that is physically present according to the books."""
+    sellable: int
+    """The quantity that a new hold could reserve. It is negative if the row is overcommitted."""
+    storeId: StoreId
+    """The store."""
+
+
+class Wanted(TypedDict):
+    """A request to create a subscription or rotate its secret."""
+
+    description: NotRequired[Description | None]
+    """An optional free-text note, returned when subscriptions are listed."""
+    secret: NotRequired[Secret | None]
+    """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
+    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    """If not empty, only movements with one of these signals are delivered. Resets are still sent. Defaults to `[]`."""
+    subscriptionId: NotRequired[SubscriptionId | None]
+    """
+    The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret and enables
+    it, and the other fields must match the existing ones.
+    """
+    url: WebhookUrl
+    """The URL that messages are posted to."""
+
+
+class EventResult(TypedDict):
+    """The outcome of one event that a store submitted, such as a sale or a count."""
+
+    deadLetterId: NotRequired[str | None]
+    """The ID of the dead letter that holds the event. Absent unless the event was dead-lettered."""
+    eventId: str | None
+    """The ID that the store assigned to the event, or null if it could not be parsed."""
+    problem: NotRequired[Problem | None]
+    """Why the event was not applied."""
+    seq: NotRequired[int | None]
+    """The sequence number of the resulting movement. Absent if there is none."""
+    status: EventStatus
+    """Whether the event was applied, was a duplicate, became a dead letter or must be sent again."""
+
+
+class EventResults(TypedDict):
+    """The response to a request that submits store events."""
+
+    results: list[EventResult]
+    """One result for each submitted event, in request order."""
+
+
+class ItemAvailability(TypedDict):
+    """The availability of one item."""
+
+    itemId: ItemId
+    """The item."""
+    stores: list[StoreAvailability]
+    """The stores that have a row for the item, in request or group order."""
+    total: int
+    """The sum of `sellable` over the stores where it is positive."""
+
+
+ReplayResult: TypeAlias = EventResult | ReplayResult1
+"""The result of replaying a dead letter."""
+
+
+class Replayed(TypedDict):
+    """A dead letter that was replayed successfully and removed."""
+
+    letterId: str
+    """The ID of the dead letter that was replayed."""
+    result: ReplayResult
+    """The result of applying the letter's event or delivering its webhook message."""
+
+
+class Availability(TypedDict):
+    """The availability of items in stores, all at one sequence number."""
+
+    items: list[ItemAvailability]
+    """The items, in request order."""
+    lagMs: NotRequired[int | None]
+    """From the sync service only: an upper bound on how far its view is behind the cluster, in milliseconds."""
+    seq: int
+    """The sequence number of the last movement that the quantities include."""
+    unknown: list[UnknownPair]
+    """The pairs that have no row."""

@@ -1,0 +1,2520 @@
+# Generated from the OpenAPI document of holdfast-node. Do not edit: run scripts/sdk-python generate.
+
+from __future__ import annotations
+
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+
+Actor: TypeAlias = str
+"""The caller that requested a change."""
+
+
+class AddMember(TypedDict):
+    """Adds a member to the cluster."""
+
+    http: str
+    """The `host:port` for HTTP requests from clients."""
+    id: int
+    """The member's id, which must never have been used before."""
+    peer: str
+    """The `host:port` for Raft traffic from peers."""
+    voter: NotRequired[bool]
+    """Promote the member to voter once it has caught up. Defaults to `true`."""
+
+
+class ArchiveRange(TypedDict):
+    """Consecutive records of the archive."""
+
+    first: int
+    """The position of the first record."""
+    last: int
+    """The position of the last record."""
+
+
+class ArchiveStatus(TypedDict):
+    """One member's copy of the archive."""
+
+    covered: int
+    """The position up to which records are on disk only. Later ones are also still in memory."""
+    gap: ArchiveRange | None
+    """The records that this member lacks and is fetching from the others, or null."""
+    indexSizeBytes: int
+    """The size of the index on disk, in bytes."""
+    indexed: int
+    """The position up to which this member can look up ids."""
+    last: int
+    """The position of the newest record, or 0 if nothing has been archived."""
+    lost: ArchiveRange | None
+    """The records that no member has, or null. Look-ups fail until they are restored or their loss is accepted."""
+    sizeBytes: int
+    """The size of the records on disk, in bytes."""
+    start: int
+    """The position of the oldest retained record."""
+
+
+class AuditProgress(TypedDict):
+    """The progress of an audit."""
+
+    done: int
+    """The number of archive and ledger records read so far."""
+    phase: str
+    """`QUEUED` behind another audit of this node, then reading the `ARCHIVE`, replaying the `LEDGER` and checking the `STATE`."""
+    total: int
+    """The number of records to read. It changes with concurrent writes and trims."""
+
+
+class BatchOutcome(TypedDict):
+    """The outcome of one command in a batch."""
+
+    body: Any
+    """The body that the command would have returned on its own: a row, hold, transfer, order or problem."""
+    replayed: bool
+    """Whether the command was a retry whose earlier outcome was replayed."""
+    seq: int
+    """The sequence number of the command's last movement, or 0 if it caused none."""
+    status: int
+    """The HTTP status that the command would have returned on its own."""
+
+
+class BatchResult(TypedDict):
+    """The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`]."""
+
+    outcomes: list[BatchOutcome]
+    """One outcome for each command, in order."""
+
+
+Consistency: TypeAlias = Literal["linearizable", "local"]
+
+
+Currency: TypeAlias = str
+"""A currency's code (ISO 4217)."""
+
+
+Cursor: TypeAlias = str
+"""
+A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is
+written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked.
+"""
+
+
+class DatedQuantity(TypedDict):
+    """The quantity that is expected at one time."""
+
+    expectedAt: NotRequired[str | None]
+    """When they are expected, in RFC 3339. Absent if the sender stated no time."""
+    qty: int
+    """The number of units."""
+
+
+class DeadLetter(TypedDict):
+    """A message that could not be delivered."""
+
+    at: str
+    """When the dead letter was first stored, in RFC 3339."""
+    bodyBase64: str
+    """The message as base64."""
+    deadLetterId: str
+    """The id that identifies this dead letter when it is read, requeued or deleted."""
+    direction: str
+    """`TO_STORE` or `FROM_STORE`."""
+    reason: str
+    """The most recent reason why delivery failed."""
+    status: str
+    """`DEAD` or `REQUEUED`."""
+    storeId: str
+    """The store that the message was addressed to or came from."""
+
+
+DeadLetterId: TypeAlias = str
+"""A dead letter."""
+
+
+class DeadLetterPage(TypedDict):
+    """A page of dead letters."""
+
+    deadLetters: list[DeadLetter]
+    """The dead letters, in creation order."""
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+
+
+class DeadLetterRef(TypedDict):
+    """The dead letter that was stored, requeued or deleted."""
+
+    deadLetterId: DeadLetterId
+    """The dead letter's id."""
+
+
+Description: TypeAlias = str
+"""A human-readable description."""
+
+
+class Digest(TypedDict):
+    """A digest of the replicated state. Members at the same applied index have equal digests."""
+
+    config: str
+    """The digest of the clock and the settings."""
+    holds: str
+    """The digest of the holds."""
+    keys: str
+    """The digest of the idempotency keys and the deduplicated store events."""
+    orders: str
+    """The digest of the orders."""
+    registry: str
+    """The digest of the subscriptions and dead letters."""
+    stock: str
+    """The digest of the stock rows."""
+    total: str
+    """The digest of all parts together."""
+    transfers: str
+    """The digest of the transfers."""
+
+
+Epoch: TypeAlias = str
+"""Identifies one history of a cluster. Sequence numbers from different epochs are not comparable."""
+
+
+ErrorCode: TypeAlias = Literal[
+    "malformed",
+    "idempotency_key_required",
+    "unauthenticated",
+    "forbidden",
+    "unknown_route",
+    "unknown_item",
+    "unknown_hold",
+    "unknown_transfer",
+    "unknown_member",
+    "unknown_order",
+    "unknown_payment",
+    "unknown_subscription",
+    "unknown_dead_letter",
+    "unknown_api_key",
+    "not_acceptable",
+    "method_not_allowed",
+    "request_timeout",
+    "sku_exists",
+    "item_retired",
+    "insufficient_stock",
+    "hold_exists",
+    "hold_expired",
+    "hold_released",
+    "hold_confirmed",
+    "exceeds_hold",
+    "hold_of_order",
+    "order_exists",
+    "order_conflict",
+    "payment_exists",
+    "refund_not_due",
+    "too_many_payments",
+    "subscription_exists",
+    "api_key_exists",
+    "security_off",
+    "dead_letter_exists",
+    "below_zero",
+    "version_conflict",
+    "transfer_exists",
+    "over_receipt",
+    "transfer_conflict",
+    "not_empty",
+    "event_exists",
+    "event_too_old",
+    "membership_busy",
+    "cursor_ahead",
+    "cursor_other_epoch",
+    "cursor_compacted",
+    "too_large",
+    "dead_letter_too_large",
+    "unsupported_media_type",
+    "idempotency_key_reused",
+    "no_lines",
+    "too_many_lines",
+    "too_many_stores",
+    "ttl_out_of_range",
+    "quantity_out_of_range",
+    "seq_ahead",
+    "same_store",
+    "setting_out_of_range",
+    "model_version",
+    "rate_limited",
+    "invalid_membership",
+    "ledger_damaged",
+    "overloaded",
+    "slow_reader",
+    "no_leader",
+    "outcome_unknown",
+    "stopped",
+    "key_table_full",
+    "event_table_full",
+    "delivery_failed",
+    "view_rebuilding",
+    "no_sync",
+    "sync_unavailable",
+    "subscriptions_full",
+    "dead_letters_full",
+    "backup_base",
+    "backup_failed",
+    "storage_low",
+    "api_keys_full",
+    "ledger_rebuilding",
+    "unknown_group",
+    "unknown_refund",
+    "hold_is_block",
+    "not_a_block",
+    "exceeds_order",
+    "over_return",
+    "totals_changed",
+    "fulfillment_exists",
+    "refund_exists",
+    "return_exists",
+    "refund_exceeds_payment",
+    "order_history_full",
+    "groups_full",
+    "batch_aborted",
+    "group_size",
+    "too_many_pairs",
+    "no_archive_loss",
+]
+"""
+A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
+request may have taken effect.
+
+- `malformed`: The request could not be parsed, or one of its values is invalid.
+- `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key.
+- `unauthenticated`: The request has no valid credentials.
+- `forbidden`: The caller lacks the required role or has no access to the store.
+- `unknown_route`: No route matches the path.
+- `unknown_item`: The store has no stock row for the item.
+- `unknown_hold`: No hold has this id.
+- `unknown_transfer`: No transfer has this id.
+- `unknown_member`: No cluster member has this id.
+- `unknown_order`: No order has this id.
+- `unknown_payment`: The order has no payment with this id.
+- `unknown_subscription`: No subscription has this id.
+- `unknown_dead_letter`: No dead letter has this id.
+- `unknown_api_key`: No API key has this name.
+- `not_acceptable`: The route cannot respond in any media type that the client accepts.
+- `method_not_allowed`: The path exists but does not support the HTTP method.
+- `request_timeout`: The request body did not arrive before the timeout.
+- `sku_exists`: The stock row already exists.
+- `item_retired`: The row is retired and accepts no new holds.
+- `insufficient_stock`: At least one row has too little stock for the request.
+- `hold_exists`: A hold with this id was created with different parameters.
+- `hold_expired`: The hold's deadline has passed.
+- `hold_released`: The hold has already been released.
+- `hold_confirmed`: The hold has already been confirmed.
+- `exceeds_hold`: The request confirms or releases more than the hold still reserves.
+- `hold_of_order`: The hold belongs to an order and can only be ended through that order.
+- `order_exists`: An order with this id was placed with different parameters.
+- `order_conflict`: The operation is not valid in the order's current state.
+- `payment_exists`: The payment was already reported with a different outcome or amount.
+- `refund_not_due`: The payment is not awaiting a refund.
+- `too_many_payments`: The order has reached its limit of recorded payments.
+- `subscription_exists`: A subscription with this id was created with different parameters.
+- `api_key_exists`: Another API key has the same name or secret.
+- `security_off`: The operation requires authentication to be enabled.
+- `dead_letter_exists`: A dead letter with this id has a different store or body.
+- `below_zero`: The adjustment would make available stock negative.
+- `version_conflict`: The row's version differs from `expectedVersion`.
+- `transfer_exists`: A transfer with this id was created with different parameters.
+- `over_receipt`: The receipt is for more units than are still in transit.
+- `transfer_conflict`: The operation is not valid in the transfer's current state.
+- `not_empty`: The row still has stock on hand, reserved or in transit.
+- `event_exists`: The store already sent an event with this id and different content.
+- `event_too_old`: The event is too old to be checked for duplicates.
+- `membership_busy`: Another membership change has not finished yet.
+- `cursor_ahead`: The cursor is past the last committed record.
+- `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history.
+- `cursor_compacted`: The ledger no longer contains the records that the request needs.
+- `too_large`: The request exceeds a size limit.
+- `dead_letter_too_large`: The dead letter's body exceeds the size limit.
+- `unsupported_media_type`: The route does not support the request's `Content-Type`.
+- `idempotency_key_reused`: The idempotency key was already used for a different request.
+- `no_lines`: The request's list of lines is empty.
+- `too_many_lines`: The request has more lines than the limit allows.
+- `too_many_stores`: The API key's list of stores exceeds the limit.
+- `ttl_out_of_range`: The time to live is outside the allowed range.
+- `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range.
+- `seq_ahead`: The sequence number is past the last committed record.
+- `same_store`: The transfer's source and destination are the same store.
+- `setting_out_of_range`: A setting's value is outside the allowed range.
+- `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one.
+- `rate_limited`: The caller has exceeded its rate limit.
+- `invalid_membership`: The change is not valid for the cluster's current membership.
+- `ledger_damaged`: The node's ledger is corrupt or unreadable.
+- `overloaded`: The node is shedding load. Retry with backoff.
+- `slow_reader`: The server closed a stream because the client stopped reading it for too long.
+- `no_leader`: The node knows of no leader that could handle the request.
+- `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key.
+- `stopped`: The node has stopped and no longer takes part in the cluster.
+- `key_table_full`: The table of idempotency keys has reached its size limit.
+- `event_table_full`: The table that deduplicates store events has reached its size limit.
+- `delivery_failed`: The webhook receiver did not accept the message.
+- `view_rebuilding`: The sync service is still building its view.
+- `no_sync`: The node was started without the address of a sync service.
+- `sync_unavailable`: The sync service did not respond.
+- `subscriptions_full`: The cluster has reached its limit of subscriptions.
+- `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it.
+- `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named.
+- `backup_failed`: The node cannot produce a backup at the moment.
+- `storage_low`: Free disk space is below the required minimum.
+- `api_keys_full`: The cluster has reached its limit of API keys.
+- `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied.
+- `unknown_group`: The group does not exist.
+- `unknown_refund`: The order has no refund with this `refundId`.
+- `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`.
+- `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`.
+- `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity.
+- `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back.
+- `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs.
+- `fulfillment_exists`: The order has a fulfillment with this id and different lines.
+- `refund_exists`: The order has a refund with this id and different lines or a different amount.
+- `return_exists`: The order has a return with this id and different content.
+- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+- `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
+- `groups_full`: There are already 10,000 groups. Delete one first.
+- `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
+- `group_size`: A group must have 1 to 1,000 stores.
+- `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
+- `no_archive_loss`: The node knows of no archived records that every member has lost.
+"""
+
+
+EventId: TypeAlias = str
+"""The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class Extend(TypedDict):
+    """Extends a hold's deadline."""
+
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+class FeedTicket(TypedDict):
+    """A feed ticket."""
+
+    expiresInMs: int
+    """Milliseconds until the ticket expires."""
+    ticket: str
+    """The value for a feed's `ticket` parameter. It needs no URL encoding."""
+
+
+FulfillmentId: TypeAlias = str
+"""The caller's id for a shipment or a pick-up. Unique within the order. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+GroupId: TypeAlias = str
+"""An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class GroupRef(TypedDict):
+    """The group that was deleted."""
+
+    groupId: GroupId
+    """The group's id."""
+
+
+HoldId: TypeAlias = str
+"""A hold."""
+
+
+class HoldLine(TypedDict):
+    """The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted."""
+
+    confirmed: int
+    """The quantity confirmed as sold."""
+    expired: int
+    """The quantity freed when the hold expired."""
+    granted: int
+    """The quantity that was actually reserved. It is less than `requested` if the hold was only partly filled."""
+    itemId: str
+    """The item that this line reserves."""
+    released: int
+    """The quantity released."""
+    requested: int
+    """The quantity that the client asked to reserve."""
+    reserved: int
+    """The quantity still reserved."""
+    returned: NotRequired[int | None]
+    """For an order, the part of `confirmed` that has come back. Absent if none has."""
+    storeId: str
+    """The store in which this line reserves stock."""
+    writtenOff: NotRequired[int | None]
+    """For a block, the quantity that was written off."""
+
+
+class IncomingTransfer(TypedDict):
+    """The units of one transfer or expected delivery that are in transit."""
+
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339."""
+    qty: int
+    """The quantity that is still in transit."""
+    toStoreId: str
+    """The destination store."""
+    transferId: str
+    """The transfer."""
+
+
+ItemId: TypeAlias = str
+"""An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class ItemTotal(TypedDict):
+    """An item whose total in the new lines differs from the order's."""
+
+    itemId: str
+    """The item."""
+    open: int
+    """The order's open units."""
+    requested: int
+    """The total in the new lines."""
+
+
+class LedgerStart(TypedDict):
+    """The start of the retained ledger."""
+
+    oldestSeq: int
+    """The oldest retained sequence number."""
+
+
+class Live(TypedDict):
+    """The liveness response."""
+
+    live: bool
+    """Always true: a process that can respond is alive."""
+
+
+class MadeApiKey(TypedDict):
+    """The response to creating an API key."""
+
+    name: Actor
+    """The name of the key that the request concerned."""
+    secret: NotRequired[str | None]
+    """The secret, if the node generated it. It is never returned again."""
+
+
+class MemberState(TypedDict):
+    """A cluster member, as seen by the responding node."""
+
+    http: str
+    """The `host:port` for HTTP requests from clients."""
+    id: int
+    """The member's id."""
+    matchedIndex: int | None
+    """The last log index known to be durable on the member. Only the leader reports it."""
+    peer: str
+    """The `host:port` for Raft traffic from peers."""
+    voter: bool
+    """Whether the member counts towards the quorum."""
+
+
+class Movement(TypedDict):
+    """A ledger record of one change to one stock row."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    available: int
+    """The row's available quantity after the movement."""
+    backorderLimit: NotRequired[int | None]
+    """The backorder limit that a policy change set."""
+    blocked: NotRequired[int | None]
+    """The row's blocked quantity after the movement. Absent if it is 0."""
+    committed: NotRequired[int | None]
+    """The row's committed quantity after the movement. Absent if it is 0."""
+    eventId: NotRequired[str | None]
+    """The id that the store assigned to the sale, receipt or count that caused the movement."""
+    holdId: NotRequired[str | None]
+    """The hold that caused the movement."""
+    incoming: NotRequired[IncomingTransfer | None]
+    """For a movement of a transfer, what is still in transit, and to which store."""
+    itemId: str
+    """The item of the row that changed."""
+    kind: str
+    """
+    `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
+    `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+    `WRITTEN_OFF` or `EXPECTED`.
+    """
+    lowStockAt: NotRequired[int | None]
+    """The row's low-stock level after the movement. Absent if it has none."""
+    occurredAt: NotRequired[str | None]
+    """
+    When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
+    `at` applies.
+    """
+    onHand: int
+    """The row's quantity on hand after the movement."""
+    orderId: NotRequired[str | None]
+    """The order that the hold belongs to, or that the units were returned from."""
+    prevSeq: int
+    """The sequence number of the row's previous movement, or 0 if this is the first."""
+    qty: int
+    """The number of units that the movement concerns. Its meaning depends on `kind`."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    receiptKind: NotRequired[str | None]
+    """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
+    reference: NotRequired[str | None]
+    """An external reference, such as a document number."""
+    reserved: int
+    """The row's reserved quantity after the movement."""
+    safetyStock: NotRequired[int | None]
+    """The safety stock that a policy change set."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    signals: NotRequired[list[str]]
+    """
+    The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+    `LOW_STOCK_CLEARED`. Absent if there are none.
+    """
+    storeId: str
+    """The store of the row that changed."""
+    transferId: NotRequired[str | None]
+    """The transfer that caused the movement."""
+    version: int
+    """The row's version after the movement."""
+
+
+OrderId: TypeAlias = str
+"""An order."""
+
+
+class OrderUnits(TypedDict):
+    """A quantity of an item in a store, in a fulfillment, refund or return."""
+
+    itemId: str
+    """The item."""
+    qty: int
+    """The number of units."""
+    storeId: str
+    """The store that had the units."""
+
+
+Owner: TypeAlias = str
+"""The owner of a hold, as named by the caller."""
+
+
+class Payment(TypedDict):
+    """A payment of an order."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in the currency's minor units."""
+    currency: NotRequired[str | None]
+    """The ISO 4217 code of the payment's currency, such as `EUR`."""
+    paymentId: str
+    """The payment provider's id for the payment."""
+    status: str
+    """`FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`."""
+
+
+PaymentId: TypeAlias = str
+"""The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class Policy(TypedDict):
+    """Changes a row's policy. An absent member stays unchanged."""
+
+    backorderLimit: NotRequired[int | None]
+    """The number of units that may be sold before they are in stock."""
+    expectedVersion: NotRequired[int | None]
+    """If set, the request is refused unless the row has this version."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Null removes the level."""
+    safetyStock: NotRequired[int | None]
+    """The number of units that holds may not reserve."""
+
+
+Quantity: TypeAlias = int
+"""A quantity, in the item's own smallest unit."""
+
+
+class RaiseModelVersion(TypedDict):
+    """Raises the cluster's model version, which selects the rules that the state machine applies."""
+
+    to: NotRequired[int | None]
+    """The new version. Defaults to the highest that the leader supports."""
+
+
+class Ready(TypedDict):
+    """The readiness response."""
+
+    checks: NotRequired[dict[str, Any] | None]
+    """The result of each check by name. Present only with `verbose`."""
+    ready: bool
+    """Whether all checks pass."""
+
+
+Reason: TypeAlias = str
+"""A human-readable reason for a change."""
+
+
+class ReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
+
+
+Redirect: TypeAlias = Literal["0", "1"]
+
+
+Reference: TypeAlias = str
+"""A reference to the business document behind a change."""
+
+
+class Refund(TypedDict):
+    """The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in minor units. Without it, the recipient of the refund prices the lines."""
+    currency: NotRequired[str | None]
+    """The currency of the amount."""
+    lines: list[OrderUnits]
+    """The cancelled units."""
+    paymentId: str
+    """The payment from which the money is refunded."""
+    refundId: str
+    """The refund's id, which is its idempotency key at the payment provider."""
+    seq: int
+    """The sequence number of the order event that recorded the cancellation."""
+    status: str
+    """`REFUND_DUE` or `REFUNDED`."""
+
+
+RefundId: TypeAlias = str
+"""The id of a refund for cancelled units. It is the refund's idempotency key. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class RefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    paymentId: NotRequired[PaymentId | None]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: NotRequired[RefundId | None]
+    """A refund for cancelled units."""
+
+
+class RefusedCode(TypedDict):
+    """The refusal count for one error code."""
+
+    code: ErrorCode
+    """The error code that the commands were refused with."""
+    count: int
+    """The number of commands refused with this code."""
+
+
+class RefusedRow(TypedDict):
+    """A row that caused refusals for insufficient stock."""
+
+    count: int
+    """The number of refusals. It may be an overestimate, but never an underestimate."""
+    itemId: str
+    """The item of the row that lacked stock."""
+    storeId: str
+    """The store of the row that lacked stock."""
+
+
+class Release(TypedDict):
+    """Releases a hold's line. The store and item are in the path."""
+
+    holdId: HoldId
+    """The hold to release."""
+    qty: NotRequired[Quantity | None]
+    """The quantity to release. If absent, the whole hold is released."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+
+
+class Reserve(TypedDict):
+    """Creates a single-line hold. The store and item are in the path."""
+
+    allowPartial: NotRequired[bool]
+    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    holdId: NotRequired[HoldId | None]
+    """The hold id. Generated if absent."""
+    owner: NotRequired[Owner | None]
+    """The owner that the stock is reserved for."""
+    qty: Quantity
+    """The number of units to reserve."""
+    ttlSeconds: NotRequired[int | None]
+    """The time to live in seconds. If absent, the hold never expires."""
+
+
+class Retire(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+
+class Return(TypedDict):
+    """Units of an order that came back together."""
+
+    blockId: NotRequired[str | None]
+    """The `holdId` of the block that has the units, if they came back blocked."""
+    lines: list[OrderUnits]
+    """The returned units, each under the store that it left from."""
+    returnId: str
+    """The caller's id for the return."""
+    seq: int
+    """The sequence number of the order event that recorded it."""
+    toStoreId: NotRequired[str | None]
+    """The store that received the units, if the request named one."""
+
+
+ReturnId: TypeAlias = str
+"""The caller's id for a return. Unique within the order. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+Role: TypeAlias = Literal["read", "sell", "stock", "admin"]
+"""
+A set of permissions. Every role includes read access.
+
+- `read`: Read stock, holds, orders and movements.
+- `sell`: Create and change holds and orders.
+- `stock`: Manage rows and transfers, and record deliveries, completed sales and stocktakes.
+- `admin`: Full access, including API keys and cluster membership.
+"""
+
+
+class Row(TypedDict):
+    """The stock of one item in one store."""
+
+    adjusted: int
+    """The sum of all adjustments."""
+    available: int
+    """The units on hand minus the units reserved."""
+    backorderLimit: int
+    """The units that may be sold beyond the stock on hand."""
+    blocked: int
+    """The part of `reserved` that is blocked."""
+    committed: int
+    """The part of `reserved` that paid orders have yet to fulfil."""
+    counted: int
+    """The sum of all corrections made by stock counts."""
+    incoming: int
+    """The quantity in transit to the row, from other stores and from suppliers."""
+    incomingTransfers: NotRequired[list[IncomingTransfer]]
+    """In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`."""
+    itemId: str
+    """The item that this row counts."""
+    lastSeq: int
+    """The sequence number of the row's last movement."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock, if one is set."""
+    onHand: int
+    """The units physically present according to the records. Negative when goods are owed."""
+    opening: int
+    """The quantity on hand when the row was created."""
+    oversold: bool
+    """Whether more is reserved or sold than the stock and the backorder limit cover."""
+    received: int
+    """The total received from deliveries and returns."""
+    reserved: int
+    """The units reserved by open holds."""
+    retired: bool
+    """Whether the row is retired. A retired row accepts no new holds."""
+    safetyStock: int
+    """The units that holds can never reserve."""
+    sellable: int
+    """The units that a new hold could reserve now. It is 0 for a retired row."""
+    sold: int
+    """The total units sold since the row was created."""
+    storeId: str
+    """The store that keeps this stock."""
+    transferredIn: int
+    """The total received from other stores."""
+    transferredOut: int
+    """The total shipped to other stores."""
+    version: int
+    """The row's version, which increases with every change."""
+
+
+class RowPage(TypedDict):
+    """A page of stock rows."""
+
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+    rows: list[Row]
+    """The rows, in creation order."""
+
+
+class RowRef(TypedDict):
+    """Identifies a stock row."""
+
+    itemId: str
+    """The row's item."""
+    storeId: str
+    """The row's store."""
+
+
+class Sale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: NotRequired[str | None]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: Quantity
+    """The quantity sold."""
+    reason: NotRequired[Reason | None]
+    """A free-text note, such as why or where the sale happened."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+
+
+Secret: TypeAlias = str
+"""The webhook signing secret: a prefix and the base64 of 24 to 64 bytes."""
+
+
+class ShortLine(TypedDict):
+    """A line that asks for more than there is."""
+
+    available: int
+    """The quantity that the line could have had."""
+    groupId: NotRequired[str]
+    """The line's group, if it names one."""
+    itemId: str
+    """The line's item."""
+    requested: int
+    """The quantity that the line asks for."""
+    storeId: NotRequired[str]
+    """The line's store. Absent if the line names a group."""
+
+
+class SnapshotEnd(TypedDict):
+    """The end marker of a complete snapshot."""
+
+    holds: NotRequired[int | None]
+    """The number of holds that the snapshot contained, if it is a snapshot of open holds."""
+    rows: int
+    """The number of stock rows that the snapshot contained, so that a client can check that it read them all."""
+
+
+class SnapshotHead(TypedDict):
+    """The header of a snapshot."""
+
+    at: str
+    """The time of the snapshot in RFC 3339."""
+    cursor: Cursor
+    """The cursor from which to follow the feed after this snapshot."""
+    epoch: Epoch
+    """The epoch that the snapshot belongs to."""
+    seq: int
+    """The sequence number of the last record that the snapshot reflects."""
+    storeId: NotRequired[str | None]
+    """The store that the snapshot is limited to. Absent if it covers all stores."""
+
+
+class SnapshotLine1(TypedDict):
+    """The header, which is the first line."""
+
+    snapshot: SnapshotHead
+
+
+class SnapshotLine2(TypedDict):
+    """A stock row at the time of the snapshot."""
+
+    row: Row
+
+
+class SnapshotLine4(TypedDict):
+    """The end marker, which is the last line of a complete snapshot."""
+
+    end: SnapshotEnd
+
+
+class SnapshotTaken(TypedDict):
+    """The response to a request that makes a node take a Raft snapshot."""
+
+    snapshotIndex: int
+    """The last log index that the snapshot covers."""
+
+
+class Status(TypedDict):
+    """The status of a node and its cluster."""
+
+    appliedIndex: int
+    """The index of the last Raft log entry that this node has applied."""
+    appliedSeq: int
+    """The sequence number of the last movement applied."""
+    clusterId: str | None
+    """The cluster id, or null if the node is not part of a cluster yet."""
+    deadLetters: int
+    """The number of dead letters."""
+    digest: Digest
+    """The state's digest at `appliedIndex`."""
+    epoch: str
+    """The current epoch, which precedes the sequence number in a feed cursor."""
+    holdsDue: int
+    """The number of open holds that are past their deadline but have not been expired yet."""
+    holdsOpen: int
+    """The number of holds that still reserve stock."""
+    keys: int
+    """The number of stored idempotency keys."""
+    lastLogIndex: int
+    """The index of the last entry in this node's Raft log."""
+    leader: MemberState | None
+    """The leader, or null if none is known."""
+    ledgerSizeBytes: int
+    """The size of the ledger in bytes."""
+    logSizeBytes: int
+    """The size of the Raft log in bytes."""
+    members: list[MemberState]
+    """All members of the cluster."""
+    modelVersion: int
+    """The cluster's active model version, which selects the rules that the state machine applies."""
+    nodeId: int
+    """This node's id."""
+    ordersPlaced: int
+    """The number of orders awaiting payment."""
+    purgedIndex: int
+    """The index up to which the log has been compacted. A member that is further behind is sent a snapshot."""
+    queued: int
+    """The number of commands waiting to be proposed."""
+    refundsDue: int
+    """The number of orders with a refund due."""
+    role: str
+    """`LEADER`, `FOLLOWER`, `LEARNER`, `CANDIDATE`, `WAITING` or `STOPPED`."""
+    rows: int
+    """The number of stock rows."""
+    snapshotIndex: int
+    """The last Raft log index that this node's newest snapshot covers."""
+    snapshotSizeBytes: int
+    """The size of the newest snapshot in bytes."""
+    stopped: str | None
+    """Why the node has stopped, or null while it is running."""
+    subscriptions: int
+    """The number of webhook subscriptions."""
+    term: int
+    """The current Raft term."""
+
+
+StoreId: TypeAlias = str
+"""A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+class Subscription(TypedDict):
+    """A webhook subscription, which has one store's movements posted to a URL."""
+
+    description: str | None
+    """A human-readable description."""
+    secrets: NotRequired[list[Secret] | None]
+    """The webhook signing secrets, current one first. Present only if the request asked for them."""
+    signals: NotRequired[list[str]]
+    """If present, only movements with one of these signals are sent."""
+    storeId: str
+    """The store whose movements are sent."""
+    subscriptionId: str
+    """The id that identifies this subscription in request paths."""
+    url: str
+    """The URL that webhooks are posted to."""
+
+
+SubscriptionId: TypeAlias = str
+"""A webhook subscription."""
+
+
+class SubscriptionPage(TypedDict):
+    """A page of subscriptions."""
+
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+    subscriptions: list[Subscription]
+    """The subscriptions, in creation order."""
+
+
+class SubscriptionRef(TypedDict):
+    """The subscription that was created or deleted."""
+
+    subscriptionId: SubscriptionId
+    """The subscription's id."""
+
+
+class Transfer(TypedDict):
+    """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty."""
+
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339."""
+    fromStoreId: str
+    """The source store. It is empty for a supplier's delivery."""
+    inTransit: int
+    """The quantity still in transit."""
+    itemId: str
+    """The item being transferred."""
+    kind: NotRequired[str | None]
+    """`DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores."""
+    qty: int
+    """The quantity shipped."""
+    received: int
+    """The quantity received so far."""
+    returned: int
+    """The quantity returned to the source store."""
+    shortfall: int
+    """The quantity written off because it will never arrive."""
+    status: str
+    """`SHIPPED`, `RECEIVED` or `CANCELLED`."""
+    supplier: NotRequired[str | None]
+    """The name of a delivery's supplier."""
+    toStoreId: str
+    """The destination store."""
+    transferId: str
+    """The id that identifies this transfer when it is received, closed or cancelled."""
+
+
+TransferId: TypeAlias = str
+"""A transfer between two stores."""
+
+
+class TransferLeadership(TypedDict):
+    """Transfers leadership to another member."""
+
+    to: NotRequired[int | None]
+    """The new leader's id. Defaults to the most up-to-date voter."""
+
+
+class TransferPage(TypedDict):
+    """One page of transfers and expected deliveries."""
+
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    transfers: list[Transfer]
+    """The transfers, in creation order."""
+
+
+class TrimLedger(TypedDict):
+    """Deletes the oldest records of the ledger."""
+
+    before: int
+    """The oldest sequence number to keep."""
+
+
+class UnknownPair(TypedDict):
+    """An item that a store has no row for."""
+
+    itemId: ItemId
+    """The item."""
+    storeId: StoreId
+    """The store."""
+
+
+class Violation(TypedDict):
+    """A violation of an invariant, found by an audit."""
+
+    detail: str
+    """Where and how the invariant is violated."""
+    invariant: int
+    """
+    The number of the violated invariant: 1 row totals, 2 reserved quantities, 3 how holds end, 4 the ledger, 5 keys,
+    6 orders, 0 the digest.
+    """
+
+
+WebhookUrl: TypeAlias = str
+"""The URL that webhook messages are posted to."""
+
+
+class WhoAmI(TypedDict):
+    """The caller's authenticated identity."""
+
+    expiresInMs: NotRequired[int | None]
+    """Milliseconds until the caller's token expires. Absent for an API key, which does not expire."""
+    name: Actor | None
+    """The caller's name, or null if authentication is disabled."""
+    roles: list[Role]
+    """The caller's roles."""
+    stores: list[StoreId] | None
+    """The stores that the caller is restricted to, or null for all stores."""
+
+
+class Adjust(TypedDict):
+    """Adjusts a row's available stock."""
+
+    delta: int
+    """The number of units to add, or to remove if negative. It must not be 0."""
+    expectedVersion: NotRequired[int | None]
+    """If given, the request is refused unless the row is at this version."""
+    reason: Reason
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+
+
+class ApiKey(TypedDict):
+    """An API key's name and permissions, without its secret."""
+
+    at: str
+    """The creation time in RFC 3339."""
+    name: Actor
+    """The key's name, which is recorded as the actor of every command sent with it."""
+    roles: list[Role]
+    """The roles that the key grants."""
+    stores: list[StoreId] | None
+    """The stores that the key is restricted to, or null for all stores."""
+
+
+class ApiKeyList(TypedDict):
+    """All API keys."""
+
+    keys: list[ApiKey]
+    """The keys, sorted by name."""
+
+
+class Audit(TypedDict):
+    """The result of an audit."""
+
+    digest: Digest
+    """The digest of the state that was audited."""
+    holds: int
+    """The number of holds checked."""
+    movements: int
+    """The number of ledger records that the audit replayed. It replays every record that the ledger retains."""
+    orders: int
+    """The number of orders checked."""
+    rows: int
+    """The number of rows checked."""
+    seq: int
+    """The sequence number at which the state was audited."""
+    violations: list[Violation]
+    """The violations found. Empty if the audit passed."""
+
+
+class AuditLine1(TypedDict):
+    """How far the audit has come."""
+
+    progress: AuditProgress
+
+
+class AuditLine2(TypedDict):
+    """The report. No line follows it."""
+
+    audit: Audit
+
+
+class AvailabilityQuery(TypedDict):
+    """
+    Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
+    `groupId` is required. A repeated id counts once.
+    """
+
+    groupId: NotRequired[GroupId | None]
+    """A group whose stores are read."""
+    itemIds: list[ItemId]
+    """The items."""
+    storeIds: NotRequired[list[StoreId] | None]
+    """The stores."""
+
+
+class BatchCommandCreateSku(TypedDict):
+    """Creates a stock row."""
+
+    available: int
+    """The opening quantity on hand, 0 or more."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    """The item that the new row counts."""
+    op: Literal["createSku"]
+    storeId: StoreId
+    """The store in which to create the row."""
+
+
+class BatchCommandSetGroup(TypedDict):
+    """Creates or replaces a group."""
+
+    groupId: GroupId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["setGroup"]
+    storeIds: list[StoreId]
+    """The stores in order of preference. A repeated store keeps its first position."""
+
+
+class BatchCommandDeleteGroup(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    groupId: GroupId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["deleteGroup"]
+
+
+class BatchCommandExtend(TypedDict):
+    """Extends a hold's deadline."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["extend"]
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+class BatchCommandAdjust(TypedDict):
+    """Adjusts a row's available stock."""
+
+    delta: int
+    """The number of units to add, or to remove if negative. It must not be 0."""
+    expectedVersion: NotRequired[int | None]
+    """If given, the request is refused unless the row is at this version."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    op: Literal["adjust"]
+    reason: Reason
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+    storeId: StoreId
+
+
+class BatchCommandCount(TypedDict):
+    """Records a physical stock count."""
+
+    asOfSeq: NotRequired[int | None]
+    """
+    The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
+    treated as happening after the count.
+    """
+    counted: int
+    """The quantity that was counted."""
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    occurredAt: NotRequired[str | None]
+    """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: Literal["count"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+    storeId: StoreId
+
+
+class BatchCommandSale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    occurredAt: NotRequired[str | None]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: Literal["sale"]
+    qty: Quantity
+    """The quantity sold."""
+    reason: NotRequired[Reason | None]
+    """A free-text note, such as why or where the sale happened."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+    storeId: StoreId
+
+
+class BatchCommandReceive(TypedDict):
+    """Records a receipt of goods."""
+
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    kind: NotRequired[Literal["DELIVERY", "RETURN"]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: Literal["receive"]
+    qty: Quantity
+    """The quantity received."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+    storeId: StoreId
+
+
+class BatchCommandPolicy(TypedDict):
+    """Changes a row's policy. An absent member stays unchanged."""
+
+    backorderLimit: NotRequired[int | None]
+    """The number of units that may be sold before they are in stock."""
+    expectedVersion: NotRequired[int | None]
+    """If set, the request is refused unless the row has this version."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Null removes the level."""
+    op: Literal["policy"]
+    safetyStock: NotRequired[int | None]
+    """The number of units that holds may not reserve."""
+    storeId: StoreId
+
+
+class BatchCommandRetire(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    op: Literal["retire"]
+    storeId: StoreId
+
+
+class BatchCommandReactivate(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    op: Literal["reactivate"]
+    storeId: StoreId
+
+
+class BatchCommandRemove(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    op: Literal["remove"]
+    storeId: StoreId
+
+
+class BatchCommandTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: NotRequired[bool]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromStoreId: NotRequired[StoreId | None]
+    """The source store, whose stock the transfer takes."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    """The item to send."""
+    op: Literal["transfer"]
+    qty: Quantity
+    """The number of units."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the transfer, such as a purchase order."""
+    supplier: NotRequired[Reference | None]
+    """The name of the supplier of a delivery."""
+    toStoreId: StoreId
+    """The destination store."""
+    transferId: NotRequired[TransferId | None]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["receiveTransfer"]
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
+    transferId: TransferId
+
+
+class BatchCommandCloseTransfer(TypedDict):
+    """Closes a transfer whose remaining units will not arrive."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["closeTransfer"]
+    reason: Reason
+    """The reason for the shortfall."""
+    transferId: TransferId
+
+
+class BatchCommandCancelTransfer(TypedDict):
+    """Cancels a transfer."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["cancelTransfer"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    transferId: TransferId
+
+
+class BatchCommandPayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    holdId: NotRequired[HoldId | None]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["payOrder"]
+    orderId: OrderId
+    outcome: Literal["SUCCEEDED", "FAILED"]
+    """`SUCCEEDED` or `FAILED`."""
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+class BatchCommandRefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["refundOrder"]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: NotRequired[RefundId | None]
+    """A refund for cancelled units."""
+
+
+class BatchCommandExtendOrder(TypedDict):
+    """Extends a hold's deadline."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["extendOrder"]
+    orderId: OrderId
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+class BatchCommandSubscribe(TypedDict):
+    """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
+
+    description: NotRequired[Description | None]
+    """A human-readable description."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["subscribe"]
+    secret: Secret
+    """The secret with which webhook messages are signed."""
+    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    """If not empty, only movements with one of these signals are sent."""
+    storeId: StoreId
+    """The store whose movements are sent."""
+    subscriptionId: NotRequired[SubscriptionId | None]
+    """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
+    url: WebhookUrl
+    """The URL that webhook messages are posted to."""
+
+
+class BatchCommandUnsubscribe(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["unsubscribe"]
+    subscriptionId: SubscriptionId
+
+
+class BatchCommandDeadLetter(TypedDict):
+    """Stores an undeliverable message as a dead letter."""
+
+    bodyBase64: str
+    """The message as base64. It may contain arbitrary bytes."""
+    deadLetterId: NotRequired[DeadLetterId | None]
+    """The dead letter id. Generated if absent."""
+    direction: Literal["TO_STORE", "FROM_STORE"]
+    """`TO_STORE` or `FROM_STORE`."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["deadLetter"]
+    reason: Reason
+    """Why the message could not be delivered."""
+    storeId: StoreId
+    """The store that the message was addressed to or came from."""
+
+
+class BatchCommandRequeueDeadLetter(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    deadLetterId: DeadLetterId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["requeueDeadLetter"]
+
+
+class BatchCommandRemoveDeadLetter(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    deadLetterId: DeadLetterId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["removeDeadLetter"]
+
+
+class Cancel(TypedDict):
+    """Cancels a transfer."""
+
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+
+
+class Close(TypedDict):
+    """Closes a transfer whose remaining units will not arrive."""
+
+    reason: Reason
+    """The reason for the shortfall."""
+
+
+class Confirm(TypedDict):
+    """Confirms a hold's line as sold. The store and item are in the path."""
+
+    holdId: HoldId
+    """The hold to confirm."""
+    qty: NotRequired[Quantity | None]
+    """The quantity to confirm. If absent, the whole hold is confirmed."""
+    reacquire: NotRequired[bool]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class Count(TypedDict):
+    """Records a physical stock count."""
+
+    asOfSeq: NotRequired[int | None]
+    """
+    The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
+    treated as happening after the count.
+    """
+    counted: int
+    """The quantity that was counted."""
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: NotRequired[str | None]
+    """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+
+
+class Fulfillment(TypedDict):
+    """Units of an order that left their stores together."""
+
+    fulfillmentId: str
+    """The caller's id for the fulfillment."""
+    lines: list[OrderUnits]
+    """The units that left."""
+    seq: int
+    """The sequence number of the order event that recorded it."""
+
+
+class Group(TypedDict):
+    """An ordered list of stores."""
+
+    groupId: GroupId
+    """The id by which lines and availability reads name the group."""
+    storeIds: list[StoreId]
+    """The stores in order of preference."""
+
+
+class GroupPage(TypedDict):
+    """One page of groups."""
+
+    groups: list[Group]
+    """The groups, ordered by id."""
+    next: GroupId | None
+    """The value of `after` for the next page, or null on the last page."""
+
+
+class GroupStores(TypedDict):
+    """Creates or replaces a group."""
+
+    storeIds: list[StoreId]
+    """The stores in order of preference. A repeated store keeps its first position."""
+
+
+class Hold(TypedDict):
+    """A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires."""
+
+    expiresAt: str | None
+    """The deadline in RFC 3339, or null if the hold never expires."""
+    expiresInMs: int | None
+    """Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate."""
+    holdId: str
+    """The id that identifies this hold when it is confirmed, released or extended."""
+    kind: NotRequired[str | None]
+    """`COMMITTED` for a paid order with deferred fulfillment, or `BLOCK`. Absent for an ordinary reservation."""
+    lines: list[HoldLine]
+    """The hold's quantities, one line per stock row."""
+    orderId: NotRequired[str | None]
+    """The order that the hold belongs to. Such a hold can only be ended through its order."""
+    owner: str | None
+    """The owner that the stock is reserved for."""
+    reason: NotRequired[str | None]
+    """Why a block's units must not be sold."""
+    status: str
+    """`HELD`, `CONFIRMED`, `RELEASED`, `EXPIRED` or, for a block, `WRITTEN_OFF`."""
+
+
+class HoldList(TypedDict):
+    """One page of holds."""
+
+    holds: list[Hold]
+    """The holds. Open ones are ordered by deadline, with undated ones last, and ended ones by when they ended."""
+    next: str | None
+    """The value of `after` for the next page, or null on the last page."""
+    total: int
+    """The number of matching holds on all pages."""
+
+
+class LineBody(TypedDict):
+    """A quantity of one item in one store."""
+
+    itemId: ItemId
+    """The item that this line refers to."""
+    qty: Quantity
+    """The number of units of the item."""
+    storeId: StoreId
+    """The store whose stock this line refers to."""
+
+
+class NewApiKey(TypedDict):
+    """Creates an API key."""
+
+    name: Actor
+    """The key's name, which is recorded as the actor of every command sent with it."""
+    roles: list[Role]
+    """At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access."""
+    secretHash: NotRequired[str | None]
+    """
+    The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
+    the node generates a secret and returns it once.
+    """
+    stores: NotRequired[list[StoreId] | None]
+    """The stores that the key is restricted to. If absent, it has access to all stores."""
+
+
+class NewBlock(TypedDict):
+    """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
+
+    holdId: NotRequired[HoldId | None]
+    """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
+    lines: list[LineBody]
+    """The units to block."""
+    reason: Reason
+    """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the block, such as a recall notice."""
+
+
+class NewDeadLetter(TypedDict):
+    """Stores an undeliverable message as a dead letter."""
+
+    bodyBase64: str
+    """The message as base64. It may contain arbitrary bytes."""
+    deadLetterId: NotRequired[DeadLetterId | None]
+    """The dead letter id. Generated if absent."""
+    direction: Literal["TO_STORE", "FROM_STORE"]
+    """`TO_STORE` or `FROM_STORE`."""
+    reason: Reason
+    """Why the message could not be delivered."""
+    storeId: StoreId
+    """The store that the message was addressed to or came from."""
+
+
+class NewFeedTicket(TypedDict):
+    """Requests a feed ticket."""
+
+    stores: NotRequired[list[StoreId] | None]
+    """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
+    ttlSeconds: NotRequired[int | None]
+    """How long the ticket can open streams, in seconds. Defaults to 300."""
+
+
+class NewFulfillment(TypedDict):
+    """Records that units of a paid order have left their stores."""
+
+    fulfillmentId: FulfillmentId
+    """The caller's id for the shipment or pick-up, which makes retries idempotent."""
+    lines: NotRequired[list[LineBody] | None]
+    """The units that left. Without it, all open units."""
+
+
+class NewReturn(TypedDict):
+    """Takes back units that have left with an order."""
+
+    blocked: NotRequired[bool]
+    """Whether the units are not sellable. They then arrive in a new block."""
+    lines: list[LineBody]
+    """The returned units, each under the store that it left from."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason, which is also the reason of the block."""
+    returnId: ReturnId
+    """The caller's id for the return, which makes retries idempotent."""
+    toStoreId: NotRequired[StoreId | None]
+    """The store that receives the units. Without it, each goes back to the store that it left from."""
+
+
+class NewSku(TypedDict):
+    """Creates a stock row."""
+
+    available: int
+    """The opening quantity on hand, 0 or more."""
+    itemId: ItemId
+    """The item that the new row counts."""
+    storeId: StoreId
+    """The store in which to create the row."""
+
+
+class NewSubscription(TypedDict):
+    """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
+
+    description: NotRequired[Description | None]
+    """A human-readable description."""
+    secret: Secret
+    """The secret with which webhook messages are signed."""
+    signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    """If not empty, only movements with one of these signals are sent."""
+    storeId: StoreId
+    """The store whose movements are sent."""
+    subscriptionId: NotRequired[SubscriptionId | None]
+    """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
+    url: WebhookUrl
+    """The URL that webhook messages are posted to."""
+
+
+class NewTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: NotRequired[bool]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    expectedAt: NotRequired[str | None]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromStoreId: NotRequired[StoreId | None]
+    """The source store, whose stock the transfer takes."""
+    itemId: ItemId
+    """The item to send."""
+    qty: Quantity
+    """The number of units."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the transfer, such as a purchase order."""
+    supplier: NotRequired[Reference | None]
+    """The name of the supplier of a delivery."""
+    toStoreId: StoreId
+    """The destination store."""
+    transferId: NotRequired[TransferId | None]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class NodeState(TypedDict):
+    """The status of one member."""
+
+    error: str | None
+    """Why the status request failed, or null if it succeeded."""
+    http: str
+    """The member's HTTP address."""
+    id: int
+    """The member's id."""
+    status: Status | None
+    """The status that the member reported, or null if it did not respond."""
+    voter: bool
+    """Whether the member counts towards the quorum."""
+
+
+class Nodes(TypedDict):
+    """The status of every member, as each reports it."""
+
+    nodes: list[NodeState]
+    """The members, ordered by id."""
+
+
+class Order(TypedDict):
+    """An order as the API returns it, with its lines and payments."""
+
+    expiresAt: str | None
+    """The payment deadline in RFC 3339, or null if there is none."""
+    expiresInMs: int | None
+    """Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate."""
+    fulfillment: str
+    """
+    `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
+    cancelled.
+    """
+    fulfillments: NotRequired[list[Fulfillment]]
+    """The shipments and pick-ups, oldest first. Absent if there are none."""
+    holdId: str
+    """The id of the hold that reserves the order's goods."""
+    lines: list[HoldLine]
+    """The ordered items and their quantities, one line per stock row."""
+    orderId: str
+    """The id that identifies this order in request paths."""
+    owner: str | None
+    """The owner that the stock is reserved for."""
+    payments: list[Payment]
+    """The order's payments, in the order in which they were first reported."""
+    reference: str | None
+    """An external reference, such as a document number."""
+    refundDue: bool
+    """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
+    refunds: NotRequired[list[Refund]]
+    """The refunds for units that were cancelled after payment, oldest first. Absent if there are none."""
+    returns: NotRequired[list[Return]]
+    """The returns, oldest first. Absent if there are none."""
+    status: str
+    """`PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`."""
+
+
+class OrderEvent(TypedDict):
+    """A ledger record of one change to one order."""
+
+    actor: NotRequired[str | None]
+    """The actor that sent the command."""
+    amountMinor: NotRequired[int | None]
+    """The payment's amount in the currency's minor units."""
+    at: str
+    """When it was committed, in RFC 3339. `seq` gives the order."""
+    currency: NotRequired[str | None]
+    """The ISO 4217 code of the payment's currency, such as `EUR`."""
+    fulfillmentId: NotRequired[str | None]
+    """The fulfillment that the event records."""
+    holdId: str
+    """The id of the order's hold after the event."""
+    kind: str
+    """
+    `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
+    `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED` or
+    `ORDER_RETURNED`.
+    """
+    lines: NotRequired[list[OrderUnits]]
+    """The units of that fulfillment, refund or return."""
+    orderId: str
+    """The order that changed."""
+    paymentId: NotRequired[str | None]
+    """The payment that the event concerns, if any."""
+    reason: NotRequired[str | None]
+    """A free-text reason."""
+    reference: NotRequired[str | None]
+    """The order's external reference. It is present only on `ORDER_PLACED` events."""
+    refundId: NotRequired[str | None]
+    """The refund for cancelled units that the event records. The event's amount is then the refund's."""
+    returnId: NotRequired[str | None]
+    """The return that the event records."""
+    seq: int
+    """The record's sequence number in the ledger."""
+    status: str
+    """The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
+
+
+class OrderPage(TypedDict):
+    """A page of orders."""
+
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+    orders: list[Order]
+    """The orders, in creation order."""
+
+
+class OrdersAtRisk(TypedDict):
+    """The open orders that compete for the stock of an oversold row."""
+
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    orders: list[Order]
+    """The orders that reserve units on the row, oldest first."""
+    shortBy: int
+    """By how many units the row is oversold. If it is 0, no order is at risk."""
+
+
+class PayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    holdId: NotRequired[HoldId | None]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    outcome: Literal["SUCCEEDED", "FAILED"]
+    """`SUCCEEDED` or `FAILED`."""
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+class Problem(TypedDict):
+    """An error response, with the data that a client needs to handle it."""
+
+    archive: NotRequired[str]
+    """Why the archive cannot be read: `CATCHING_UP`, `UNREADABLE` or `LOST`."""
+    available: NotRequired[int]
+    """The row's available quantity."""
+    capBytes: NotRequired[int]
+    """The capacity of the table or queue that is full."""
+    code: ErrorCode
+    """The stable error code. Clients should branch on this and not on the title or detail."""
+    currency: NotRequired[str]
+    """The ISO 4217 code of the payment's currency."""
+    current: NotRequired[int]
+    """The cluster's active model version."""
+    currentVersion: NotRequired[int]
+    """The row's version."""
+    cursor: NotRequired[str]
+    """The feed cursor for `seq`."""
+    deadLetterId: NotRequired[str]
+    """The dead letter in which the sync service stored the malformed request."""
+    delta: NotRequired[int]
+    """The refused adjustment."""
+    detail: str
+    """A human-readable explanation of this occurrence."""
+    epoch: NotRequired[str]
+    """The cluster's current epoch."""
+    failures: NotRequired[list[Problem]]
+    """The problem of each refused command of an atomic batch."""
+    groupId: NotRequired[str]
+    """The group that does not exist."""
+    inTransit: NotRequired[int]
+    """The row's quantity in transit."""
+    index: NotRequired[int]
+    """In `failures`, the command's position in the batch, from 0."""
+    items: NotRequired[list[ItemTotal]]
+    """The items whose totals differ from the paid order's."""
+    lagMs: NotRequired[int]
+    """How far the sync service's view is behind the cluster."""
+    lastSeq: NotRequired[int]
+    """The ledger's last sequence number."""
+    leader: NotRequired[str]
+    """The `host:port` of the presumed leader."""
+    limit: NotRequired[int]
+    """The limit that was reached, as a count."""
+    limitBytes: NotRequired[int]
+    """The maximum size of a dead letter."""
+    limitMs: NotRequired[int]
+    """How long a client may leave a stream unread."""
+    lines: NotRequired[list[ShortLine]]
+    """The lines that ask for more than there is."""
+    max: NotRequired[int]
+    """The highest allowed value."""
+    min: NotRequired[int]
+    """The lowest allowed value."""
+    oldestSeq: NotRequired[int]
+    """The oldest sequence number that the ledger retains."""
+    omitted: NotRequired[int]
+    """The number of entries left out of `lines`, `rows` or `items`."""
+    onHand: NotRequired[int]
+    """The row's quantity on hand."""
+    orderId: NotRequired[str]
+    """The order that the hold belongs to."""
+    perSecond: NotRequired[int]
+    """The caller's rate limit, in requests per second."""
+    queued: NotRequired[int]
+    """The number of commands waiting on the overloaded node."""
+    received: NotRequired[int]
+    """The transfer's units that have arrived."""
+    remaining: NotRequired[int]
+    """The transfer's units that are still in transit."""
+    remainingMinor: NotRequired[int]
+    """The amount that can still be refunded, in minor units of `currency`."""
+    reserved: NotRequired[int]
+    """The row's reserved quantity."""
+    retryable: bool
+    """Whether the same request may succeed later."""
+    role: NotRequired[str]
+    """The role that the caller lacks."""
+    row: NotRequired[RowRef]
+    """The row that is not empty, or whose total would be out of range."""
+    rows: NotRequired[list[RowRef]]
+    """The rows that are unknown, retired or already exist."""
+    seq: NotRequired[int]
+    """The sequence number of the sync service's view."""
+    setting: NotRequired[str]
+    """The setting that is out of range."""
+    state: NotRequired[str]
+    """The status of the hold, order, payment or transfer."""
+    status: int
+    """The HTTP status."""
+    storeId: NotRequired[str]
+    """The store that the caller has no access to."""
+    supported: NotRequired[int]
+    """The highest supported model version."""
+    title: str
+    """A short human-readable summary of the code."""
+    type: str
+    """The problem type: `urn:holdfast:problem:` followed by the code."""
+    windowMs: NotRequired[int]
+    """How long store events are deduplicated."""
+
+
+class Receive(TypedDict):
+    """Records a receipt of goods."""
+
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    kind: NotRequired[Literal["DELIVERY", "RETURN"]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: Quantity
+    """The quantity received."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
+
+
+Record: TypeAlias = Movement | OrderEvent
+"""A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart."""
+
+
+class Refusals(TypedDict):
+    """Counts of refused commands."""
+
+    codes: list[RefusedCode]
+    """Refusal counts by error code, highest first."""
+    rows: list[RefusedRow]
+    """The rows that most often had insufficient stock."""
+
+
+class ReleaseHold(TypedDict):
+    """Releases all or part of a hold."""
+
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to release. If absent, everything still reserved is released."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+
+
+class RowAt(TypedDict):
+    """A row as of a past sequence number."""
+
+    atSeq: int
+    """The requested sequence number."""
+    available: int
+    """The units on hand minus the units reserved, as of `atSeq`."""
+    itemId: ItemId
+    """The item that the row counts."""
+    lastSeq: int
+    """The sequence number of the row's last movement at that point."""
+    onHand: int
+    """The quantity physically present."""
+    reserved: int
+    """The quantity reserved by holds."""
+    storeId: StoreId
+    """The store that the row belongs to."""
+    version: int
+    """The row's version as of `atSeq`. It increases with every change."""
+
+
+class SnapshotLine3(TypedDict):
+    """An open hold at the time of the snapshot, with the lines that still reserved stock."""
+
+    hold: Hold
+
+
+class SnapshotLine5(TypedDict):
+    """The error that aborted the snapshot. No line follows it."""
+
+    error: Problem
+
+
+SnapshotLine: TypeAlias = SnapshotLine1 | SnapshotLine2 | SnapshotLine3 | SnapshotLine4 | SnapshotLine5
+"""
+One line of a snapshot. The header comes first, then the rows or holds, then the end marker. A snapshot without the end marker
+is truncated.
+"""
+
+
+class SourcedLineBody(TypedDict):
+    """A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required."""
+
+    allowSplit: NotRequired[bool | None]
+    """Whether several stores of the group may share the line. It overrides the request's `allowSplit`."""
+    groupId: NotRequired[GroupId | None]
+    """The group from which the cluster chooses a store."""
+    itemId: ItemId
+    """The item to reserve."""
+    qty: Quantity
+    """The number of units."""
+    storeId: NotRequired[StoreId | None]
+    """The store that supplies the line."""
+
+
+class StoreAvailability(TypedDict):
+    """The availability of an item in one store."""
+
+    incoming: NotRequired[list[DatedQuantity]]
+    """The quantities in transit to the store, earliest first and the undated one last. Absent if there are none."""
+    onHand: int
+    """The quantity that is physically present according to the books."""
+    sellable: int
+    """The quantity that a new hold could reserve. It is negative if the row is overcommitted."""
+    storeId: StoreId
+    """The store."""
+
+
+class AuditLine3(TypedDict):
+    """The error that aborted the audit. No line follows it."""
+
+    error: Problem
+
+
+AuditLine: TypeAlias = AuditLine1 | AuditLine2 | AuditLine3
+"""One line of an audit. Progress lines come at least once a second, and the last line is the report or an error."""
+
+
+class BatchCommandReserve(TypedDict):
+    """Reserves stock in a new hold. Each line names a store or a group of stores."""
+
+    allowPartial: NotRequired[bool]
+    """Whether to reserve as much of each line as is available, instead of all or nothing."""
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: NotRequired[HoldId | None]
+    """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: NotRequired[str | None]
+    lines: list[SourcedLineBody]
+    """The lines to reserve."""
+    op: Literal["reserve"]
+    owner: NotRequired[Owner | None]
+    """The caller's label for the hold's owner, such as a cart id."""
+    ttlSeconds: NotRequired[int | None]
+    """The time to live in seconds. Without it, the hold never expires."""
+
+
+class BatchCommandReplaceHoldLines(TypedDict):
+    """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: list[SourcedLineBody]
+    """The lines that the hold reserves afterwards."""
+    op: Literal["replaceHoldLines"]
+
+
+class BatchCommandBlock(TypedDict):
+    """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
+
+    holdId: NotRequired[HoldId | None]
+    """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: NotRequired[str | None]
+    lines: list[LineBody]
+    """The units to block."""
+    op: Literal["block"]
+    reason: Reason
+    """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the block, such as a recall notice."""
+
+
+class BatchCommandReleaseBlock(TypedDict):
+    """Releases or writes off blocked units."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    op: Literal["releaseBlock"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the change."""
+
+
+class BatchCommandWriteOff(TypedDict):
+    """Releases or writes off blocked units."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    op: Literal["writeOff"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the change."""
+
+
+class BatchCommandConfirm(TypedDict):
+    """Confirms all or part of a hold as sold."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to confirm. If absent, everything still reserved is confirmed."""
+    op: Literal["confirm"]
+    reacquire: NotRequired[bool]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class BatchCommandRelease(TypedDict):
+    """Releases all or part of a hold."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to release. If absent, everything still reserved is released."""
+    op: Literal["release"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+
+
+class BatchCommandPlaceOrder(TypedDict):
+    """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    fromHoldId: NotRequired[HoldId | None]
+    """An open hold that becomes the order's hold without releasing its stock."""
+    fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
+    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    holdId: NotRequired[HoldId | None]
+    """The id of the order's new hold. Without it, one is generated."""
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[SourcedLineBody] | None]
+    """The ordered lines."""
+    op: Literal["placeOrder"]
+    orderId: NotRequired[OrderId | None]
+    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    owner: NotRequired[Owner | None]
+    """The caller's label for the order's owner."""
+    reference: NotRequired[Reference | None]
+    """An external reference by which the order can be found, such as the shop's order number."""
+    ttlSeconds: NotRequired[int | None]
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
+
+
+class BatchCommandReplaceOrderLines(TypedDict):
+    """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: NotRequired[HoldId | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: NotRequired[str | None]
+    lines: list[SourcedLineBody]
+    """The lines that the order reserves afterwards."""
+    op: Literal["replaceOrderLines"]
+    orderId: OrderId
+
+
+class BatchCommandCancelOrder(TypedDict):
+    """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
+    op: Literal["cancelOrder"]
+    orderId: OrderId
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    refundId: NotRequired[RefundId | None]
+    """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandFulfilOrder(TypedDict):
+    """Records that units of a paid order have left their stores."""
+
+    fulfillmentId: FulfillmentId
+    """The caller's id for the shipment or pick-up, which makes retries idempotent."""
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The units that left. Without it, all open units."""
+    op: Literal["fulfilOrder"]
+    orderId: OrderId
+
+
+class BatchCommandReturnOrder(TypedDict):
+    """Takes back units that have left with an order."""
+
+    blocked: NotRequired[bool]
+    """Whether the units are not sellable. They then arrive in a new block."""
+    idempotencyKey: NotRequired[str | None]
+    lines: list[LineBody]
+    """The returned units, each under the store that it left from."""
+    op: Literal["returnOrder"]
+    orderId: OrderId
+    reason: NotRequired[Reason | None]
+    """A free-text reason, which is also the reason of the block."""
+    returnId: ReturnId
+    """The caller's id for the return, which makes retries idempotent."""
+    toStoreId: NotRequired[StoreId | None]
+    """The store that receives the units. Without it, each goes back to the store that it left from."""
+
+
+BatchCommand: TypeAlias = (
+    BatchCommandCreateSku
+    | BatchCommandReserve
+    | BatchCommandReplaceHoldLines
+    | BatchCommandBlock
+    | BatchCommandReleaseBlock
+    | BatchCommandWriteOff
+    | BatchCommandSetGroup
+    | BatchCommandDeleteGroup
+    | BatchCommandConfirm
+    | BatchCommandRelease
+    | BatchCommandExtend
+    | BatchCommandAdjust
+    | BatchCommandCount
+    | BatchCommandSale
+    | BatchCommandReceive
+    | BatchCommandPolicy
+    | BatchCommandRetire
+    | BatchCommandReactivate
+    | BatchCommandRemove
+    | BatchCommandTransfer
+    | BatchCommandReceiveTransfer
+    | BatchCommandCloseTransfer
+    | BatchCommandCancelTransfer
+    | BatchCommandPlaceOrder
+    | BatchCommandReplaceOrderLines
+    | BatchCommandPayOrder
+    | BatchCommandCancelOrder
+    | BatchCommandRefundOrder
+    | BatchCommandExtendOrder
+    | BatchCommandFulfilOrder
+    | BatchCommandReturnOrder
+    | BatchCommandSubscribe
+    | BatchCommandUnsubscribe
+    | BatchCommandDeadLetter
+    | BatchCommandRequeueDeadLetter
+    | BatchCommandRemoveDeadLetter
+)
+
+
+class CancelOrder(TypedDict):
+    """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    lines: NotRequired[list[LineBody] | None]
+    """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    refundId: NotRequired[RefundId | None]
+    """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
+
+
+class ConfirmHold(TypedDict):
+    """Confirms all or part of a hold as sold."""
+
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to confirm. If absent, everything still reserved is confirmed."""
+    reacquire: NotRequired[bool]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class EndBlock(TypedDict):
+    """Releases or writes off blocked units."""
+
+    lines: NotRequired[list[LineBody] | None]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: NotRequired[Reference | None]
+    """The business document behind the change."""
+
+
+class FeedLine(TypedDict):
+    """One NDJSON line of the change feed: a record with its cursor, a bookmark (a cursor alone), or the error that ends the stream."""
+
+    cursor: NotRequired[Cursor | None]
+    """The cursor to resume from after this line. Absent on an error line."""
+    error: NotRequired[Problem | None]
+    """The error that ends the stream."""
+    record: NotRequired[Record | None]
+    """The ledger record. Absent on a bookmark."""
+
+
+class ItemAvailability(TypedDict):
+    """The availability of one item."""
+
+    itemId: ItemId
+    """The item."""
+    stores: list[StoreAvailability]
+    """The stores that have a row for the item, in request or group order."""
+    total: int
+    """The sum of `sellable` over the stores where it is positive."""
+
+
+class MovementPage(TypedDict):
+    """A page of ledger records."""
+
+    movements: list[Record]
+    """
+    The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
+    and an item's history newest first.
+    """
+    next: int | None
+    """The `after` value for the next page (`before` for an item's history), or null if there are no more records yet."""
+
+
+class NewHold(TypedDict):
+    """Reserves stock in a new hold. Each line names a store or a group of stores."""
+
+    allowPartial: NotRequired[bool]
+    """Whether to reserve as much of each line as is available, instead of all or nothing."""
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: NotRequired[HoldId | None]
+    """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
+    lines: list[SourcedLineBody]
+    """The lines to reserve."""
+    owner: NotRequired[Owner | None]
+    """The caller's label for the hold's owner, such as a cart id."""
+    ttlSeconds: NotRequired[int | None]
+    """The time to live in seconds. Without it, the hold never expires."""
+
+
+class NewHoldLines(TypedDict):
+    """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    lines: list[SourcedLineBody]
+    """The lines that the hold reserves afterwards."""
+
+
+class PlaceOrder(TypedDict):
+    """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    fromHoldId: NotRequired[HoldId | None]
+    """An open hold that becomes the order's hold without releasing its stock."""
+    fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
+    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    holdId: NotRequired[HoldId | None]
+    """The id of the order's new hold. Without it, one is generated."""
+    lines: NotRequired[list[SourcedLineBody] | None]
+    """The ordered lines."""
+    orderId: NotRequired[OrderId | None]
+    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    owner: NotRequired[Owner | None]
+    """The caller's label for the order's owner."""
+    reference: NotRequired[Reference | None]
+    """An external reference by which the order can be found, such as the shop's order number."""
+    ttlSeconds: NotRequired[int | None]
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
+
+
+class ReplaceOrderLines(TypedDict):
+    """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
+
+    allowSplit: NotRequired[bool]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: NotRequired[HoldId | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    lines: list[SourcedLineBody]
+    """The lines that the order reserves afterwards."""
+
+
+class Availability(TypedDict):
+    """The availability of items in stores, all at one sequence number."""
+
+    items: list[ItemAvailability]
+    """The items, in request order."""
+    lagMs: NotRequired[int | None]
+    """From the sync service only: an upper bound on how far its view is behind the cluster, in milliseconds."""
+    seq: int
+    """The sequence number of the last movement that the quantities include."""
+    unknown: list[UnknownPair]
+    """The pairs that have no row."""
+
+
+class BatchBody(TypedDict):
+    atomic: NotRequired[bool]
+    """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""
+    commands: list[BatchCommand]

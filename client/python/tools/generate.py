@@ -1,0 +1,117 @@
+"""Generates the types from the OpenAPI documents, and the blocking client from the asyncio one.
+
+Usage: generate.py [--check] [DOCUMENT_DIR]. Without a directory, it reads the documents from the cluster that
+scripts/with-cluster has started. With --check, it changes nothing and fails if a generated file is stale.
+"""
+
+import argparse
+import difflib
+import os
+import re
+import ssl
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import httpx
+import unasync
+
+PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
+TOOLS = Path(sys.executable).parent
+HEADER = "# Generated from {source}. Do not edit: run scripts/sdk-python generate.\n"
+# The order service's schemas are a subset of the node's.
+TYPE_MODULES = {"node": "types.py", "sync": "sync_service_types.py"}
+GENERATOR_OPTIONS = [
+    "--input-file-type=openapi",
+    "--output-model-type=typing.TypedDict",
+    "--target-python-version=3.11",
+    "--enum-field-as-literal=all",
+    "--no-use-closed-typed-dict",
+    "--strict-nullable",
+    "--use-schema-description",
+    "--use-field-description",
+    "--use-single-line-docstring",
+    "--infer-union-variant-names",
+    # Type checkers narrow a union by `"itemId" in record` only if its members are final.
+    "--class-decorators=@final",
+    "--additional-imports=typing.final",
+    "--no-formatters",
+    # It warns about every unsigned integer format, which it rightly maps to int.
+    "--disable-warnings",
+]
+
+
+def read_document(service: str, directory: Path | None) -> bytes:
+    if directory:
+        return (directory / f"{service}.json").read_bytes()
+    url = os.environ[f"HOLDFAST_{service.upper()}"] + "/openapi.json"
+    key = Path(os.environ["HOLDFAST_API_KEY_FILE"]).read_text().strip()
+    tls = ssl.create_default_context(cafile=os.environ["HOLDFAST_CA"])
+    response = httpx.get(url, headers={"authorization": f"Bearer {key}"}, verify=tls, trust_env=False)
+    return response.raise_for_status().content
+
+
+def generate_types(service: str, document: bytes, output: Path) -> None:
+    header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
+    command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
+    subprocess.run([*command, f"--output={output}"], input=document, check=True)
+
+
+def generate_blocking_client(output: Path) -> None:
+    sources = sorted((PACKAGE / "_async").glob("*.py"))
+    classes = {name for path in sources for name in re.findall(r"^class Async(\w+)", path.read_text(), re.M)}
+    renames = {"_async": "_sync", "asynccontextmanager": "contextmanager"}
+    renames |= {f"Async{name}": name for name in classes}
+    rule = unasync.Rule(str(PACKAGE / "_async"), str(output), additional_replacements=renames)
+    unasync.unasync_files([str(path) for path in sources], [rule])
+    for path in output.iterdir():
+        path.write_text(HEADER.format(source=f"holdfast/_async/{path.name}") + path.read_text())
+
+
+def generate(directory: Path | None) -> dict[Path, str]:
+    """Returns the content of every generated file, by its path in the package."""
+    with tempfile.TemporaryDirectory() as temporary:
+        # The same layout as the project's, so that ruff applies the same rules.
+        root = Path(temporary)
+        output = root / "src" / "holdfast"
+        output.mkdir(parents=True)
+        (root / "pyproject.toml").write_text((PACKAGE.parent.parent / "pyproject.toml").read_text())
+        for service, module in TYPE_MODULES.items():
+            generate_types(service, read_document(service, directory), output / module)
+        generate_blocking_client(output / "_sync")
+        for step in (["check", "--fix-only"], ["format"]):
+            subprocess.run([str(TOOLS / "ruff"), *step, "--quiet", "--no-cache"], cwd=root, check=True)
+        return {PACKAGE / path.relative_to(output): path.read_text() for path in output.rglob("*.py")}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--check", action="store_true")
+    parser.add_argument("directory", nargs="?", type=Path)
+    arguments = parser.parse_args()
+    try:
+        wanted = generate(arguments.directory)
+    except FileNotFoundError as error:
+        parser.error(str(error))
+    is_stale = False
+    for path in sorted({*wanted, *PACKAGE.glob("_sync/*.py")}):
+        old, new = path.read_text() if path.exists() else "", wanted.get(path, "")
+        if old == new:
+            continue
+        if arguments.check:
+            is_stale = True
+            print(f"{path.relative_to(PACKAGE)} is stale: run scripts/sdk-python generate")
+            print(
+                *list(difflib.unified_diff(old.splitlines(), new.splitlines(), lineterm=""))[2:22], sep="\n"
+            )
+        elif new:
+            path.parent.mkdir(exist_ok=True)
+            path.write_text(new)
+        else:
+            path.unlink()
+    return int(is_stale)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
