@@ -2,6 +2,8 @@
 
 import asyncio
 import gc
+import socket
+import ssl
 import subprocess
 import sys
 import threading
@@ -107,3 +109,16 @@ def test_the_blocking_client_works_inside_an_event_loop(serve: Any) -> None:
             return client.row("S1", "A")
 
     assert asyncio.run(scenario()) == {}
+
+
+def test_closing_during_a_tls_handshake_closes_the_socket() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener, ThreadPoolExecutor() as pool:
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        client = holdfast.Client(f"127.0.0.1:{listener.getsockname()[1]}", ca=tls, connect_timeout=30)
+        write = pool.submit(client.retire, "S1", "A")
+        with listener.accept()[0] as connection:
+            connection.settimeout(10)
+            assert connection.recv(65536)
+            client.close()
+            assert connection.recv(65536) == b""
+        assert isinstance(write.exception(), holdfast.ClientClosedError)

@@ -33,8 +33,6 @@ GENERATOR_OPTIONS = [
     "--use-field-description",
     "--use-single-line-docstring",
     "--infer-union-variant-names",
-    # Type checkers narrow a union by `"itemId" in record` only if its members are final.
-    "--class-decorators=@final",
     "--additional-imports=typing.final",
     "--no-formatters",
     # It warns about every unsigned integer format, which it rightly maps to int.
@@ -56,6 +54,9 @@ def generate_types(service: str, document: bytes, output: Path) -> None:
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
     command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
     subprocess.run([*command, f"--output={output}"], input=document, check=True)
+    # mypy narrows a union by `"itemId" in record` only if its members are final. The generator's
+    # --class-decorators does not apply to TypedDicts.
+    output.write_text(re.sub(r"^(?=class \w+\(TypedDict\):)", "@final\n", output.read_text(), flags=re.M))
 
 
 def generate_blocking_client(output: Path) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, final
 
 Cursor: TypeAlias = str
 """
@@ -11,6 +11,7 @@ written as `epoch.seq`, or as `seq` alone if the client does not need the epoch 
 """
 
 
+@final
 class DatedQuantity(TypedDict):
     """The quantity that is expected at one time."""
 
@@ -248,6 +249,7 @@ The outcome of processing a store event.
 """
 
 
+@final
 class FeedTicket(TypedDict):
     """A feed ticket."""
 
@@ -261,6 +263,7 @@ GroupId: TypeAlias = str
 """An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class IncomingTransfer(TypedDict):
     """The units of one transfer or expected delivery that are in transit."""
 
@@ -278,6 +281,7 @@ ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class ItemTotal(TypedDict):
     """An item whose total in the new lines differs from the order's."""
 
@@ -289,6 +293,7 @@ class ItemTotal(TypedDict):
     """The total in the new lines."""
 
 
+@final
 class Letter(TypedDict):
     """A dead letter: a message that could not be delivered or an event that could not be applied."""
 
@@ -308,6 +313,7 @@ class Letter(TypedDict):
     """The ID of the store that the message was for, or that sent the event."""
 
 
+@final
 class LetterPage(TypedDict):
     """A page of dead letters."""
 
@@ -317,6 +323,7 @@ class LetterPage(TypedDict):
     """Pass this as `after` to get the next page. Null on the last page."""
 
 
+@final
 class Live(TypedDict):
     """The liveness response."""
 
@@ -324,6 +331,7 @@ class Live(TypedDict):
     """Always true: a process that can respond is alive."""
 
 
+@final
 class Movement(TypedDict):
     """A ledger record of one change to one stock row."""
 
@@ -393,6 +401,7 @@ class Movement(TypedDict):
     """The row's version after the movement."""
 
 
+@final
 class MovementsBody(TypedDict):
     """A store's next movements."""
 
@@ -406,6 +415,7 @@ class MovementsBody(TypedDict):
     """The store."""
 
 
+@final
 class MovementsMessage(TypedDict):
     """A webhook message."""
 
@@ -415,6 +425,7 @@ class MovementsMessage(TypedDict):
     type: Literal["stock.movements"]
 
 
+@final
 class NewCursor(TypedDict):
     """A request to set where a sink continues."""
 
@@ -426,6 +437,7 @@ Quantity: TypeAlias = int
 """A quantity, in the item's own smallest unit."""
 
 
+@final
 class Ready(TypedDict):
     """The readiness response."""
 
@@ -443,6 +455,7 @@ Reference: TypeAlias = str
 """A reference to the business document behind a change."""
 
 
+@final
 class ReplayResult1(TypedDict):
     """The webhook message was delivered, or the subscription that the letter had disabled was enabled."""
 
@@ -450,6 +463,7 @@ class ReplayResult1(TypedDict):
     """`DELIVERED` or `ENABLED`."""
 
 
+@final
 class RowBody(TypedDict):
     """A stock row in the view."""
 
@@ -487,6 +501,7 @@ class RowBody(TypedDict):
     """The row's version number, which increases whenever the row changes."""
 
 
+@final
 class RowRef(TypedDict):
     """Identifies a stock row."""
 
@@ -500,6 +515,7 @@ Secret: TypeAlias = str
 """The webhook signing secret: a prefix and the base64 of 24 to 64 bytes."""
 
 
+@final
 class ShortLine(TypedDict):
     """A line that asks for more than there is."""
 
@@ -515,6 +531,7 @@ class ShortLine(TypedDict):
     """The line's store. Absent if the line names a group."""
 
 
+@final
 class SinkBody(TypedDict):
     """A message broker that the feed is published to."""
 
@@ -530,6 +547,7 @@ class SinkBody(TypedDict):
     """The sink's URL, without credentials, virtual host and options."""
 
 
+@final
 class SinkList(TypedDict):
     """The sinks of one instance of the sync service."""
 
@@ -537,6 +555,7 @@ class SinkList(TypedDict):
     """The sinks, in the order in which they are configured."""
 
 
+@final
 class StateBody(TypedDict):
     """A row, with the position and lag of the view that it was read from."""
 
@@ -580,6 +599,7 @@ class StateBody(TypedDict):
     """The row's version number, which increases whenever the row changes."""
 
 
+@final
 class StatePage(TypedDict):
     """A consistent page of one store's rows."""
 
@@ -597,6 +617,7 @@ class StatePage(TypedDict):
     """The ID of the store whose rows are listed."""
 
 
+@final
 class StoreBody(TypedDict):
     """The webhook delivery progress of one store."""
 
@@ -623,6 +644,7 @@ class StoreBody(TypedDict):
     """The number of webhook subscriptions that the store has."""
 
 
+@final
 class StoreEvent(TypedDict):
     """An event reported by a store: a sale, a receipt, a return or a count."""
 
@@ -641,6 +663,7 @@ StoreId: TypeAlias = str
 """A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class StoresBody(TypedDict):
     """A page of stores with their webhook delivery progress."""
 
@@ -656,6 +679,7 @@ class StoresBody(TypedDict):
     """The stores that have movements or subscriptions, ordered by ID."""
 
 
+@final
 class SubscriptionBody(TypedDict):
     """A webhook subscription and its delivery status. Stored secrets are never listed."""
 
@@ -687,6 +711,7 @@ SubscriptionId: TypeAlias = str
 """A webhook subscription."""
 
 
+@final
 class Subscriptions(TypedDict):
     """The response that lists a store's webhook subscriptions."""
 
@@ -694,6 +719,7 @@ class Subscriptions(TypedDict):
     """All subscriptions of the store."""
 
 
+@final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
 
@@ -707,6 +733,7 @@ WebhookUrl: TypeAlias = str
 """The URL that webhook messages are posted to."""
 
 
+@final
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
@@ -721,6 +748,7 @@ class AvailabilityQuery(TypedDict):
     """The stores."""
 
 
+@final
 class Events1(TypedDict):
     events: list[StoreEvent]
 
@@ -728,6 +756,7 @@ class Events1(TypedDict):
 Events: TypeAlias = StoreEvent | list[StoreEvent] | Events1
 
 
+@final
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
@@ -737,6 +766,7 @@ class NewFeedTicket(TypedDict):
     """How long the ticket can open streams, in seconds. Defaults to 300."""
 
 
+@final
 class Problem(TypedDict):
     """An error response, with the data that a client needs to handle it."""
 
@@ -840,6 +870,7 @@ class Problem(TypedDict):
     """How long store events are deduplicated."""
 
 
+@final
 class ResetBody(TypedDict):
     """One part of a reset."""
 
@@ -856,6 +887,7 @@ class ResetBody(TypedDict):
     """The store."""
 
 
+@final
 class ResetMessage(TypedDict):
     """A webhook message."""
 
@@ -865,6 +897,7 @@ class ResetMessage(TypedDict):
     type: Literal["stock.reset"]
 
 
+@final
 class StoreAvailability(TypedDict):
     """The availability of an item in one store."""
 
@@ -878,6 +911,7 @@ class StoreAvailability(TypedDict):
     """The store."""
 
 
+@final
 class Wanted(TypedDict):
     """A request to create a subscription or rotate its secret."""
 
@@ -896,6 +930,7 @@ class Wanted(TypedDict):
     """The URL that messages are posted to."""
 
 
+@final
 class EventResult(TypedDict):
     """The outcome of one event that a store submitted, such as a sale or a count."""
 
@@ -911,6 +946,7 @@ class EventResult(TypedDict):
     """Whether the event was applied, was a duplicate, became a dead letter or must be sent again."""
 
 
+@final
 class EventResults(TypedDict):
     """The response to a request that submits store events."""
 
@@ -918,6 +954,7 @@ class EventResults(TypedDict):
     """One result for each submitted event, in request order."""
 
 
+@final
 class ItemAvailability(TypedDict):
     """The availability of one item."""
 
@@ -933,6 +970,7 @@ ReplayResult: TypeAlias = EventResult | ReplayResult1
 """The result of replaying a dead letter."""
 
 
+@final
 class Replayed(TypedDict):
     """A dead letter that was replayed successfully and removed."""
 
@@ -942,6 +980,7 @@ class Replayed(TypedDict):
     """The result of applying the letter's event or delivering its webhook message."""
 
 
+@final
 class Availability(TypedDict):
     """The availability of items in stores, all at one sequence number."""
 

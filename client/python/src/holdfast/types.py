@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, final
 
 Actor: TypeAlias = str
 """The caller that requested a change."""
 
 
+@final
 class AddMember(TypedDict):
     """Adds a member to the cluster."""
 
@@ -21,6 +22,7 @@ class AddMember(TypedDict):
     """Promote the member to voter once it has caught up. Defaults to `true`."""
 
 
+@final
 class ArchiveRange(TypedDict):
     """Consecutive records of the archive."""
 
@@ -30,6 +32,7 @@ class ArchiveRange(TypedDict):
     """The position of the last record."""
 
 
+@final
 class ArchiveStatus(TypedDict):
     """One member's copy of the archive."""
 
@@ -51,6 +54,7 @@ class ArchiveStatus(TypedDict):
     """The position of the oldest retained record."""
 
 
+@final
 class AuditProgress(TypedDict):
     """The progress of an audit."""
 
@@ -62,6 +66,7 @@ class AuditProgress(TypedDict):
     """The number of records to read. It changes with concurrent writes and trims."""
 
 
+@final
 class BatchOutcome(TypedDict):
     """The outcome of one command in a batch."""
 
@@ -75,6 +80,7 @@ class BatchOutcome(TypedDict):
     """The HTTP status that the command would have returned on its own."""
 
 
+@final
 class BatchResult(TypedDict):
     """The response to a batch. Clients decode each body as arbitrary JSON, and the server encodes it from an [`AnswerBody`]."""
 
@@ -96,6 +102,7 @@ written as `epoch.seq`, or as `seq` alone if the client does not need the epoch 
 """
 
 
+@final
 class DatedQuantity(TypedDict):
     """The quantity that is expected at one time."""
 
@@ -105,6 +112,7 @@ class DatedQuantity(TypedDict):
     """The number of units."""
 
 
+@final
 class DeadLetter(TypedDict):
     """A message that could not be delivered."""
 
@@ -128,6 +136,7 @@ DeadLetterId: TypeAlias = str
 """A dead letter."""
 
 
+@final
 class DeadLetterPage(TypedDict):
     """A page of dead letters."""
 
@@ -137,6 +146,7 @@ class DeadLetterPage(TypedDict):
     """The `after` value for the next page, or null on the last page."""
 
 
+@final
 class DeadLetterRef(TypedDict):
     """The dead letter that was stored, requeued or deleted."""
 
@@ -148,6 +158,7 @@ Description: TypeAlias = str
 """A human-readable description."""
 
 
+@final
 class Digest(TypedDict):
     """A digest of the replicated state. Members at the same applied index have equal digests."""
 
@@ -382,6 +393,7 @@ EventId: TypeAlias = str
 """The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class Extend(TypedDict):
     """Extends a hold's deadline."""
 
@@ -389,6 +401,7 @@ class Extend(TypedDict):
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
 
+@final
 class FeedTicket(TypedDict):
     """A feed ticket."""
 
@@ -406,6 +419,7 @@ GroupId: TypeAlias = str
 """An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class GroupRef(TypedDict):
     """The group that was deleted."""
 
@@ -417,6 +431,7 @@ HoldId: TypeAlias = str
 """A hold."""
 
 
+@final
 class HoldLine(TypedDict):
     """The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted."""
 
@@ -442,6 +457,7 @@ class HoldLine(TypedDict):
     """For a block, the quantity that was written off."""
 
 
+@final
 class IncomingTransfer(TypedDict):
     """The units of one transfer or expected delivery that are in transit."""
 
@@ -459,6 +475,7 @@ ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class ItemTotal(TypedDict):
     """An item whose total in the new lines differs from the order's."""
 
@@ -470,6 +487,7 @@ class ItemTotal(TypedDict):
     """The total in the new lines."""
 
 
+@final
 class LedgerStart(TypedDict):
     """The start of the retained ledger."""
 
@@ -477,6 +495,7 @@ class LedgerStart(TypedDict):
     """The oldest retained sequence number."""
 
 
+@final
 class Live(TypedDict):
     """The liveness response."""
 
@@ -484,6 +503,7 @@ class Live(TypedDict):
     """Always true: a process that can respond is alive."""
 
 
+@final
 class MadeApiKey(TypedDict):
     """The response to creating an API key."""
 
@@ -493,6 +513,7 @@ class MadeApiKey(TypedDict):
     """The secret, if the node generated it. It is never returned again."""
 
 
+@final
 class MemberState(TypedDict):
     """A cluster member, as seen by the responding node."""
 
@@ -508,6 +529,7 @@ class MemberState(TypedDict):
     """Whether the member counts towards the quorum."""
 
 
+@final
 class Movement(TypedDict):
     """A ledger record of one change to one stock row."""
 
@@ -581,6 +603,7 @@ OrderId: TypeAlias = str
 """An order."""
 
 
+@final
 class OrderUnits(TypedDict):
     """A quantity of an item in a store, in a fulfillment, refund or return."""
 
@@ -596,6 +619,7 @@ Owner: TypeAlias = str
 """The owner of a hold, as named by the caller."""
 
 
+@final
 class Payment(TypedDict):
     """A payment of an order."""
 
@@ -613,6 +637,7 @@ PaymentId: TypeAlias = str
 """The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class Policy(TypedDict):
     """Changes a row's policy. An absent member stays unchanged."""
 
@@ -630,6 +655,7 @@ Quantity: TypeAlias = int
 """A quantity, in the item's own smallest unit."""
 
 
+@final
 class RaiseModelVersion(TypedDict):
     """Raises the cluster's model version, which selects the rules that the state machine applies."""
 
@@ -637,6 +663,7 @@ class RaiseModelVersion(TypedDict):
     """The new version. Defaults to the highest that the leader supports."""
 
 
+@final
 class Ready(TypedDict):
     """The readiness response."""
 
@@ -650,6 +677,7 @@ Reason: TypeAlias = str
 """A human-readable reason for a change."""
 
 
+@final
 class ReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
@@ -664,6 +692,7 @@ Reference: TypeAlias = str
 """A reference to the business document behind a change."""
 
 
+@final
 class Refund(TypedDict):
     """The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`."""
 
@@ -687,6 +716,7 @@ RefundId: TypeAlias = str
 """The id of a refund for cancelled units. It is the refund's idempotency key. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class RefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
@@ -696,6 +726,7 @@ class RefundOrder(TypedDict):
     """A refund for cancelled units."""
 
 
+@final
 class RefusedCode(TypedDict):
     """The refusal count for one error code."""
 
@@ -705,6 +736,7 @@ class RefusedCode(TypedDict):
     """The number of commands refused with this code."""
 
 
+@final
 class RefusedRow(TypedDict):
     """A row that caused refusals for insufficient stock."""
 
@@ -716,6 +748,7 @@ class RefusedRow(TypedDict):
     """The store of the row that lacked stock."""
 
 
+@final
 class Release(TypedDict):
     """Releases a hold's line. The store and item are in the path."""
 
@@ -727,6 +760,7 @@ class Release(TypedDict):
     """A free-text reason."""
 
 
+@final
 class Reserve(TypedDict):
     """Creates a single-line hold. The store and item are in the path."""
 
@@ -742,10 +776,12 @@ class Reserve(TypedDict):
     """The time to live in seconds. If absent, the hold never expires."""
 
 
+@final
 class Retire(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
 
+@final
 class Return(TypedDict):
     """Units of an order that came back together."""
 
@@ -776,6 +812,7 @@ A set of permissions. Every role includes read access.
 """
 
 
+@final
 class Row(TypedDict):
     """The stock of one item in one store."""
 
@@ -829,6 +866,7 @@ class Row(TypedDict):
     """The row's version, which increases with every change."""
 
 
+@final
 class RowPage(TypedDict):
     """A page of stock rows."""
 
@@ -838,6 +876,7 @@ class RowPage(TypedDict):
     """The rows, in creation order."""
 
 
+@final
 class RowRef(TypedDict):
     """Identifies a stock row."""
 
@@ -847,6 +886,7 @@ class RowRef(TypedDict):
     """The row's store."""
 
 
+@final
 class Sale(TypedDict):
     """Records a sale that has already happened."""
 
@@ -866,6 +906,7 @@ Secret: TypeAlias = str
 """The webhook signing secret: a prefix and the base64 of 24 to 64 bytes."""
 
 
+@final
 class ShortLine(TypedDict):
     """A line that asks for more than there is."""
 
@@ -881,6 +922,7 @@ class ShortLine(TypedDict):
     """The line's store. Absent if the line names a group."""
 
 
+@final
 class SnapshotEnd(TypedDict):
     """The end marker of a complete snapshot."""
 
@@ -890,6 +932,7 @@ class SnapshotEnd(TypedDict):
     """The number of stock rows that the snapshot contained, so that a client can check that it read them all."""
 
 
+@final
 class SnapshotHead(TypedDict):
     """The header of a snapshot."""
 
@@ -905,24 +948,28 @@ class SnapshotHead(TypedDict):
     """The store that the snapshot is limited to. Absent if it covers all stores."""
 
 
+@final
 class SnapshotLine1(TypedDict):
     """The header, which is the first line."""
 
     snapshot: SnapshotHead
 
 
+@final
 class SnapshotLine2(TypedDict):
     """A stock row at the time of the snapshot."""
 
     row: Row
 
 
+@final
 class SnapshotLine4(TypedDict):
     """The end marker, which is the last line of a complete snapshot."""
 
     end: SnapshotEnd
 
 
+@final
 class SnapshotTaken(TypedDict):
     """The response to a request that makes a node take a Raft snapshot."""
 
@@ -930,6 +977,7 @@ class SnapshotTaken(TypedDict):
     """The last log index that the snapshot covers."""
 
 
+@final
 class Status(TypedDict):
     """The status of a node and its cluster."""
 
@@ -993,6 +1041,7 @@ StoreId: TypeAlias = str
 """A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+@final
 class Subscription(TypedDict):
     """A webhook subscription, which has one store's movements posted to a URL."""
 
@@ -1014,6 +1063,7 @@ SubscriptionId: TypeAlias = str
 """A webhook subscription."""
 
 
+@final
 class SubscriptionPage(TypedDict):
     """A page of subscriptions."""
 
@@ -1023,6 +1073,7 @@ class SubscriptionPage(TypedDict):
     """The subscriptions, in creation order."""
 
 
+@final
 class SubscriptionRef(TypedDict):
     """The subscription that was created or deleted."""
 
@@ -1030,6 +1081,7 @@ class SubscriptionRef(TypedDict):
     """The subscription's id."""
 
 
+@final
 class Transfer(TypedDict):
     """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty."""
 
@@ -1065,6 +1117,7 @@ TransferId: TypeAlias = str
 """A transfer between two stores."""
 
 
+@final
 class TransferLeadership(TypedDict):
     """Transfers leadership to another member."""
 
@@ -1072,6 +1125,7 @@ class TransferLeadership(TypedDict):
     """The new leader's id. Defaults to the most up-to-date voter."""
 
 
+@final
 class TransferPage(TypedDict):
     """One page of transfers and expected deliveries."""
 
@@ -1081,6 +1135,7 @@ class TransferPage(TypedDict):
     """The transfers, in creation order."""
 
 
+@final
 class TrimLedger(TypedDict):
     """Deletes the oldest records of the ledger."""
 
@@ -1088,6 +1143,7 @@ class TrimLedger(TypedDict):
     """The oldest sequence number to keep."""
 
 
+@final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
 
@@ -1097,6 +1153,7 @@ class UnknownPair(TypedDict):
     """The store."""
 
 
+@final
 class Violation(TypedDict):
     """A violation of an invariant, found by an audit."""
 
@@ -1113,6 +1170,7 @@ WebhookUrl: TypeAlias = str
 """The URL that webhook messages are posted to."""
 
 
+@final
 class WhoAmI(TypedDict):
     """The caller's authenticated identity."""
 
@@ -1126,6 +1184,7 @@ class WhoAmI(TypedDict):
     """The stores that the caller is restricted to, or null for all stores."""
 
 
+@final
 class Adjust(TypedDict):
     """Adjusts a row's available stock."""
 
@@ -1139,6 +1198,7 @@ class Adjust(TypedDict):
     """An external reference, such as a document number."""
 
 
+@final
 class ApiKey(TypedDict):
     """An API key's name and permissions, without its secret."""
 
@@ -1152,6 +1212,7 @@ class ApiKey(TypedDict):
     """The stores that the key is restricted to, or null for all stores."""
 
 
+@final
 class ApiKeyList(TypedDict):
     """All API keys."""
 
@@ -1159,6 +1220,7 @@ class ApiKeyList(TypedDict):
     """The keys, sorted by name."""
 
 
+@final
 class Audit(TypedDict):
     """The result of an audit."""
 
@@ -1178,18 +1240,21 @@ class Audit(TypedDict):
     """The violations found. Empty if the audit passed."""
 
 
+@final
 class AuditLine1(TypedDict):
     """How far the audit has come."""
 
     progress: AuditProgress
 
 
+@final
 class AuditLine2(TypedDict):
     """The report. No line follows it."""
 
     audit: Audit
 
 
+@final
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
@@ -1204,6 +1269,7 @@ class AvailabilityQuery(TypedDict):
     """The stores."""
 
 
+@final
 class BatchCommandCreateSku(TypedDict):
     """Creates a stock row."""
 
@@ -1217,6 +1283,7 @@ class BatchCommandCreateSku(TypedDict):
     """The store in which to create the row."""
 
 
+@final
 class BatchCommandSetGroup(TypedDict):
     """Creates or replaces a group."""
 
@@ -1227,6 +1294,7 @@ class BatchCommandSetGroup(TypedDict):
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
+@final
 class BatchCommandDeleteGroup(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1235,6 +1303,7 @@ class BatchCommandDeleteGroup(TypedDict):
     op: Literal["deleteGroup"]
 
 
+@final
 class BatchCommandExtend(TypedDict):
     """Extends a hold's deadline."""
 
@@ -1245,6 +1314,7 @@ class BatchCommandExtend(TypedDict):
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
 
+@final
 class BatchCommandAdjust(TypedDict):
     """Adjusts a row's available stock."""
 
@@ -1262,6 +1332,7 @@ class BatchCommandAdjust(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandCount(TypedDict):
     """Records a physical stock count."""
 
@@ -1286,6 +1357,7 @@ class BatchCommandCount(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandSale(TypedDict):
     """Records a sale that has already happened."""
 
@@ -1305,6 +1377,7 @@ class BatchCommandSale(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandReceive(TypedDict):
     """Records a receipt of goods."""
 
@@ -1326,6 +1399,7 @@ class BatchCommandReceive(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandPolicy(TypedDict):
     """Changes a row's policy. An absent member stays unchanged."""
 
@@ -1343,6 +1417,7 @@ class BatchCommandPolicy(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandRetire(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1352,6 +1427,7 @@ class BatchCommandRetire(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandReactivate(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1361,6 +1437,7 @@ class BatchCommandReactivate(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandRemove(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1370,6 +1447,7 @@ class BatchCommandRemove(TypedDict):
     storeId: StoreId
 
 
+@final
 class BatchCommandTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -1400,6 +1478,7 @@ class BatchCommandTransfer(TypedDict):
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
+@final
 class BatchCommandReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
@@ -1410,6 +1489,7 @@ class BatchCommandReceiveTransfer(TypedDict):
     transferId: TransferId
 
 
+@final
 class BatchCommandCloseTransfer(TypedDict):
     """Closes a transfer whose remaining units will not arrive."""
 
@@ -1420,6 +1500,7 @@ class BatchCommandCloseTransfer(TypedDict):
     transferId: TransferId
 
 
+@final
 class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
@@ -1430,6 +1511,7 @@ class BatchCommandCancelTransfer(TypedDict):
     transferId: TransferId
 
 
+@final
 class BatchCommandPayOrder(TypedDict):
     """Reports the result of a payment attempt."""
 
@@ -1450,6 +1532,7 @@ class BatchCommandPayOrder(TypedDict):
     """Whether an expired order should reserve its stock again, if the stock is still there."""
 
 
+@final
 class BatchCommandRefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
@@ -1462,6 +1545,7 @@ class BatchCommandRefundOrder(TypedDict):
     """A refund for cancelled units."""
 
 
+@final
 class BatchCommandExtendOrder(TypedDict):
     """Extends a hold's deadline."""
 
@@ -1472,6 +1556,7 @@ class BatchCommandExtendOrder(TypedDict):
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
 
+@final
 class BatchCommandSubscribe(TypedDict):
     """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
 
@@ -1491,6 +1576,7 @@ class BatchCommandSubscribe(TypedDict):
     """The URL that webhook messages are posted to."""
 
 
+@final
 class BatchCommandUnsubscribe(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1499,6 +1585,7 @@ class BatchCommandUnsubscribe(TypedDict):
     subscriptionId: SubscriptionId
 
 
+@final
 class BatchCommandDeadLetter(TypedDict):
     """Stores an undeliverable message as a dead letter."""
 
@@ -1516,6 +1603,7 @@ class BatchCommandDeadLetter(TypedDict):
     """The store that the message was addressed to or came from."""
 
 
+@final
 class BatchCommandRequeueDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1524,6 +1612,7 @@ class BatchCommandRequeueDeadLetter(TypedDict):
     op: Literal["requeueDeadLetter"]
 
 
+@final
 class BatchCommandRemoveDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
@@ -1532,6 +1621,7 @@ class BatchCommandRemoveDeadLetter(TypedDict):
     op: Literal["removeDeadLetter"]
 
 
+@final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
@@ -1539,6 +1629,7 @@ class Cancel(TypedDict):
     """A free-text reason."""
 
 
+@final
 class Close(TypedDict):
     """Closes a transfer whose remaining units will not arrive."""
 
@@ -1546,6 +1637,7 @@ class Close(TypedDict):
     """The reason for the shortfall."""
 
 
+@final
 class Confirm(TypedDict):
     """Confirms a hold's line as sold. The store and item are in the path."""
 
@@ -1557,6 +1649,7 @@ class Confirm(TypedDict):
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
 
 
+@final
 class Count(TypedDict):
     """Records a physical stock count."""
 
@@ -1577,6 +1670,7 @@ class Count(TypedDict):
     """An external reference, such as a document number."""
 
 
+@final
 class Fulfillment(TypedDict):
     """Units of an order that left their stores together."""
 
@@ -1588,6 +1682,7 @@ class Fulfillment(TypedDict):
     """The sequence number of the order event that recorded it."""
 
 
+@final
 class Group(TypedDict):
     """An ordered list of stores."""
 
@@ -1597,6 +1692,7 @@ class Group(TypedDict):
     """The stores in order of preference."""
 
 
+@final
 class GroupPage(TypedDict):
     """One page of groups."""
 
@@ -1606,6 +1702,7 @@ class GroupPage(TypedDict):
     """The value of `after` for the next page, or null on the last page."""
 
 
+@final
 class GroupStores(TypedDict):
     """Creates or replaces a group."""
 
@@ -1613,6 +1710,7 @@ class GroupStores(TypedDict):
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
+@final
 class Hold(TypedDict):
     """A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires."""
 
@@ -1636,6 +1734,7 @@ class Hold(TypedDict):
     """`HELD`, `CONFIRMED`, `RELEASED`, `EXPIRED` or, for a block, `WRITTEN_OFF`."""
 
 
+@final
 class HoldList(TypedDict):
     """One page of holds."""
 
@@ -1647,6 +1746,7 @@ class HoldList(TypedDict):
     """The number of matching holds on all pages."""
 
 
+@final
 class LineBody(TypedDict):
     """A quantity of one item in one store."""
 
@@ -1658,6 +1758,7 @@ class LineBody(TypedDict):
     """The store whose stock this line refers to."""
 
 
+@final
 class NewApiKey(TypedDict):
     """Creates an API key."""
 
@@ -1674,6 +1775,7 @@ class NewApiKey(TypedDict):
     """The stores that the key is restricted to. If absent, it has access to all stores."""
 
 
+@final
 class NewBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
@@ -1687,6 +1789,7 @@ class NewBlock(TypedDict):
     """The business document behind the block, such as a recall notice."""
 
 
+@final
 class NewDeadLetter(TypedDict):
     """Stores an undeliverable message as a dead letter."""
 
@@ -1702,6 +1805,7 @@ class NewDeadLetter(TypedDict):
     """The store that the message was addressed to or came from."""
 
 
+@final
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
@@ -1711,6 +1815,7 @@ class NewFeedTicket(TypedDict):
     """How long the ticket can open streams, in seconds. Defaults to 300."""
 
 
+@final
 class NewFulfillment(TypedDict):
     """Records that units of a paid order have left their stores."""
 
@@ -1720,6 +1825,7 @@ class NewFulfillment(TypedDict):
     """The units that left. Without it, all open units."""
 
 
+@final
 class NewReturn(TypedDict):
     """Takes back units that have left with an order."""
 
@@ -1735,6 +1841,7 @@ class NewReturn(TypedDict):
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
+@final
 class NewSku(TypedDict):
     """Creates a stock row."""
 
@@ -1746,6 +1853,7 @@ class NewSku(TypedDict):
     """The store in which to create the row."""
 
 
+@final
 class NewSubscription(TypedDict):
     """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
 
@@ -1763,6 +1871,7 @@ class NewSubscription(TypedDict):
     """The URL that webhook messages are posted to."""
 
 
+@final
 class NewTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -1791,6 +1900,7 @@ class NewTransfer(TypedDict):
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
+@final
 class NodeState(TypedDict):
     """The status of one member."""
 
@@ -1806,6 +1916,7 @@ class NodeState(TypedDict):
     """Whether the member counts towards the quorum."""
 
 
+@final
 class Nodes(TypedDict):
     """The status of every member, as each reports it."""
 
@@ -1813,6 +1924,7 @@ class Nodes(TypedDict):
     """The members, ordered by id."""
 
 
+@final
 class Order(TypedDict):
     """An order as the API returns it, with its lines and payments."""
 
@@ -1849,6 +1961,7 @@ class Order(TypedDict):
     """`PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`."""
 
 
+@final
 class OrderEvent(TypedDict):
     """A ledger record of one change to one order."""
 
@@ -1890,6 +2003,7 @@ class OrderEvent(TypedDict):
     """The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
 
 
+@final
 class OrderPage(TypedDict):
     """A page of orders."""
 
@@ -1899,6 +2013,7 @@ class OrderPage(TypedDict):
     """The orders, in creation order."""
 
 
+@final
 class OrdersAtRisk(TypedDict):
     """The open orders that compete for the stock of an oversold row."""
 
@@ -1910,6 +2025,7 @@ class OrdersAtRisk(TypedDict):
     """By how many units the row is oversold. If it is 0, no order is at risk."""
 
 
+@final
 class PayOrder(TypedDict):
     """Reports the result of a payment attempt."""
 
@@ -1927,6 +2043,7 @@ class PayOrder(TypedDict):
     """Whether an expired order should reserve its stock again, if the stock is still there."""
 
 
+@final
 class Problem(TypedDict):
     """An error response, with the data that a client needs to handle it."""
 
@@ -2030,6 +2147,7 @@ class Problem(TypedDict):
     """How long store events are deduplicated."""
 
 
+@final
 class Receive(TypedDict):
     """Records a receipt of goods."""
 
@@ -2051,6 +2169,7 @@ Record: TypeAlias = Movement | OrderEvent
 """A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart."""
 
 
+@final
 class Refusals(TypedDict):
     """Counts of refused commands."""
 
@@ -2060,6 +2179,7 @@ class Refusals(TypedDict):
     """The rows that most often had insufficient stock."""
 
 
+@final
 class ReleaseHold(TypedDict):
     """Releases all or part of a hold."""
 
@@ -2069,6 +2189,7 @@ class ReleaseHold(TypedDict):
     """A free-text reason."""
 
 
+@final
 class RowAt(TypedDict):
     """A row as of a past sequence number."""
 
@@ -2090,12 +2211,14 @@ class RowAt(TypedDict):
     """The row's version as of `atSeq`. It increases with every change."""
 
 
+@final
 class SnapshotLine3(TypedDict):
     """An open hold at the time of the snapshot, with the lines that still reserved stock."""
 
     hold: Hold
 
 
+@final
 class SnapshotLine5(TypedDict):
     """The error that aborted the snapshot. No line follows it."""
 
@@ -2109,6 +2232,7 @@ is truncated.
 """
 
 
+@final
 class SourcedLineBody(TypedDict):
     """A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required."""
 
@@ -2124,6 +2248,7 @@ class SourcedLineBody(TypedDict):
     """The store that supplies the line."""
 
 
+@final
 class StoreAvailability(TypedDict):
     """The availability of an item in one store."""
 
@@ -2137,6 +2262,7 @@ class StoreAvailability(TypedDict):
     """The store."""
 
 
+@final
 class AuditLine3(TypedDict):
     """The error that aborted the audit. No line follows it."""
 
@@ -2147,6 +2273,7 @@ AuditLine: TypeAlias = AuditLine1 | AuditLine2 | AuditLine3
 """One line of an audit. Progress lines come at least once a second, and the last line is the report or an error."""
 
 
+@final
 class BatchCommandReserve(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
@@ -2166,6 +2293,7 @@ class BatchCommandReserve(TypedDict):
     """The time to live in seconds. Without it, the hold never expires."""
 
 
+@final
 class BatchCommandReplaceHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
@@ -2178,6 +2306,7 @@ class BatchCommandReplaceHoldLines(TypedDict):
     op: Literal["replaceHoldLines"]
 
 
+@final
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
@@ -2193,6 +2322,7 @@ class BatchCommandBlock(TypedDict):
     """The business document behind the block, such as a recall notice."""
 
 
+@final
 class BatchCommandReleaseBlock(TypedDict):
     """Releases or writes off blocked units."""
 
@@ -2207,6 +2337,7 @@ class BatchCommandReleaseBlock(TypedDict):
     """The business document behind the change."""
 
 
+@final
 class BatchCommandWriteOff(TypedDict):
     """Releases or writes off blocked units."""
 
@@ -2221,6 +2352,7 @@ class BatchCommandWriteOff(TypedDict):
     """The business document behind the change."""
 
 
+@final
 class BatchCommandConfirm(TypedDict):
     """Confirms all or part of a hold as sold."""
 
@@ -2233,6 +2365,7 @@ class BatchCommandConfirm(TypedDict):
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
 
 
+@final
 class BatchCommandRelease(TypedDict):
     """Releases all or part of a hold."""
 
@@ -2245,6 +2378,7 @@ class BatchCommandRelease(TypedDict):
     """A free-text reason."""
 
 
+@final
 class BatchCommandPlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
@@ -2270,6 +2404,7 @@ class BatchCommandPlaceOrder(TypedDict):
     """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
 
 
+@final
 class BatchCommandReplaceOrderLines(TypedDict):
     """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
 
@@ -2284,6 +2419,7 @@ class BatchCommandReplaceOrderLines(TypedDict):
     orderId: OrderId
 
 
+@final
 class BatchCommandCancelOrder(TypedDict):
     """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
 
@@ -2302,6 +2438,7 @@ class BatchCommandCancelOrder(TypedDict):
     """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
 
 
+@final
 class BatchCommandFulfilOrder(TypedDict):
     """Records that units of a paid order have left their stores."""
 
@@ -2314,6 +2451,7 @@ class BatchCommandFulfilOrder(TypedDict):
     orderId: OrderId
 
 
+@final
 class BatchCommandReturnOrder(TypedDict):
     """Takes back units that have left with an order."""
 
@@ -2372,6 +2510,7 @@ BatchCommand: TypeAlias = (
 )
 
 
+@final
 class CancelOrder(TypedDict):
     """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
 
@@ -2387,6 +2526,7 @@ class CancelOrder(TypedDict):
     """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
 
 
+@final
 class ConfirmHold(TypedDict):
     """Confirms all or part of a hold as sold."""
 
@@ -2396,6 +2536,7 @@ class ConfirmHold(TypedDict):
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
 
 
+@final
 class EndBlock(TypedDict):
     """Releases or writes off blocked units."""
 
@@ -2407,6 +2548,7 @@ class EndBlock(TypedDict):
     """The business document behind the change."""
 
 
+@final
 class FeedLine(TypedDict):
     """One NDJSON line of the change feed: a record with its cursor, a bookmark (a cursor alone), or the error that ends the stream."""
 
@@ -2418,6 +2560,7 @@ class FeedLine(TypedDict):
     """The ledger record. Absent on a bookmark."""
 
 
+@final
 class ItemAvailability(TypedDict):
     """The availability of one item."""
 
@@ -2429,6 +2572,7 @@ class ItemAvailability(TypedDict):
     """The sum of `sellable` over the stores where it is positive."""
 
 
+@final
 class MovementPage(TypedDict):
     """A page of ledger records."""
 
@@ -2441,6 +2585,7 @@ class MovementPage(TypedDict):
     """The `after` value for the next page (`before` for an item's history), or null if there are no more records yet."""
 
 
+@final
 class NewHold(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
@@ -2458,6 +2603,7 @@ class NewHold(TypedDict):
     """The time to live in seconds. Without it, the hold never expires."""
 
 
+@final
 class NewHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
@@ -2467,6 +2613,7 @@ class NewHoldLines(TypedDict):
     """The lines that the hold reserves afterwards."""
 
 
+@final
 class PlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
@@ -2490,6 +2637,7 @@ class PlaceOrder(TypedDict):
     """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
 
 
+@final
 class ReplaceOrderLines(TypedDict):
     """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
 
@@ -2501,6 +2649,7 @@ class ReplaceOrderLines(TypedDict):
     """The lines that the order reserves afterwards."""
 
 
+@final
 class Availability(TypedDict):
     """The availability of items in stores, all at one sequence number."""
 
@@ -2514,6 +2663,7 @@ class Availability(TypedDict):
     """The pairs that have no row."""
 
 
+@final
 class BatchBody(TypedDict):
     atomic: NotRequired[bool]
     """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""

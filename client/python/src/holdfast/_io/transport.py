@@ -4,6 +4,7 @@ import asyncio
 import ssl
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
+from typing import Any
 
 import httpx
 
@@ -87,10 +88,16 @@ class Exchange:
         self._node = node
         self._request = request
         self._is_connecting = False
+        self._tcp_stream: Any = None
         request.extensions["trace"] = self._trace
 
-    async def _trace(self, event: str, _info: object) -> None:
-        if event.endswith(".started") and "close" not in event:
+    async def _trace(self, event: str, info: Mapping[str, Any]) -> None:
+        if event == "connection.connect_tcp.complete":
+            self._tcp_stream = info["return_value"]
+        elif event == "connection.start_tls.failed":
+            # httpcore leaves the socket open if the handshake is cancelled.
+            await self._tcp_stream.aclose()
+        elif event.endswith(".started") and "close" not in event:
             self._is_connecting = event.startswith("connection.")
 
     async def start(self) -> httpx.Response:
@@ -111,8 +118,6 @@ class Exchange:
             if advice := _tls_advice(error):
                 return Failed(f"{detail}: {advice}", is_tls_mismatch=True)
             return Failed(detail)
-        if self._request.url.scheme == "http" and isinstance(error, httpx.RemoteProtocolError):
-            detail += " (if this port uses TLS, set ca or HOLDFAST_CA)"
         return Failed(detail, may_have_applied=True)
 
 
