@@ -32,6 +32,9 @@ export interface RequestOptions extends WriteOptions {
 /** How a write is made idempotent: by a key, by its own content, or by the ids that these functions generate. */
 export type Idempotency = "key" | "inherent" | { [Name in keyof RequestIds]?: () => string };
 
+/** A fact with an event id, or a write that ends a whole hold or transfer, is idempotent without a key. */
+export const keyUnless = (isIdempotent: boolean): Idempotency => (isIdempotent ? "inherent" : "key");
+
 type PagedRoute = { [R in Route]: RouteResponse<R> extends { next: string | number | null } ? R : never }[Route];
 
 interface Arguments {
@@ -127,19 +130,23 @@ export class BaseClient {
   ): Promise<ApiResponse<RouteResponse<R>>> {
     const [, method, template] = /^(GET|POST|PUT|DELETE) (\/\S*)$/.exec(route) ?? [];
     if (method === undefined || template === undefined) {
-      throw new InvalidArgumentError(`a route is a method and a path, such as "GET /config", got ${JSON.stringify(route)}`);
+      throw new InvalidArgumentError(
+        `a route is a method and a path, such as "GET /config", got ${JSON.stringify(route)}`,
+      );
     }
     if (method === "GET" && args.body !== undefined) throw new InvalidArgumentError(`${route} takes no body`);
     const idempotencyKey = kind === "read" ? undefined : options.idempotencyKey;
     if (idempotencyKey !== undefined && !/^[!-~]([ -~]{0,253}[!-~])?$/.test(idempotencyKey)) {
-      throw new InvalidArgumentError("an idempotency key must have 1 to 255 printable ASCII characters, and no space at either end");
+      throw new InvalidArgumentError(
+        "an idempotency key must have 1 to 255 printable ASCII characters, and no space at either end",
+      );
     }
     const path = buildPath(template, args.path, args.query);
     const body = args.body === undefined ? undefined : serialize(args.body);
     try {
       const response = await this.cluster.call({ method, path, body, idempotencyKey, kind }, options);
       if (kind !== "read") this.holdScopes.observe(response.body);
-      return response as ApiResponse<RouteResponse<R>>;
+      return response;
     } catch (error) {
       if (error instanceof HoldfastError) Object.assign(error, { ids, idempotencyKey });
       throw error;

@@ -8,7 +8,10 @@ type HoldOp = "reserve" | "replaceHoldLines" | "confirm" | "release" | "extend" 
 type Bodies = Record<RowOp, api.Row> &
   Record<HoldOp, api.Hold> &
   Record<"transfer" | `${"receive" | "close" | "cancel"}Transfer`, api.Transfer> &
-  Record<"replaceOrderLines" | `${"place" | "pay" | "cancel" | "refund" | "extend" | "fulfil" | "return"}Order`, api.Order> &
+  Record<
+    "replaceOrderLines" | `${"place" | "pay" | "cancel" | "refund" | "extend" | "fulfil" | "return"}Order`,
+    api.Order
+  > &
   Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
   Record<"deadLetter" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {
     setGroup: api.Group;

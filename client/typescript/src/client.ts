@@ -1,131 +1,48 @@
-// One typed method for each route that a retail back end uses. Each write declares what makes it safe to retry.
-import { BaseClient, type Idempotency, type ListQuery } from "./base-client.js";
+// The typed methods for holds, orders, batches, the ledger and webhooks. Each write declares what makes it safe to retry.
+import { type ListQuery, keyUnless } from "./base-client.js";
 import { type Outcomes, outcomesOf } from "./batch.js";
 import { buildPath } from "./encoding.js";
 import { Feed, type FeedOptions, type FeedQuery } from "./feed.js";
 import type * as api from "./generated.js";
-import { newDeadLetterId, newHoldId, newOrderId, newRefundId, newSubscriptionId, newTransferId } from "./ids.js";
-import { type CallOptions, type ClientOptions, type ReadOptions, type WriteOptions, optionsFromEnv } from "./options.js";
+import { newDeadLetterId, newHoldId, newOrderId, newRefundId, newSubscriptionId } from "./ids.js";
+import {
+  type CallOptions,
+  type ClientOptions,
+  type ReadOptions,
+  type WriteOptions,
+  optionsFromEnv,
+} from "./options.js";
 import type { Paginated } from "./pages.js";
 import { type Snapshot, type SnapshotQuery, openSnapshot } from "./snapshot.js";
+import { StockClient } from "./stock-client.js";
 import type { WithHoldOptions } from "./with-hold.js";
-
-/** A group may have 1,000 stores. */
-const GROUP_PAGE_SIZE = 100;
 
 /** A dead letter may have 256 KiB. */
 const DEAD_LETTER_PAGE_SIZE = 20;
 
-/** A fact with an event id, or a write that ends a whole hold or transfer, is idempotent without a key. */
-const keyUnless = (isIdempotent: boolean): Idempotency => (isIdempotent ? "inherent" : "key");
-
 /** A client for one cluster. Create one and share it: it keeps the connections and knows the leader. */
-export class Client extends BaseClient {
+export class Client extends StockClient {
   /**
    * Creates a client from `HOLDFAST_ENDPOINTS`, `HOLDFAST_CA`, and `HOLDFAST_API_KEY` or else `HOLDFAST_API_KEY_FILE`.
    * `overrides` take precedence.
    */
-  static fromEnv(overrides: Partial<ClientOptions> = {}, env: Record<string, string | undefined> = process.env): Client {
+  static fromEnv(
+    overrides: Partial<ClientOptions> = {},
+    env: Record<string, string | undefined> = process.env,
+  ): Client {
     return new Client(optionsFromEnv(overrides, env));
-  }
-
-  // Rows and facts
-
-  /** Creates a stock row: one item in one store. */
-  createSku(body: api.NewSku, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /admin/newSKU", { body }, "key", options);
-  }
-
-  row(storeId: string, itemId: string, options?: ReadOptions): Promise<api.Row> {
-    return this.read("GET /inventory/{storeId}/items/{itemId}", { path: { storeId, itemId } }, options) as Promise<api.Row>;
-  }
-
-  /** A row's balances as they were right after the ledger record `atSeq`. */
-  rowAt(storeId: string, itemId: string, atSeq: number, options?: ReadOptions): Promise<api.RowAt> {
-    const args = { path: { storeId, itemId }, query: { atSeq } };
-    return this.read("GET /inventory/{storeId}/items/{itemId}", args, options) as Promise<api.RowAt>;
-  }
-
-  /** A store's rows, in creation order. */
-  rowsOfStore(storeId: string, query: ListQuery<"GET /inventory/{storeId}/items"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
-    return this.list("GET /inventory/{storeId}/items", { path: { storeId }, query }, (page) => page.rows, options);
-  }
-
-  /** An item's rows in all stores. */
-  rowsOfItem(itemId: string, query: ListQuery<"GET /items/{itemId}"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
-    return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
-  }
-
-  /** Adds `delta` to a row's available quantity. */
-  adjust(storeId: string, itemId: string, body: api.Adjust, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/adjust", { path: { storeId, itemId }, body }, "key", options);
-  }
-
-  /** Records a physical stock count. */
-  count(storeId: string, itemId: string, body: api.Count, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/count", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
-  }
-
-  /** Records a sale that has already happened. It is never refused for lack of stock. */
-  sale(storeId: string, itemId: string, body: api.Sale, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/sale", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
-  }
-
-  /** Records a delivery or a return that has arrived. */
-  receive(storeId: string, itemId: string, body: api.Receive, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/receive", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
-  }
-
-  /** Sets a row's safety stock, backorder limit and low-stock level. An absent field stays unchanged. */
-  setPolicy(storeId: string, itemId: string, body: api.Policy, options?: WriteOptions): Promise<api.Row> {
-    return this.write("PUT /inventory/{storeId}/items/{itemId}/policy", { path: { storeId, itemId }, body }, "key", options);
-  }
-
-  /** Stops a row from taking new holds. */
-  retire(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/retire", { path: { storeId, itemId } }, "key", options);
-  }
-
-  /** Lets a retired row take holds again. */
-  reactivate(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/reactivate", { path: { storeId, itemId } }, "key", options);
-  }
-
-  /** Removes an empty row. */
-  removeSku(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
-    return this.write("DELETE /inventory/{storeId}/items/{itemId}", { path: { storeId, itemId } }, "key", options);
-  }
-
-  // Availability and groups
-
-  /** Reads many items in many stores, all at one sequence number. */
-  availability(body: api.AvailabilityQuery, options?: ReadOptions): Promise<api.Availability> {
-    return this.read("POST /availability", { body }, options);
-  }
-
-  /** Creates or replaces a group, with its stores in order of preference. */
-  setGroup(groupId: string, storeIds: readonly string[], options?: WriteOptions): Promise<api.Group> {
-    return this.write("PUT /groups/{groupId}", { path: { groupId }, body: { storeIds: storeIds as string[] } }, "key", options);
-  }
-
-  group(groupId: string, options?: ReadOptions): Promise<api.Group> {
-    return this.read("GET /groups/{groupId}", { path: { groupId } }, options);
-  }
-
-  /** All groups, ordered by id. */
-  groups(query: ListQuery<"GET /groups"> = {}, options?: ReadOptions): Paginated<api.Group, api.GroupPage> {
-    return this.list("GET /groups", { query }, (page) => page.groups, options, { pageSize: GROUP_PAGE_SIZE });
-  }
-
-  deleteGroup(groupId: string, options?: WriteOptions): Promise<api.GroupRef> {
-    return this.write("DELETE /groups/{groupId}", { path: { groupId } }, "key", options);
   }
 
   // Holds and blocks
 
   /** Creates a hold on one row. */
   reserve(storeId: string, itemId: string, body: api.Reserve, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/reserve", { path: { storeId, itemId }, body }, { holdId: newHoldId }, options);
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/reserve",
+      { path: { storeId, itemId }, body },
+      { holdId: newHoldId },
+      options,
+    );
   }
 
   /** Creates a hold on all its lines or on none. A line names a store or a group. */
@@ -138,7 +55,11 @@ export class Client extends BaseClient {
    * block's error is rethrown. Otherwise the hold is confirmed, unless the block has ended it through this client or
    * handed it to an order. If it cannot be confirmed, for example because it has expired, that error is thrown.
    */
-  withHold<Result>(request: api.NewHold, block: (hold: api.Hold) => Result | PromiseLike<Result>, options: WithHoldOptions = {}): Promise<Result> {
+  withHold<Result>(
+    request: api.NewHold,
+    block: (hold: api.Hold) => Result | PromiseLike<Result>,
+    options: WithHoldOptions = {},
+  ): Promise<Result> {
     return this.holdScopes.run(this, request, block, options);
   }
 
@@ -154,22 +75,42 @@ export class Client extends BaseClient {
 
   /** Sells a whole hold, or only the given lines. */
   confirm(holdId: string, body: api.ConfirmHold = {}, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /holds/{holdId}/confirm", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+    return this.write(
+      "POST /holds/{holdId}/confirm",
+      { path: { holdId }, body },
+      keyUnless(body.lines == null),
+      options,
+    );
   }
 
   /** Releases a whole hold, or only the given lines. */
   release(holdId: string, body: api.ReleaseHold = {}, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /holds/{holdId}/release", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+    return this.write(
+      "POST /holds/{holdId}/release",
+      { path: { holdId }, body },
+      keyUnless(body.lines == null),
+      options,
+    );
   }
 
   /** Sells a whole hold, or `qty` units of its line on this row. */
   confirmLine(storeId: string, itemId: string, body: api.Confirm, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/confirm", { path: { storeId, itemId }, body }, keyUnless(body.qty == null), options);
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/confirm",
+      { path: { storeId, itemId }, body },
+      keyUnless(body.qty == null),
+      options,
+    );
   }
 
   /** Releases a whole hold, or `qty` units of its line on this row. */
   releaseLine(storeId: string, itemId: string, body: api.Release, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /inventory/{storeId}/items/{itemId}/release", { path: { storeId, itemId }, body }, keyUnless(body.qty == null), options);
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/release",
+      { path: { storeId, itemId }, body },
+      keyUnless(body.qty == null),
+      options,
+    );
   }
 
   /** Moves a hold's deadline to `ttlSeconds` from now, unless it is later already. */
@@ -189,12 +130,22 @@ export class Client extends BaseClient {
 
   /** Puts a whole block back on sale, or only the given lines. */
   releaseBlock(holdId: string, body: api.EndBlock = {}, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /blocks/{holdId}/release", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+    return this.write(
+      "POST /blocks/{holdId}/release",
+      { path: { holdId }, body },
+      keyUnless(body.lines == null),
+      options,
+    );
   }
 
   /** Removes a whole block from the on-hand quantity, or only the given lines. */
   writeOff(holdId: string, body: api.EndBlock = {}, options?: WriteOptions): Promise<api.Hold> {
-    return this.write("POST /blocks/{holdId}/write-off", { path: { holdId }, body }, keyUnless(body.lines == null), options);
+    return this.write(
+      "POST /blocks/{holdId}/write-off",
+      { path: { holdId }, body },
+      keyUnless(body.lines == null),
+      options,
+    );
   }
 
   // Orders
@@ -215,8 +166,18 @@ export class Client extends BaseClient {
   }
 
   /** The orders that compete for an oversold row, oldest first. Each page has the row's `shortBy`. */
-  ordersAtRisk(storeId: string, itemId: string, query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/orders-at-risk"> = {}, options?: ReadOptions): Paginated<api.Order, api.OrdersAtRisk> {
-    return this.list("GET /inventory/{storeId}/items/{itemId}/orders-at-risk", { path: { storeId, itemId }, query }, (page) => page.orders, options);
+  ordersAtRisk(
+    storeId: string,
+    itemId: string,
+    query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/orders-at-risk"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.Order, api.OrdersAtRisk> {
+    return this.list(
+      "GET /inventory/{storeId}/items/{itemId}/orders-at-risk",
+      { path: { storeId, itemId }, query },
+      (page) => page.orders,
+      options,
+    );
   }
 
   /** Replaces an unpaid order's lines, or moves the open units of a paid deferred order to other stores. */
@@ -241,7 +202,12 @@ export class Client extends BaseClient {
 
   /** Cancels all open units, or only the given lines. After payment, this records a refund that is due. */
   cancelOrder(orderId: string, body: api.CancelOrder = {}, options?: WriteOptions): Promise<api.Order> {
-    return this.write("POST /orders/{orderId}/cancel", { path: { orderId }, body }, body.lines == null ? "inherent" : { refundId: newRefundId }, options);
+    return this.write(
+      "POST /orders/{orderId}/cancel",
+      { path: { orderId }, body },
+      body.lines == null ? "inherent" : { refundId: newRefundId },
+      options,
+    );
   }
 
   /** Records that a refund that was due has been paid. */
@@ -254,47 +220,22 @@ export class Client extends BaseClient {
     return this.write("POST /orders/{orderId}/returns", { path: { orderId }, body }, "inherent", options);
   }
 
-  // Transfers
-
-  /** Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. */
-  transfer(body: api.NewTransfer, options?: WriteOptions): Promise<api.Transfer> {
-    return this.write("POST /transfers", { body }, { transferId: newTransferId }, options);
-  }
-
-  getTransfer(transferId: string, options?: ReadOptions): Promise<api.Transfer> {
-    return this.read("GET /transfers/{transferId}", { path: { transferId } }, options);
-  }
-
-  /** Transfers and expected deliveries, oldest first. */
-  transfers(query: ListQuery<"GET /transfers"> = {}, options?: ReadOptions): Paginated<api.Transfer, api.TransferPage> {
-    return this.list("GET /transfers", { query }, (page) => page.transfers, options);
-  }
-
-  /** Records the arrival of all units in transit, or of `qty`. */
-  receiveTransfer(transferId: string, body: api.ReceiveTransfer = {}, options?: WriteOptions): Promise<api.Transfer> {
-    return this.write("POST /transfers/{transferId}/receive", { path: { transferId }, body }, keyUnless(body.qty == null), options);
-  }
-
-  /** Records the units still in transit as a shortfall. */
-  closeTransfer(transferId: string, body: api.Close, options?: WriteOptions): Promise<api.Transfer> {
-    return this.write("POST /transfers/{transferId}/close", { path: { transferId }, body }, "inherent", options);
-  }
-
-  /** Cancels a transfer of which nothing has been received. */
-  cancelTransfer(transferId: string, body: api.Cancel = {}, options?: WriteOptions): Promise<api.Transfer> {
-    return this.write("POST /transfers/{transferId}/cancel", { path: { transferId }, body }, "inherent", options);
-  }
-
   // Batches
 
   /** Applies up to 10,000 commands, each of which succeeds or fails on its own. The outcomes are in their order. */
-  async batch<Commands extends readonly api.BatchCommand[]>(commands: readonly [...Commands], options?: WriteOptions): Promise<Outcomes<Commands>> {
+  async batch<Commands extends readonly api.BatchCommand[]>(
+    commands: readonly [...Commands],
+    options?: WriteOptions,
+  ): Promise<Outcomes<Commands>> {
     const result = await this.write("POST /batch", { body: { commands: [...commands] } }, "key", options);
     return outcomesOf(result) as Outcomes<Commands>;
   }
 
   /** Applies all commands, or throws `BatchAbortedError` and applies none. */
-  async batchAtomic<Commands extends readonly api.BatchCommand[]>(commands: readonly [...Commands], options?: WriteOptions): Promise<Outcomes<Commands, never>> {
+  async batchAtomic<Commands extends readonly api.BatchCommand[]>(
+    commands: readonly [...Commands],
+    options?: WriteOptions,
+  ): Promise<Outcomes<Commands, never>> {
     const result = await this.write("POST /batch", { body: { atomic: true, commands: [...commands] } }, "key", options);
     return outcomesOf(result) as Outcomes<Commands, never>;
   }
@@ -302,13 +243,27 @@ export class Client extends BaseClient {
   // The ledger
 
   /** Ledger records, oldest first, up to the ledger's current end. */
-  movements(query: ListQuery<"GET /movements"> = {}, options?: ReadOptions): Paginated<api.LedgerRecord, api.MovementPage> {
+  movements(
+    query: ListQuery<"GET /movements"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.LedgerRecord, api.MovementPage> {
     return this.list("GET /movements", { query }, (page) => page.movements, options);
   }
 
   /** A row's movements, newest first. */
-  history(storeId: string, itemId: string, query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/movements"> = {}, options?: ReadOptions): Paginated<api.LedgerRecord, api.MovementPage> {
-    return this.list("GET /inventory/{storeId}/items/{itemId}/movements", { path: { storeId, itemId }, query }, (page) => page.movements, options, { positionName: "before" });
+  history(
+    storeId: string,
+    itemId: string,
+    query: ListQuery<"GET /inventory/{storeId}/items/{itemId}/movements"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.LedgerRecord, api.MovementPage> {
+    return this.list(
+      "GET /inventory/{storeId}/items/{itemId}/movements",
+      { path: { storeId, itemId }, query },
+      (page) => page.movements,
+      options,
+      { positionName: "before" },
+    );
   }
 
   /** Streams the rows of one store, or of all, as of one sequence number. */
@@ -336,11 +291,18 @@ export class Client extends BaseClient {
   }
 
   /** With `secrets: "1"`, the subscription includes its signing secrets. */
-  getSubscription(subscriptionId: string, query: { secrets?: "0" | "1" } = {}, options?: ReadOptions): Promise<api.Subscription> {
+  getSubscription(
+    subscriptionId: string,
+    query: { secrets?: "0" | "1" } = {},
+    options?: ReadOptions,
+  ): Promise<api.Subscription> {
     return this.read("GET /subscriptions/{subscriptionId}", { path: { subscriptionId }, query }, options);
   }
 
-  subscriptions(query: ListQuery<"GET /subscriptions"> = {}, options?: ReadOptions): Paginated<api.Subscription, api.SubscriptionPage> {
+  subscriptions(
+    query: ListQuery<"GET /subscriptions"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.Subscription, api.SubscriptionPage> {
     return this.list("GET /subscriptions", { query }, (page) => page.subscriptions, options);
   }
 
@@ -358,8 +320,13 @@ export class Client extends BaseClient {
   }
 
   /** Dead letters, oldest first. */
-  deadLetters(query: ListQuery<"GET /dead-letters"> = {}, options?: ReadOptions): Paginated<api.DeadLetter, api.DeadLetterPage> {
-    return this.list("GET /dead-letters", { query }, (page) => page.deadLetters, options, { pageSize: DEAD_LETTER_PAGE_SIZE });
+  deadLetters(
+    query: ListQuery<"GET /dead-letters"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.DeadLetter, api.DeadLetterPage> {
+    return this.list("GET /dead-letters", { query }, (page) => page.deadLetters, options, {
+      pageSize: DEAD_LETTER_PAGE_SIZE,
+    });
   }
 
   /** Marks a dead letter for replay by the sync service. */

@@ -13,6 +13,7 @@ import type { Problem } from "./generated.js";
 import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
 import { type ApiResponse, type Attempt, type Failure, classify } from "./response.js";
+import { Semaphore } from "./semaphore.js";
 import { Backoff, Scope } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
 
@@ -35,6 +36,7 @@ export interface Call {
 export class Cluster {
   readonly #closer = new AbortController();
   readonly #callTimeoutMs: number;
+  readonly #inFlight: Semaphore;
   readonly closed: AbortSignal = this.#closer.signal;
   readonly attemptTimeoutMs: number;
   readonly nodes: Nodes;
@@ -43,6 +45,7 @@ export class Cluster {
 
   constructor(config: Config) {
     this.#callTimeoutMs = config.callTimeoutMs;
+    this.#inFlight = new Semaphore(config.maxConcurrentRequests);
     this.attemptTimeoutMs = config.attemptTimeoutMs;
     this.nodes = new Nodes(config.seeds);
     this.transport = new Transport(config);
@@ -81,7 +84,7 @@ export class Cluster {
     let unknown: string | undefined;
     const fail = (error: HoldfastError): HoldfastError =>
       unknown === undefined ? error : new OutcomeUnknownError(unknown, { problem: error.problem, cause: error });
-    let last: Failure = { kind: "not-applied", detail: "no node responded in time" };
+    let last: Failure = { kind: "not-applied", detail: "the call timed out before a request could be sent" };
     let problem: Problem | undefined;
     let redirects = 0;
     // Set once redirects go in a circle, as they do when a port mapping hides the leader behind another node.
@@ -92,12 +95,18 @@ export class Cluster {
       if (signal.aborted) break;
       const { misconfiguration } = this.nodes;
       if (misconfiguration !== undefined) throw fail(new UnavailableError(misconfiguration));
-      if (backoff.remainingMs < 1) break;
+      if (!(await this.#inFlight.acquire(signal, backoff.remainingMs))) break;
+      if (signal.aborted || backoff.remainingMs < 1) {
+        this.#inFlight.release();
+        break;
+      }
 
       const { address, forwards } = this.nodes.target();
-      const target = { address, forwards: forwards || mustForward };
+      const target: Target = { address, forwards: forwards || mustForward };
       const timeoutMs = Math.min(backoff.remainingMs, this.attemptTimeoutMs);
-      const attempt = await this.#attempt(target, call, headers, timeoutMs, signal);
+      const attempt = await this.#attempt(target, call, headers, timeoutMs, signal).finally(() =>
+        this.#inFlight.release(),
+      );
       switch (attempt.kind) {
         case "done":
           this.nodes.responded(address, attempt.leader);
@@ -183,6 +192,7 @@ function isVerdict({ status, code }: Problem): boolean {
 
 export function traceHeaders({ traceparent }: CallOptions): Record<string, string> {
   if (traceparent === undefined) return {};
-  if (!/^[!-~]+$/.test(traceparent)) throw new InvalidArgumentError("traceparent must be printable ASCII without spaces");
+  if (!/^[!-~]+$/.test(traceparent))
+    throw new InvalidArgumentError("traceparent must be printable ASCII without spaces");
   return { traceparent };
 }

@@ -1,6 +1,8 @@
 // Probes `GET /livez` to learn the cluster's members, and to notice that a request is waiting for the wrong node.
 import { once } from "node:events";
+import { parseObject } from "./encoding.js";
 import { type Nodes, parseTopology } from "./nodes.js";
+import { isProblem } from "./response.js";
 import { Scope } from "./timing.js";
 import { type Transport, transportFailure } from "./transport.js";
 
@@ -87,8 +89,14 @@ export class Discovery {
   async #send(node: string): Promise<void> {
     const scope = new Scope(this.closed).setTimeout(this.probeTimeoutMs, "the probe timed out");
     try {
-      const response = await this.transport.send(node, { method: "GET", path: "/livez", anonymous: true }, scope.signal);
-      await response.text();
+      const response = await this.transport.send(
+        node,
+        { method: "GET", path: "/livez", anonymous: true },
+        scope.signal,
+      );
+      const body = parseObject(await response.text());
+      // A TLS port responds like this to plain HTTP. Failing here keeps the API key from being sent unencrypted.
+      if (isProblem(body) && body.code === "malformed") return this.nodes.unreachable(node, `${node}: ${body.detail}`);
       if (response.status >= 500) return this.nodes.unreachable(node);
       const topology = parseTopology(response.headers.get("holdfast-topology"));
       this.nodes.probed(node, topology);

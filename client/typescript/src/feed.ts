@@ -37,8 +37,7 @@ export interface FeedOptions extends CallOptions {
 
 /** A ledger record, or a bookmark: there are no further matching records up to its cursor. */
 export type FeedEvent =
-  | { type: "record"; cursor: string; record: LedgerRecord }
-  | { type: "bookmark"; cursor: string; record?: undefined };
+  { type: "record"; cursor: string; record: LedgerRecord } | { type: "bookmark"; cursor: string; record?: undefined };
 
 interface Position {
   epoch: string | undefined;
@@ -111,7 +110,11 @@ export class Feed implements AsyncIterable<FeedEvent> {
         const request = {
           path: buildPath("/feed", {}, { after: this.cursor, ...this.#filter }),
           headers,
-          openTimeoutMs: Math.min(OPEN_TIMEOUT_MS * ++failures, cluster.attemptTimeoutMs, backoff?.remainingMs ?? Infinity),
+          openTimeoutMs: Math.min(
+            OPEN_TIMEOUT_MS * ++failures,
+            cluster.attemptTimeoutMs,
+            backoff?.remainingMs ?? Infinity,
+          ),
           idleTimeoutMs: IDLE_TIMEOUT_MS,
         };
         stream = await LineStream.open<FeedLine>(cluster, node, request, signal);
@@ -139,7 +142,8 @@ export class Feed implements AsyncIterable<FeedEvent> {
     if (error) throw streamError(stream.node, error);
     const position = parseCursor(cursor);
     if (!cursor || !position) throw stream.broken("a feed line has no cursor");
-    if (record && record.seq !== position.seq) throw stream.broken(`the record at ${cursor} has another sequence number`);
+    if (record && record.seq !== position.seq)
+      throw stream.broken(`the record at ${cursor} has another sequence number`);
     const last = this.#position;
     if (last) {
       if (last.epoch !== undefined && last.epoch !== position.epoch) {

@@ -55,7 +55,11 @@ export class LineStream<Line> {
       }
       attempt = classify(node, response, await response.text());
       if (attempt.kind === "done" || attempt.kind === "redirect") {
-        attempt = { kind: "invalid", detail: `${node}: the response is not a stream`, status: response.status } as const;
+        attempt = {
+          kind: "invalid",
+          detail: `${node}: the response is not a stream`,
+          status: response.status,
+        } as const;
       }
     } catch (error) {
       attempt = cluster.noResponse(node, error, signal);
@@ -133,7 +137,12 @@ export function streamError(node: string, problem: Problem): Error {
 }
 
 /** Waits before a stream is opened again after `error`. Throws if retrying is pointless, aborted or out of time. */
-export async function awaitReconnect(cluster: Cluster, error: unknown, backoff: Backoff, signal: AbortSignal): Promise<void> {
+export async function awaitReconnect(
+  cluster: Cluster,
+  error: unknown,
+  backoff: Backoff,
+  signal: AbortSignal,
+): Promise<void> {
   const mayRetry =
     error instanceof UnavailableError &&
     cluster.nodes.misconfiguration === undefined &&

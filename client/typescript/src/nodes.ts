@@ -73,7 +73,9 @@ export class Nodes {
 
   /** The reason why retrying is pointless, if every seed has failed, none ever responded, and a setting is a cause. */
   get misconfiguration(): string | undefined {
-    return !this.hasConnected && this.seeds.every((seed) => this.#health.has(seed)) ? this.#misconfiguration : undefined;
+    return !this.hasConnected && this.seeds.every((seed) => this.#health.has(seed))
+      ? this.#misconfiguration
+      : undefined;
   }
 
   target(): Target {

@@ -19,6 +19,8 @@ export interface ClientOptions {
   attemptTimeoutMs?: number | undefined;
   /** The time limit for establishing a connection. The default is 1 s. */
   connectTimeoutMs?: number | undefined;
+  /** The limit on requests in flight, not counting streams. Further calls wait for their turn. The default is 64. */
+  maxConcurrentRequests?: number | undefined;
 }
 
 export interface CallOptions {
@@ -49,6 +51,7 @@ export interface Config {
   callTimeoutMs: number;
   attemptTimeoutMs: number;
   connectTimeoutMs: number;
+  maxConcurrentRequests: number;
 }
 
 /** The nodes of a local cluster, which the CLI also defaults to. */
@@ -77,7 +80,12 @@ export function resolveOptions(options: ClientOptions): Config {
   if (apiKey !== undefined && !/^[ -~]+$/.test(apiKey)) {
     throw new InvalidArgumentError("an API key must be printable ASCII, and not empty");
   }
+  const { maxConcurrentRequests = 64 } = options;
+  if (!Number.isInteger(maxConcurrentRequests) || maxConcurrentRequests < 1) {
+    throw new InvalidArgumentError(`maxConcurrentRequests must be a positive integer, got ${maxConcurrentRequests}`);
+  }
   return {
+    maxConcurrentRequests,
     seeds: [...new Set(seeds)],
     tls,
     ca: options.ca === undefined ? undefined : loadCa(options.ca),
@@ -89,14 +97,18 @@ export function resolveOptions(options: ClientOptions): Config {
 }
 
 /** Fills in the options that `overrides` lacks from the variables that the CLI reads. */
-export function optionsFromEnv(overrides: Partial<ClientOptions>, env: Record<string, string | undefined>): ClientOptions {
+export function optionsFromEnv(
+  overrides: Partial<ClientOptions>,
+  env: Record<string, string | undefined>,
+): ClientOptions {
   const keyFile = env.HOLDFAST_API_KEY_FILE;
   return {
     ...overrides,
     endpoints: overrides.endpoints ?? (env.HOLDFAST_ENDPOINTS || LOCAL_ENDPOINTS),
     // An empty HOLDFAST_CA is an error and not "unset", so that a failed substitution cannot turn TLS off.
     ca: overrides.ca ?? env.HOLDFAST_CA,
-    apiKey: overrides.apiKey ?? (env.HOLDFAST_API_KEY || (keyFile ? readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
+    apiKey:
+      overrides.apiKey ?? (env.HOLDFAST_API_KEY || (keyFile ? readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
   };
 }
 

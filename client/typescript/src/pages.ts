@@ -6,7 +6,10 @@ export class Paginated<Item, Page extends { next: string | number | null }> impl
   readonly #fetchPage: (position: NonNullable<Page["next"]> | undefined) => Promise<Page>;
   readonly #itemsOf: (page: Page) => Item[];
 
-  constructor(fetchPage: (position: NonNullable<Page["next"]> | undefined) => Promise<Page>, itemsOf: (page: Page) => Item[]) {
+  constructor(
+    fetchPage: (position: NonNullable<Page["next"]> | undefined) => Promise<Page>,
+    itemsOf: (page: Page) => Item[],
+  ) {
     this.#fetchPage = fetchPage;
     this.#itemsOf = itemsOf;
   }

@@ -77,7 +77,8 @@ function snapshotOf<Kind extends keyof Records>(
         if (line.error) throw streamError(stream.node, line.error);
         if (line.end?.[`${kind}s` as const] === count) return;
         const record = (line as Partial<Records>)[kind];
-        if (!record) throw new ProtocolError(`${stream.node}: unexpected line after ${count} records of the snapshot`, 200);
+        if (!record)
+          throw new ProtocolError(`${stream.node}: unexpected line after ${count} records of the snapshot`, 200);
         yield record;
       }
     } catch (error) {

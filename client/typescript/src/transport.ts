@@ -1,5 +1,6 @@
 // Sends HTTP requests. It owns the connection pool, the TLS settings and the credential, and never retries.
 import type { Socket } from "node:net";
+import { createSecureContext } from "node:tls";
 // Node 20's global fetch cannot be given a CA. This is the same implementation, with its connection pool exposed.
 import { Agent, buildConnector, fetch } from "undici";
 import { messageOf } from "./errors.js";
@@ -43,7 +44,9 @@ export class Transport {
   constructor({ tls, ca, apiKey, connectTimeoutMs }: Config) {
     this.#scheme = tls ? "https" : "http";
     this.#apiKey = apiKey;
-    const connector = buildConnector({ ...(ca && { ca }), rejectUnauthorized: true, timeout: connectTimeoutMs });
+    // Without a shared context, every connection would parse the CA certificates again.
+    const trust = tls && { secureContext: createSecureContext({ ca }) };
+    const connector = buildConnector({ ...trust, rejectUnauthorized: true, timeout: connectTimeoutMs });
     this.#agent = new Agent({
       keepAliveTimeout: IDLE_CONNECTION_MS,
       keepAliveMaxTimeout: IDLE_CONNECTION_MS,

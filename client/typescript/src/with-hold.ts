@@ -1,12 +1,12 @@
 // Holds stock for the duration of a block of code.
-import { InvalidArgumentError, RefusedError, messageOf } from "./errors.js";
+import { InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
 import type { ErrorCode, Hold, NewHold } from "./generated.js";
 import type { CallOptions } from "./options.js";
 
 /** `signal` applies only to creating the hold, because confirming or releasing it must not be cut short. */
 export interface WithHoldOptions extends CallOptions {
-  /** Called if the block threw and the release failed too. The default emits a process warning. */
-  onReleaseError?: ((error: unknown, hold: Hold) => void) | undefined;
+  /** Called if the hold should have been released and that failed. The default emits a process warning. */
+  onReleaseError?: ((error: unknown, holdId: string) => void) | undefined;
 }
 
 interface HoldClient {
@@ -16,7 +16,13 @@ interface HoldClient {
 }
 
 /** Refusals of a release that leave nothing to clean up. */
-const NOTHING_TO_RELEASE: readonly ErrorCode[] = ["hold_confirmed", "hold_released", "hold_expired", "hold_of_order"];
+const NOTHING_TO_RELEASE: readonly ErrorCode[] = [
+  "hold_confirmed",
+  "hold_released",
+  "hold_expired",
+  "hold_of_order",
+  "unknown_hold",
+];
 
 /**
  * The holds whose blocks are running. The cluster does not say who released a hold, so a client notes its own
@@ -41,7 +47,19 @@ export class HoldScopes {
     { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
   ): Promise<Result> {
     const options = { timeoutMs, traceparent };
-    const hold = await client.hold(request, { ...options, signal });
+    const release = async (holdId: string): Promise<void> => {
+      try {
+        await client.release(holdId, {}, options);
+      } catch (error) {
+        if (!(error instanceof RefusedError && NOTHING_TO_RELEASE.includes(error.code)))
+          report(onReleaseError, error, holdId);
+      }
+    };
+    const hold = await client.hold(request, { ...options, signal }).catch(async (error: unknown) => {
+      // The hold may exist, and the block will not run.
+      if (error instanceof OutcomeUnknownError && error.ids.holdId !== undefined) await release(error.ids.holdId);
+      throw error;
+    });
     const { holdId } = hold;
     if (hold.status !== "HELD") {
       throw new InvalidArgumentError(`${holdId} is already ${hold.status} and reserves nothing: use a new holdId`);
@@ -52,13 +70,7 @@ export class HoldScopes {
     try {
       result = await block(hold);
     } catch (blockError) {
-      try {
-        if (!scope.hasEnded) await client.release(holdId, {}, options);
-      } catch (error) {
-        if (!(error instanceof RefusedError && NOTHING_TO_RELEASE.includes(error.code))) {
-          report(onReleaseError, error, hold);
-        }
-      }
+      if (!scope.hasEnded) await release(holdId);
       throw blockError;
     } finally {
       this.#active.delete(scope);
@@ -73,14 +85,14 @@ export class HoldScopes {
 }
 
 /** Not even a failing callback may replace the block's error. */
-function report(callback: (error: unknown, hold: Hold) => void, error: unknown, hold: Hold): void {
+function report(callback: (error: unknown, holdId: string) => void, error: unknown, holdId: string): void {
   try {
-    callback(error, hold);
+    callback(error, holdId);
   } catch {
-    warn(error, hold);
+    warn(error, holdId);
   }
 }
 
-function warn(error: unknown, hold: Hold): void {
-  process.emitWarning(`${hold.holdId} could not be released: ${messageOf(error)}`, "HoldfastWarning");
+function warn(error: unknown, holdId: string): void {
+  process.emitWarning(`${holdId} could not be released: ${messageOf(error)}`, "HoldfastWarning");
 }

@@ -1,0 +1,186 @@
+// The typed methods for rows, facts, availability and transfers. Each write declares what makes it safe to retry.
+import { BaseClient, type ListQuery, keyUnless } from "./base-client.js";
+import type * as api from "./generated.js";
+import { newTransferId } from "./ids.js";
+import type { ReadOptions, WriteOptions } from "./options.js";
+import type { Paginated } from "./pages.js";
+
+/** A group may have 1,000 stores. */
+const GROUP_PAGE_SIZE = 100;
+
+export class StockClient extends BaseClient {
+  // Rows and facts
+
+  /** Creates a stock row: one item in one store. */
+  createSku(body: api.NewSku, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /admin/newSKU", { body }, "key", options);
+  }
+
+  row(storeId: string, itemId: string, options?: ReadOptions): Promise<api.Row> {
+    return this.read(
+      "GET /inventory/{storeId}/items/{itemId}",
+      { path: { storeId, itemId } },
+      options,
+    ) as Promise<api.Row>;
+  }
+
+  /** A row's balances as they were right after the ledger record `atSeq`. */
+  rowAt(storeId: string, itemId: string, atSeq: number, options?: ReadOptions): Promise<api.RowAt> {
+    const args = { path: { storeId, itemId }, query: { atSeq } };
+    return this.read("GET /inventory/{storeId}/items/{itemId}", args, options) as Promise<api.RowAt>;
+  }
+
+  /** A store's rows, in creation order. */
+  rowsOfStore(
+    storeId: string,
+    query: ListQuery<"GET /inventory/{storeId}/items"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.Row, api.RowPage> {
+    return this.list("GET /inventory/{storeId}/items", { path: { storeId }, query }, (page) => page.rows, options);
+  }
+
+  /** An item's rows in all stores. */
+  rowsOfItem(
+    itemId: string,
+    query: ListQuery<"GET /items/{itemId}"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.Row, api.RowPage> {
+    return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
+  }
+
+  /** Adds `delta` to a row's available quantity. */
+  adjust(storeId: string, itemId: string, body: api.Adjust, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/adjust",
+      { path: { storeId, itemId }, body },
+      "key",
+      options,
+    );
+  }
+
+  /** Records a physical stock count. */
+  count(storeId: string, itemId: string, body: api.Count, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/count",
+      { path: { storeId, itemId }, body },
+      keyUnless(body.eventId != null),
+      options,
+    );
+  }
+
+  /** Records a sale that has already happened. It is never refused for lack of stock. */
+  sale(storeId: string, itemId: string, body: api.Sale, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/sale",
+      { path: { storeId, itemId }, body },
+      keyUnless(body.eventId != null),
+      options,
+    );
+  }
+
+  /** Records a delivery or a return that has arrived. */
+  receive(storeId: string, itemId: string, body: api.Receive, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/receive",
+      { path: { storeId, itemId }, body },
+      keyUnless(body.eventId != null),
+      options,
+    );
+  }
+
+  /** Sets a row's safety stock, backorder limit and low-stock level. An absent field stays unchanged. */
+  setPolicy(storeId: string, itemId: string, body: api.Policy, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "PUT /inventory/{storeId}/items/{itemId}/policy",
+      { path: { storeId, itemId }, body },
+      "key",
+      options,
+    );
+  }
+
+  /** Stops a row from taking new holds. */
+  retire(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /inventory/{storeId}/items/{itemId}/retire", { path: { storeId, itemId } }, "key", options);
+  }
+
+  /** Lets a retired row take holds again. */
+  reactivate(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write(
+      "POST /inventory/{storeId}/items/{itemId}/reactivate",
+      { path: { storeId, itemId } },
+      "key",
+      options,
+    );
+  }
+
+  /** Removes an empty row. */
+  removeSku(storeId: string, itemId: string, options?: WriteOptions): Promise<api.Row> {
+    return this.write("DELETE /inventory/{storeId}/items/{itemId}", { path: { storeId, itemId } }, "key", options);
+  }
+
+  // Availability and groups
+
+  /** Reads many items in many stores, all at one sequence number. */
+  availability(body: api.AvailabilityQuery, options?: ReadOptions): Promise<api.Availability> {
+    return this.read("POST /availability", { body }, options);
+  }
+
+  /** Creates or replaces a group, with its stores in order of preference. */
+  setGroup(groupId: string, storeIds: readonly string[], options?: WriteOptions): Promise<api.Group> {
+    return this.write(
+      "PUT /groups/{groupId}",
+      { path: { groupId }, body: { storeIds: storeIds as string[] } },
+      "key",
+      options,
+    );
+  }
+
+  group(groupId: string, options?: ReadOptions): Promise<api.Group> {
+    return this.read("GET /groups/{groupId}", { path: { groupId } }, options);
+  }
+
+  /** All groups, ordered by id. */
+  groups(query: ListQuery<"GET /groups"> = {}, options?: ReadOptions): Paginated<api.Group, api.GroupPage> {
+    return this.list("GET /groups", { query }, (page) => page.groups, options, { pageSize: GROUP_PAGE_SIZE });
+  }
+
+  deleteGroup(groupId: string, options?: WriteOptions): Promise<api.GroupRef> {
+    return this.write("DELETE /groups/{groupId}", { path: { groupId } }, "key", options);
+  }
+
+  // Transfers
+
+  /** Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. */
+  transfer(body: api.NewTransfer, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers", { body }, { transferId: newTransferId }, options);
+  }
+
+  getTransfer(transferId: string, options?: ReadOptions): Promise<api.Transfer> {
+    return this.read("GET /transfers/{transferId}", { path: { transferId } }, options);
+  }
+
+  /** Transfers and expected deliveries, oldest first. */
+  transfers(query: ListQuery<"GET /transfers"> = {}, options?: ReadOptions): Paginated<api.Transfer, api.TransferPage> {
+    return this.list("GET /transfers", { query }, (page) => page.transfers, options);
+  }
+
+  /** Records the arrival of all units in transit, or of `qty`. */
+  receiveTransfer(transferId: string, body: api.ReceiveTransfer = {}, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write(
+      "POST /transfers/{transferId}/receive",
+      { path: { transferId }, body },
+      keyUnless(body.qty == null),
+      options,
+    );
+  }
+
+  /** Records the units still in transit as a shortfall. */
+  closeTransfer(transferId: string, body: api.Close, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/close", { path: { transferId }, body }, "inherent", options);
+  }
+
+  /** Cancels a transfer of which nothing has been received. */
+  cancelTransfer(transferId: string, body: api.Cancel = {}, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("POST /transfers/{transferId}/cancel", { path: { transferId }, body }, "inherent", options);
+  }
+}
