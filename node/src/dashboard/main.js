@@ -3,20 +3,46 @@
 import { startCluster } from "./cluster.js";
 import { byId } from "./dom.js";
 import { closeFeed, startFeed } from "./feed.js";
+import { key } from "./key.js";
 import { startLists } from "./lists.js";
+import { startLookup } from "./operator-lookup.js";
 import { startRow } from "./row.js";
 import { startSession } from "./session.js";
+import { addressNamesStoreView, isStoreView } from "./store-route.js";
+import { startStoreView } from "./store-view.js";
 import { startTheme } from "./theme.js";
 
 let hasFeed = false;
 
 startTheme(byId("theme"));
-startSession();
+const caller = startSession();
 document.addEventListener("unauthenticated", closeFeed);
-startRow();
-startLists();
-startCluster((seq) => {
-  if (hasFeed) return;
-  hasFeed = true;
-  startFeed(seq);
-});
+// A store's key must not send the operator's requests, so with a key the page waits to learn whose it is.
+if (key() === null && !addressNamesStoreView()) startClusterView(null);
+else caller.then(startView);
+
+/** @param {import("./store-api.js").Caller | null} known Null if nobody is signed in. */
+function startView(known) {
+  if (isStoreView(known)) startStoreView(known);
+  else if (key() === null) byId("health-text").textContent = "Sign in to see the store";
+  else startClusterView(known);
+}
+
+/** @param {import("./store-api.js").Caller | null} known */
+function startClusterView(known) {
+  // This listener is the first, so that no panel rewrites the address before the reload.
+  addEventListener("hashchange", (event) => {
+    if (!addressNamesStoreView() && !isStoreView(known)) return;
+    event.stopImmediatePropagation();
+    location.reload();
+  });
+  delete document.body.dataset.starting;
+  startRow();
+  startLookup();
+  startLists();
+  startCluster((seq) => {
+    if (hasFeed) return;
+    hasFeed = true;
+    startFeed(seq);
+  });
+}

@@ -34,6 +34,7 @@ macro_rules! files {
 files! {
     "style.css": CSS,
     "panels.css": CSS,
+    "store.css": CSS,
     "icon.svg": SVG,
     "main.js": JS,
     "api.js": JS,
@@ -49,6 +50,25 @@ files! {
     "stream.js": JS,
     "dialog.js": JS,
     "actions.js": JS,
+    "store-api.js": JS,
+    "store-dom.js": JS,
+    "store-feed.js": JS,
+    "store-item.js": JS,
+    "store-lists.js": JS,
+    "store-movements.js": JS,
+    "store-pick.js": JS,
+    "store-route.js": JS,
+    "store-scanner.js": JS,
+    "store-search.js": JS,
+    "store-sheet.js": JS,
+    "store-tasks.js": JS,
+    "store-view.js": JS,
+    "store-write.js": JS,
+    "operator-lookup.js": JS,
+    "operator-paging.js": JS,
+    "operator-records.js": JS,
+    "operator-search.js": JS,
+    "operator-stores.js": JS,
 }
 
 /// The routes of the page and its files. They need no state.

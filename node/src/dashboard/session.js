@@ -13,7 +13,7 @@ const PLAIN = /^[\x21-\x7e]+$/;
 let who = null;
 let isAsked = false;
 
-/** Learns who looks, and lets them sign in and out. */
+/** Learns who looks, and lets them sign in and out. Resolves to the caller, or to null if the node refuses the request. */
 export function startSession() {
   byId("sign").addEventListener("click", () => (key() === null ? signIn() : forget("You have signed out.")));
   document.addEventListener("unauthenticated", () => {
@@ -23,16 +23,19 @@ export function startSession() {
     isAsked = true;
     signIn();
   });
-  learn();
+  return new Promise(learn);
 }
 
-async function learn() {
+async function learn(resolve) {
   try {
     who = await ask("/whoami");
   } catch (error) {
-    if (error.status !== 401) setTimeout(learn, AGAIN_MS);
+    if (error.status === 401 || error.status === 403) resolve(null);
+    else if ("starting" in document.body.dataset) byId("health-text").textContent = "This node does not answer";
+    if (error.status !== 401) setTimeout(learn, AGAIN_MS, resolve);
     return;
   }
+  resolve(who);
   // A link shows no key.
   byId("audit").hidden = who.name !== null;
   if (who.name === null) return show("", key() === null ? "" : "Sign out");

@@ -1,0 +1,13 @@
+// CommonJS, because `require` honours NODE_PATH: scripts/lint-dashboard installs the packages under target/.
+const js = require("@eslint/js");
+const globals = require("globals");
+
+module.exports = [
+  { ignores: ["*.js", "!store-*.js", "!operator-*.js"] },
+  js.configs.recommended,
+  {
+    files: ["*.js"],
+    languageOptions: { globals: globals.browser },
+    rules: { eqeqeq: "error", "no-shadow": "error", "no-var": "error", "prefer-const": "error" },
+  },
+];

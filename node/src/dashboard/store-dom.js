@@ -1,0 +1,123 @@
+// @ts-check
+// The store view's shared elements, and the in-place update that keeps focus and touches intact during a refresh.
+
+import { h, number, s } from "./dom.js";
+import { PAGE_SIZE, address, navigate } from "./store-route.js";
+
+/** @typedef {Node | string | null | false} Child */
+
+const ICONS = {
+  stock: "M3 7.5 12 3l9 4.5v9L12 21l-9-4.5zM3 7.5l9 4.5 9-4.5M12 12v9",
+  pick: "M5 8h14l1 13H4zM9 8V6a3 3 0 0 1 6 0v2M9 14.5l2.2 2.2L15 13",
+  receive: "M12 3v11M7.5 9.5 12 14l4.5-4.5M4 14v6h16v-6",
+  blocked: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM5.6 5.6l12.8 12.8",
+  activity: "M3 12h4l3-8 4 16 3-8h4",
+  scan: "M4 6v12M8 6v12M11 6v12M16 6v12M20 6v12",
+  menu: "M4 7h16M4 12h16M4 17h16",
+  back: "M15 5l-7 7 7 7",
+};
+
+/** @type {(name: keyof typeof ICONS) => SVGElement} */
+export const icon = (name) => s("svg", { class: "s-icon", viewBox: "0 0 24 24", "aria-hidden": "true" }, s("path", { d: ICONS[name] }));
+
+/**
+ * Text that users chose, isolated so that a right-to-left id cannot reorder the words around it.
+ * @type {(text: string) => HTMLElement}
+ */
+export const userText = (text) => h("bdi", {}, text);
+
+/** @type {(text: string, state?: "good" | "warn" | "bad") => HTMLElement} */
+export const badge = (text, state) => h("span", { class: "tag", "data-state": state }, text);
+
+/** @type {(title: string, text: string) => HTMLElement} */
+export const emptyState = (title, text) => h("p", { class: "s-empty" }, h("strong", {}, title), text);
+
+/** @type {(title: string, detail?: string) => HTMLElement} */
+export const heading = (title, detail) => h("div", { class: "s-heading" }, h("h2", { tabindex: -1 }, title), detail ? h("p", {}, detail) : null);
+
+/** @type {(key: string, title: string, ...children: Child[]) => HTMLElement} */
+export const card = (key, title, ...children) => h("section", { class: "s-card", "data-key": key }, h("h3", {}, title), ...children);
+
+/**
+ * The handler is a property and not a listener, so that `patch` can replace it.
+ * @param {string} text
+ * @param {() => void} onClick
+ * @param {Record<string, string | undefined>} attributes
+ * @returns {HTMLButtonElement}
+ */
+export function button(text, onClick, attributes = {}) {
+  const element = h("button", { type: "button", ...attributes }, text);
+  element.onclick = onClick;
+  return element;
+}
+
+/** @type {(store: string, item: string) => HTMLElement} */
+export const itemLink = (store, item) => h("a", { class: "s-item-link", href: address({ store, item }) }, userText(item));
+
+/**
+ * @param {import("./store-route.js").Route} route
+ * @param {{ hasMore: boolean }} listing
+ */
+export function moreButton(route, { hasMore }) {
+  const extend = () => navigate(address({ ...route, shown: route.shown + PAGE_SIZE }), { replace: true });
+  return hasMore ? button("Show more", extend, { class: "s-secondary s-more", "data-key": "more" }) : null;
+}
+
+/** @param {number} value */
+export const signed = (value) => (value > 0 ? `+${number(value)}` : number(value));
+
+/**
+ * A time in the device's zone, with the date unless it is today.
+ * @param {string} timestamp
+ */
+export function dateTime(timestamp) {
+  const [date, now] = [new Date(timestamp), new Date()];
+  const time = date.toLocaleTimeString("en-GB", { hour: "2-digit", minute: "2-digit" });
+  if (date.toDateString() === now.toDateString()) return `today ${time}`;
+  const year = date.getFullYear() === now.getFullYear() ? undefined : "numeric";
+  return `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short", year })} ${time}`;
+}
+
+/** @param {Node} node */
+const keyOf = (node) => `${node.nodeName} ${node instanceof Element ? (node.getAttribute("data-key") ?? "") : ""}`;
+
+/**
+ * Makes the children of `parent` equal to `children`, reusing each node that has the same name and `data-key`.
+ * @param {Element} parent
+ * @param {Child[]} children
+ */
+export function patch(parent, children) {
+  /** @type {Map<string, ChildNode[]>} */
+  const reusable = new Map();
+  for (const node of parent.childNodes) {
+    const known = reusable.get(keyOf(node));
+    if (known) known.push(node);
+    else reusable.set(keyOf(node), [node]);
+  }
+  const wanted = children.flatMap((child) => {
+    if (child === null || child === false) return [];
+    const fresh = typeof child === "string" ? new Text(child) : child;
+    const old = reusable.get(keyOf(fresh))?.shift();
+    if (old) update(old, fresh);
+    return [old ?? fresh];
+  });
+  // Removing first means that the remaining nodes need not move, which would take their focus away.
+  for (const node of [...reusable.values()].flat()) node.remove();
+  let next = parent.firstChild;
+  for (const node of wanted) {
+    if (node === next) next = next.nextSibling;
+    else parent.insertBefore(node, next);
+  }
+}
+
+/** @type {(old: Node, fresh: Node) => void} */
+function update(old, fresh) {
+  if (!(old instanceof Element && fresh instanceof Element)) {
+    if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue;
+    return;
+  }
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  if (old instanceof HTMLElement && fresh instanceof HTMLElement) old.onclick = fresh.onclick;
+  patch(old, [...fresh.childNodes]);
+}

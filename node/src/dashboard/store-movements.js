@@ -1,0 +1,74 @@
+// @ts-check
+// Movements in plain words, for an item's history and the store's activity.
+
+import { h, number } from "./dom.js";
+import { dateTime, emptyState, heading, itemLink, signed, userText } from "./store-dom.js";
+import { recentMovements } from "./store-feed.js";
+
+/** @typedef {import("./store-api.js").Movement} Movement */
+
+/**
+ * Each kind's label, and the factor by which its `qty` changes the units on hand.
+ * @type {Record<string, [string, number]>}
+ */
+const KINDS = {
+  CREATED: ["Added to the store", 1],
+  RESERVED: ["Held for a customer", 0],
+  CONFIRMED: ["Sold", -1],
+  RELEASED: ["Released", 0],
+  EXPIRED: ["Hold expired", 0],
+  EXTENDED: ["Hold extended", 0],
+  SOLD: ["Sold at the till", -1],
+  RECEIVED: ["Delivery received", 1],
+  ADJUSTED: ["Corrected", 1],
+  COUNTED: ["Counted", 1],
+  TRANSFER_OUT: ["Sent to another store", -1],
+  TRANSFER_IN: ["Transfer received", 1],
+  SHORTFALL: ["Did not arrive", 0],
+  POLICY: ["Settings changed", 0],
+  RETIRED: ["Taken off sale", 0],
+  REACTIVATED: ["Put back on sale", 0],
+  COMMITTED: ["Paid, to be picked", 0],
+  BLOCKED: ["Blocked", 0],
+  WRITTEN_OFF: ["Written off", -1],
+  EXPECTED: ["Delivery announced", 0],
+};
+
+/** @param {Movement} movement */
+function describe({ kind, qty, receiptKind, orderId }) {
+  const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
+  if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: "Returned by a customer", factor };
+  return { label: kind === "EXPECTED" && qty < 0 ? "Delivery withdrawn" : label, factor };
+}
+
+/**
+ * @param {Movement[]} movements
+ * @param {string} [store] If given, each entry links to its item in this store.
+ */
+export function movementList(movements, store) {
+  /** @param {Movement} movement */
+  function entry(movement) {
+    const { label, factor } = describe(movement);
+    const change = factor * movement.qty;
+    const amount = factor === 0 ? (movement.qty === 0 ? "" : number(Math.abs(movement.qty))) : signed(change || 0);
+    const details = [movement.actor && `by ${movement.actor}`, movement.reason, movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
+    return h(
+      "li",
+      { class: "s-row", "data-key": movement.seq },
+      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
+      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, amount), h("small", {}, `${number(movement.onHand)} on hand`)),
+    );
+  }
+  return h("ul", { class: "s-rows s-movements" }, movements.map(entry));
+}
+
+/** @param {import("./store-route.js").Context} context */
+export async function activityScreen({ route: { store } }) {
+  const movements = await recentMovements(store);
+  return [
+    heading("Activity", "The latest changes, as they happen"),
+    movements.length === 0
+      ? emptyState("No recent activity", "Sales, deliveries and counts appear here as they happen.")
+      : h("div", { class: "s-card s-flush" }, movementList(movements, store)),
+  ];
+}

@@ -1,0 +1,157 @@
+// @ts-check
+// Orders to pick: the list, and the sheets that fulfil an order in full or short.
+
+import { count, h, number, tail } from "./dom.js";
+import { hasRole, listOrdersToPick, listRows, openLines, startCount } from "./store-api.js";
+import { badge, button, emptyState, heading, itemLink, moreButton, userText } from "./store-dom.js";
+import { address } from "./store-route.js";
+import { InvalidInput, checkboxField, openSheet, quantityField } from "./store-sheet.js";
+import { units } from "./store-tasks.js";
+import { randomId } from "./store-write.js";
+
+/**
+ * @typedef {import("./store-api.js").Order} Order
+ * @typedef {import("./store-api.js").Line} Line
+ * @typedef {import("./store-route.js").Context} Context
+ */
+
+/** Bounds the read that marks lines as short of stock. A store with more oversold items gets only some of the marks. */
+const MAX_OVERSOLD_ROWS = 999;
+/** A browser opens six connections to a host, and the feed holds one. */
+const CONCURRENT_READS = 5;
+
+/** @param {Order} order */
+const orderName = (order) => order.reference || `Order ${tail(order.orderId)}`;
+
+/** @type {(line: Line, qty: number) => { storeId: string, itemId: string, qty: number }} */
+const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
+
+/** @param {Context} context */
+export async function pickScreen(context) {
+  const { store, q, shown } = context.route;
+  const [orders, oversold] = await Promise.all([
+    listOrdersToPick(store, q ? { reference: q } : {}, shown),
+    listRows(store, { oversold: "true" }, MAX_OVERSOLD_ROWS),
+  ]);
+  const shortItems = new Set(oversold.items.map((row) => row.itemId));
+  return [
+    heading("Orders to pick", "Paid orders, oldest first"),
+    q ? h("a", { class: "s-back", href: address({ store, tab: "pick" }) }, "Show all orders") : null,
+    orders.items.length === 0
+      ? emptyState("Nothing to pick", q ? `No open order has the number ${q}.` : "Orders appear here as soon as they are paid.")
+      : h("ul", { class: "s-cards" }, orders.items.map((order) => orderCard(context, order, shortItems))),
+    moreButton(context.route, orders),
+  ];
+}
+
+/** @type {(context: Context, order: Order, shortItems: Set<string>) => HTMLElement} */
+function orderCard({ caller, route: { store } }, order, shortItems) {
+  const lines = openLines(order, store);
+  const name = orderName(order);
+  const total = lines.reduce((sum, line) => sum + line.reserved, 0);
+  /** @param {Line} line */
+  const entry = (line) =>
+    h(
+      "li",
+      { "data-key": line.itemId },
+      h("b", { class: "s-qty" }, `${number(line.reserved)} ×`),
+      itemLink(store, line.itemId),
+      line.confirmed > 0 ? badge(`${number(line.confirmed)} picked`) : null,
+      shortItems.has(line.itemId) ? badge("Short", "bad") : null,
+    );
+  const actions = h(
+    "div",
+    { class: "s-actions" },
+    button("Short pick", () => shortPick(caller, order, lines), { class: "s-secondary", "data-action": "short-pick", "aria-label": `Short pick ${name}` }),
+    button("Fulfil", () => fulfil(order, lines), { "data-action": "fulfil", "aria-label": `Fulfil ${name}` }),
+  );
+  return h(
+    "li",
+    { class: "s-card", "data-key": order.orderId },
+    h("div", { class: "s-card-top" }, h("h3", { title: order.orderId }, userText(name)), h("small", {}, count(total, "unit", "units"))),
+    h("ul", { class: "s-lines" }, lines.map(entry)),
+    hasRole(caller, "stock") || hasRole(caller, "sell") ? actions : null,
+  );
+}
+
+/** @type {(order: Order, lines: Line[]) => void} */
+function fulfil(order, lines) {
+  const form = () => ({
+    body: [
+      h("p", {}, "Confirm that all of these are leaving the store, with the customer or in a parcel."),
+      h("ul", { class: "s-lines" }, lines.map((line) => h("li", {}, h("b", { class: "s-qty" }, `${number(line.reserved)} ×`), userText(line.itemId)))),
+    ],
+    write: () => ({
+      path: `/orders/${order.orderId}/fulfillments`,
+      // Without lines, the request would also fulfil other stores' units.
+      body: { fulfillmentId: randomId(), lines: lines.map((line) => part(line, line.reserved)) },
+      summary: `fulfilled ${orderName(order)}`,
+    }),
+  });
+  openSheet({ title: "Fulfil order", subject: orderName(order), submit: "Fulfil", form });
+}
+
+/**
+ * The fields of one line of a short pick. `start` is absent if the caller may not count.
+ * @param {Line} line
+ * @param {number} index
+ * @param {import("./store-api.js").CountStart | undefined} start
+ */
+function shortPickLine(line, index, start) {
+  const { itemId, reserved } = line;
+  const found = quantityField({ name: `found-${index}`, label: itemId, hint: `Units found, of ${number(reserved)}`, value: reserved, min: 0, max: reserved });
+  const others = quantityField({
+    name: `others-${index}`,
+    label: "Other units still in the store",
+    hint: "Blocked, or set aside for other customers. The shelf is counted as empty.",
+    value: start?.row.blocked ?? 0,
+    min: 0,
+  });
+  const isShort = () => (found.peek() ?? reserved) < reserved;
+  others.element.hidden = true;
+  found.input.addEventListener("input", () => (others.element.hidden = !start || !isShort()));
+  return { line, start, found, others, isShort, element: h("div", { class: "s-group" }, found.element, others.element) };
+}
+
+/**
+ * Counts the short items, fulfils the units found and optionally cancels the rest, in one atomic batch. Cancelling is offered only
+ * together with the count, because the missing units would otherwise go back on sale.
+ * @type {(caller: import("./store-api.js").Caller, order: Order, lines: Line[]) => void}
+ */
+function shortPick(caller, order, lines) {
+  const { orderId } = order;
+  const mayCount = hasRole(caller, "stock");
+  async function form() {
+    /** @type {import("./store-api.js").CountStart[]} */
+    const starts = [];
+    for (let at = 0; mayCount && at < lines.length; at += CONCURRENT_READS) {
+      starts.push(...(await Promise.all(lines.slice(at, at + CONCURRENT_READS).map((line) => startCount(line.storeId, line.itemId)))));
+    }
+    const entries = lines.map((line, index) => shortPickLine(line, index, starts[index]));
+    const cancel = checkboxField("cancel", "Cancel the missing units and refund the customer");
+
+    function write() {
+      const picked = entries.filter(({ found }) => found.read() > 0).map(({ line, found }) => part(line, found.read()));
+      const short = entries.filter((entry) => entry.isShort());
+      const firstInput = entries[0].found.input;
+      if (short.length === 0) throw new InvalidInput("Lower the number for each item that is short. If you found everything, use Fulfil.", firstInput);
+      if (picked.length === 0 && !mayCount) throw new InvalidInput("With nothing found, there is nothing that this key can record.", firstInput);
+      const missing = short.map(({ line, found }) => part(line, line.reserved - found.read()));
+      /** @type {object[]} */
+      const commands = short.flatMap(({ line: { storeId, itemId }, start, found, others }) =>
+        // The count dates from before the fulfillment, so it includes the units in the picker's hands.
+        start ? [{ op: "count", storeId, itemId, counted: found.read() + others.read(), ...start.when, reason: "short pick" }] : [],
+      );
+      if (picked.length > 0) commands.push({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: picked });
+      if (cancel.input.checked) commands.push({ op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: "short pick" });
+      const summary = `short pick of ${orderName(order)}, missing ${missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ")}`;
+      return { path: "/batch", body: { atomic: true, commands }, summary };
+    }
+
+    const intro = "The units that you found are fulfilled. Missing units stay on the order, so that another store can supply them.";
+    const warning = "This key cannot correct the stock. Ask a colleague to count each short item, or the shop may keep selling it.";
+    const body = [h("p", {}, intro), mayCount ? null : h("p", { class: "aside" }, warning), ...entries.map((entry) => entry.element)];
+    return { body: [...body, mayCount && hasRole(caller, "sell") ? cancel.element : null], write };
+  }
+  openSheet({ title: "Short pick", subject: orderName(order), submit: "Save short pick", form });
+}
