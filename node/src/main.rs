@@ -1,9 +1,10 @@
 //! The `holdfast-node` binary: runs a subcommand or a node, and turns the result into an exit code.
 
+use std::fmt::Display;
 use std::process::ExitCode;
 
 use holdfast_node::{Command, Config, Parsed, command_line, run};
-use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, run_process};
+use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, print_stderr, run_process, write_stdout};
 use holdfast_replica::Member;
 
 /// Requests make many small allocations that one thread allocates and another frees, which mimalloc handles well.
@@ -17,29 +18,21 @@ fn main() -> ExitCode {
         Ok(Parsed { command: Some(Command::Recover(recover)), .. }) => {
             let member = Member { id: recover.id, peer: recover.peer.clone(), http: recover.http.clone() };
             if !recover.accept_data_loss {
-                eprintln!("{}", recover.explanation());
+                print_stderr(recover.explanation());
                 return ExitCode::from(EXIT_CANNOT_START);
             }
             match holdfast_replica::force_new_cluster(&recover.dir, &member) {
-                Ok(done) => {
-                    println!("{done}");
-                    ExitCode::SUCCESS
-                }
+                Ok(done) => print_result(&done, ExitCode::SUCCESS),
                 Err(error) => cannot_start(&error.to_string()),
             }
         }
         Ok(Parsed { command: Some(Command::VerifyBackup(verify)), .. }) => match verify.run() {
-            Ok((found, is_well)) => {
-                println!("{found}");
-                if is_well { ExitCode::SUCCESS } else { ExitCode::from(EXIT_STOPPED) }
-            }
+            Ok((found, true)) => print_result(&found, ExitCode::SUCCESS),
+            Ok((found, false)) => print_result(&found, ExitCode::from(EXIT_STOPPED)),
             Err(error) => cannot_start(&error),
         },
         Ok(Parsed { command: Some(Command::Restore(restore)), .. }) => match restore.run() {
-            Ok(done) => {
-                println!("{done}");
-                ExitCode::SUCCESS
-            }
+            Ok(done) => print_result(&done, ExitCode::SUCCESS),
             Err(error) => cannot_start(&error),
         },
         Ok(Parsed { command: Some(Command::Manual(manual)), .. }) => match manual.write(command_line()) {
@@ -49,6 +42,13 @@ fn main() -> ExitCode {
         Ok(Parsed { config: Some(config), .. }) => serve(config),
         Ok(_) => cannot_start("nothing to do"),
         Err(error) => cannot_start(&error.to_string()),
+    }
+}
+
+fn print_result(result: &dyn Display, code: ExitCode) -> ExitCode {
+    match write_stdout(format!("{result}\n").as_bytes()) {
+        Ok(()) => code,
+        Err(error) => cannot_start(&format!("cannot write to standard output: {error}")),
     }
 }
 

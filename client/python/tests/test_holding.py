@@ -45,6 +45,14 @@ def test_a_hold_that_the_block_ended_is_left_alone(
     assert balances(client, store) == expected
 
 
+def test_a_release_by_another_caller_is_reported(connect: Any, store: str) -> None:
+    client = connect()
+    with pytest.raises(holdfast.ConflictError) as raised, client.holding(cart(store)) as hold:
+        connect().request("POST", f"/holds/{hold['holdId']}/release", {})
+    assert raised.value.code == "hold_released"
+    assert balances(client, store) == (10, 0)
+
+
 def test_an_expired_hold_is_reported(connect: Any, store: str) -> None:
     client = connect()
     with pytest.raises(holdfast.HoldExpiredError), client.holding(cart(store, ttlSeconds=1)) as hold:

@@ -6,20 +6,20 @@ use tokio::runtime::Handle;
 
 use crate::{Client, Error};
 
-/// The refusals of a confirmation which show that the block has decided the hold's fate itself.
-const ENDED_BY_WORK: [ErrorCode; 3] =
-    [ErrorCode::HoldConfirmed, ErrorCode::HoldReleased, ErrorCode::HoldOfOrder];
+/// The refusals of a confirmation which show that the units are sold, or belong to an order.
+const ENDED_BY_WORK: [ErrorCode; 2] = [ErrorCode::HoldConfirmed, ErrorCode::HoldOfOrder];
 
 impl Client {
     /// Creates a hold, runs `work` with it and returns its result. If `work` succeeds, the hold is confirmed, unless `work` has
-    /// ended it or handed it to an order. If `work` fails, the hold is released before this returns. If `work` panics or is
+    /// confirmed it or handed it to an order. If `work` fails, the hold is released before this returns. If `work` panics or is
     /// cancelled, the hold is released in the background.
     ///
     /// Set `ttl_seconds`: a hold that cannot be released, because the cluster is unreachable or this process ends, must expire.
     ///
     /// # Errors
     /// Returns the error of [`Client::hold_sourced`], of `work` or of [`Client::confirm`], whichever fails. The last is
-    /// `hold_expired` if `work` outlasted the hold. A failed release never replaces the error of `work`. Returns
+    /// `hold_expired` if `work` outlasted the hold, and `hold_released` if anyone released it, because nothing was then sold.
+    /// A failed release never replaces the error of `work`. Returns
     /// [`Error::Invalid`] without running `work` if the body names a hold that has already ended.
     pub async fn with_hold<T, E, F>(&self, body: NewSourcedHold, work: impl FnOnce(Hold) -> F) -> Result<T, E>
     where

@@ -557,16 +557,16 @@ export interface components {
     };
     /** A store's next movements. */
     MovementsBody: {
-      /** The `cursor` of the previous message. */
+      /** The `cursor` of the previous message. Any other value means a gap. */
       after: string;
-      /** The feed cursor after the last movement. */
+      /** The feed cursor after this message. */
       cursor: string;
-      /** The movements, oldest first. */
+      /** The movements, oldest first. Deduplicate them by `seq`. */
       movements: Movement[];
-      /** The store. */
+      /** The store whose stock moved. */
       storeId: string;
     };
-    /** A webhook message. */
+    /** The `stock.movements` webhook message. */
     MovementsMessage: {
       data: MovementsBody;
       /** When the message was built, in RFC 3339. */
@@ -1120,21 +1120,22 @@ export interface components {
       /** The time to live in seconds. If absent, the hold never expires. */
       ttlSeconds?: number | null;
     };
-    /** One part of a reset. */
+    /** One part of a reset. A reset sends all current balances to a store that has missed movements, and replaces the store's copy. */
     ResetBody: {
-      /** The feed cursor after which movements resume. */
+      /** The feed cursor after which movements resume once the reset is complete. The store should skip any movement that is not newer than its row's `lastSeq`. */
       cursor: string;
+      /** Whether this part completes the reset. */
       isLast: boolean;
-      /** The number of this part, starting at 1. */
+      /** The number of this part, starting at 1. On receiving part 1, the store should discard its copy of the balances. */
       part: number;
-      /** `START`, `DEAD_LETTER`, `BEHIND` or `OTHER_EPOCH`. */
+      /** Why the reset is sent: `START` (there is no position to resume from), `DEAD_LETTER` (a message could not be delivered), `BEHIND` (the missed movements are no longer retained) or `OTHER_EPOCH` (the store's cursor belongs to another epoch of the feed). */
       reason: string;
-      /** The rows. */
+      /** The stock rows in this part, ordered by item ID. */
       rows: RowBody[];
-      /** The store. */
+      /** The ID of the store whose balances are being sent. */
       storeId: string;
     };
-    /** A webhook message. */
+    /** The `stock.reset` webhook message. */
     ResetMessage: {
       data: ResetBody;
       /** When the message was built, in RFC 3339. */
@@ -1255,7 +1256,7 @@ export interface components {
         response: Group;
       };
       "GET /holds": {
-        query?: { consistency?: Consistency; storeId?: StoreId; itemId?: ItemId; status?: "HELD" | "CONFIRMED" | "RELEASED" | "EXPIRED" | "WRITTEN_OFF"; kind?: "RESERVATION" | "COMMITTED" | "BLOCK"; after?: string; limit?: number; };
+        query?: { consistency?: Consistency; storeId?: StoreId; itemId?: ItemId; status?: "HELD" | "CONFIRMED" | "RELEASED" | "EXPIRED" | "WRITTEN_OFF"; kind?: "RESERVATION" | "COMMITTED" | "BLOCK"; owner?: Owner; after?: string; limit?: number; };
         response: HoldList;
       };
       "POST /holds": { body: NewHold; response: Hold; };
@@ -1375,7 +1376,7 @@ export interface components {
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
       "GET /movements": {
-        query?: { after?: number; storeId?: StoreId; itemId?: ItemId; limit?: number; consistency?: Consistency; };
+        query?: { after?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; limit?: number; consistency?: Consistency; };
         response: MovementPage;
       };
       "GET /openapi.json": { response: unknown; };
@@ -1451,7 +1452,7 @@ export interface components {
         response: Subscription;
       };
       "GET /transfers": {
-        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED"; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED"; reference?: Reference; after?: number; limit?: number; consistency?: Consistency; };
         response: TransferPage;
       };
       "POST /transfers": { body: NewTransfer; response: Transfer; };

@@ -102,7 +102,7 @@ impl Restore {
             return Ok(restored_json(&restored, self.seq, &warnings).to_string());
         }
         for warning in &warnings {
-            eprintln!("warning: {warning}");
+            holdfast_process::print_stderr(format_args!("warning: {warning}"));
         }
         Ok(restored_text(&restored, &members))
     }

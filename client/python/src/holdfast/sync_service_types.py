@@ -406,18 +406,18 @@ class MovementsBody(TypedDict):
     """A store's next movements."""
 
     after: str
-    """The `cursor` of the previous message."""
+    """The `cursor` of the previous message. Any other value means a gap."""
     cursor: str
-    """The feed cursor after the last movement."""
+    """The feed cursor after this message."""
     movements: list[Movement]
-    """The movements, oldest first."""
+    """The movements, oldest first. Deduplicate them by `seq`."""
     storeId: str
-    """The store."""
+    """The store whose stock moved."""
 
 
 @final
 class MovementsMessage(TypedDict):
-    """A webhook message."""
+    """The `stock.movements` webhook message."""
 
     data: MovementsBody
     timestamp: str
@@ -872,24 +872,32 @@ class Problem(TypedDict):
 
 @final
 class ResetBody(TypedDict):
-    """One part of a reset."""
+    """One part of a reset. A reset sends all current balances to a store that has missed movements, and replaces the store's copy."""
 
     cursor: str
-    """The feed cursor after which movements resume."""
+    """
+    The feed cursor after which movements resume once the reset is complete. The store should skip any movement that is not
+    newer than its row's `lastSeq`.
+    """
     isLast: bool
+    """Whether this part completes the reset."""
     part: int
-    """The number of this part, starting at 1."""
+    """The number of this part, starting at 1. On receiving part 1, the store should discard its copy of the balances."""
     reason: str
-    """`START`, `DEAD_LETTER`, `BEHIND` or `OTHER_EPOCH`."""
+    """
+    Why the reset is sent: `START` (there is no position to resume from), `DEAD_LETTER` (a message could not be delivered),
+    `BEHIND` (the missed movements are no longer retained) or `OTHER_EPOCH` (the store's cursor belongs to another epoch of
+    the feed).
+    """
     rows: list[RowBody]
-    """The rows."""
+    """The stock rows in this part, ordered by item ID."""
     storeId: str
-    """The store."""
+    """The ID of the store whose balances are being sent."""
 
 
 @final
 class ResetMessage(TypedDict):
-    """A webhook message."""
+    """The `stock.reset` webhook message."""
 
     data: ResetBody
     timestamp: str

@@ -24,7 +24,7 @@ async fn a_block_that_succeeds_confirms_the_hold_unless_it_has_disposed_of_it() 
     for (confirmation, expected) in [
         (Act::json(&held()), Ok(7)),
         (Act::problem(ErrorCode::HoldOfOrder), Ok(7)),
-        (Act::problem(ErrorCode::HoldReleased), Ok(7)),
+        (Act::problem(ErrorCode::HoldReleased), Err(Some(ErrorCode::HoldReleased))),
         (Act::problem(ErrorCode::HoldExpired), Err(Some(ErrorCode::HoldExpired))),
     ] {
         let node = Node::start([Act::json(&held()), confirmation]).await;

@@ -7,13 +7,14 @@ from contextlib import asynccontextmanager
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._core.calls import route, row_route, write
+from holdfast._core.releases import note_release, watch_releases
 from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
 from holdfast.ids import new_hold_id
 
 _logger = logging.getLogger("holdfast")
 
-_ENDED_BY_BLOCK = ("hold_confirmed", "hold_released", "hold_of_order")
-_NOTHING_TO_RELEASE = (*_ENDED_BY_BLOCK, "hold_expired", "unknown_hold")
+_SOLD_OR_ORDERED = ("hold_confirmed", "hold_of_order")
+_NOTHING_TO_RELEASE = (*_SOLD_OR_ORDERED, "hold_released", "hold_expired", "unknown_hold")
 
 
 class AsyncHolds(AsyncBase):
@@ -32,6 +33,7 @@ class AsyncHolds(AsyncBase):
 
         Raises:
             HoldExpiredError: The hold expired before the block ended, so its units were not sold.
+            ConflictError: Another process released the hold (`hold_released`), so its units were not sold.
         """
         hold_id = body.get("holdId") or new_hold_id()
         try:
@@ -44,14 +46,16 @@ class AsyncHolds(AsyncBase):
         if hold["status"] != "HELD":
             raise InvalidRequestError(f"{hold_id} is already {hold['status']}; use a new holdId")
         try:
-            yield hold
+            with watch_releases(hold_id) as watch:
+                yield hold
         except BaseException as error:
             await self._release_after(error, hold_id)
             raise
         try:
             hold.update(await self._end_hold(hold_id, "confirm"))
         except HoldfastError as error:
-            if not (isinstance(error, RefusedError) and error.code in _ENDED_BY_BLOCK):
+            expected = (*_SOLD_OR_ORDERED, "hold_released") if watch.released_here else _SOLD_OR_ORDERED
+            if not (isinstance(error, RefusedError) and error.code in expected):
                 error.ids = {"holdId": hold_id}
                 raise
 
@@ -106,7 +110,7 @@ class AsyncHolds(AsyncBase):
     ) -> types.Hold:
         """Puts the whole hold back on sale, or only `lines`."""
         call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
-        return await self._send(types.Hold, call)
+        return note_release(await self._send(types.Hold, call))
 
     async def confirm_line(
         self, store_id: str, item_id: str, body: types.Confirm, *, idempotency_key: str | None = None
@@ -120,7 +124,7 @@ class AsyncHolds(AsyncBase):
     ) -> types.Hold:
         """Releases `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
-        return await self._send(types.Hold, call)
+        return note_release(await self._send(types.Hold, call))
 
     async def extend(
         self, hold_id: str, ttl_seconds: int, *, idempotency_key: str | None = None

@@ -7,14 +7,15 @@ from contextlib import contextmanager
 
 from holdfast import types
 from holdfast._core.calls import route, row_route, write
+from holdfast._core.releases import note_release, watch_releases
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
 from holdfast.ids import new_hold_id
 
 _logger = logging.getLogger("holdfast")
 
-_ENDED_BY_BLOCK = ("hold_confirmed", "hold_released", "hold_of_order")
-_NOTHING_TO_RELEASE = (*_ENDED_BY_BLOCK, "hold_expired", "unknown_hold")
+_SOLD_OR_ORDERED = ("hold_confirmed", "hold_of_order")
+_NOTHING_TO_RELEASE = (*_SOLD_OR_ORDERED, "hold_released", "hold_expired", "unknown_hold")
 
 
 class Holds(Base):
@@ -33,6 +34,7 @@ class Holds(Base):
 
         Raises:
             HoldExpiredError: The hold expired before the block ended, so its units were not sold.
+            ConflictError: Another process released the hold (`hold_released`), so its units were not sold.
         """
         hold_id = body.get("holdId") or new_hold_id()
         try:
@@ -45,14 +47,16 @@ class Holds(Base):
         if hold["status"] != "HELD":
             raise InvalidRequestError(f"{hold_id} is already {hold['status']}; use a new holdId")
         try:
-            yield hold
+            with watch_releases(hold_id) as watch:
+                yield hold
         except BaseException as error:
             self._release_after(error, hold_id)
             raise
         try:
             hold.update(self._end_hold(hold_id, "confirm"))
         except HoldfastError as error:
-            if not (isinstance(error, RefusedError) and error.code in _ENDED_BY_BLOCK):
+            expected = (*_SOLD_OR_ORDERED, "hold_released") if watch.released_here else _SOLD_OR_ORDERED
+            if not (isinstance(error, RefusedError) and error.code in expected):
                 error.ids = {"holdId": hold_id}
                 raise
 
@@ -107,7 +111,7 @@ class Holds(Base):
     ) -> types.Hold:
         """Puts the whole hold back on sale, or only `lines`."""
         call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
-        return self._send(types.Hold, call)
+        return note_release(self._send(types.Hold, call))
 
     def confirm_line(
         self, store_id: str, item_id: str, body: types.Confirm, *, idempotency_key: str | None = None
@@ -121,7 +125,7 @@ class Holds(Base):
     ) -> types.Hold:
         """Releases `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
-        return self._send(types.Hold, call)
+        return note_release(self._send(types.Hold, call))
 
     def extend(self, hold_id: str, ttl_seconds: int, *, idempotency_key: str | None = None) -> types.Hold:
         """Moves a hold's deadline to `ttl_seconds` from now, unless it is later already."""
