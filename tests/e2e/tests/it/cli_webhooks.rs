@@ -85,7 +85,7 @@ async fn dead_events_are_listed_across_pages_replayed_and_deleted() {
         let event = |n| json!({"eventId": format!("e{n}"), "occurredAt": at, "type": "SALE", "itemId": "A", "qty": 1});
         http.post(&format!("/stores/{store}/events"), Value::from_iter((0..count).map(event)))
             .await
-            .expect(200);
+            .expect(207);
     }
     assert_eq!(shell.listed("dead-letter list --store S1", "storeId").await, ["S1"; 55]);
     shell.shows("dead-letter list --limit 2", 0, &["FROM_STORE DEAD", "showing the first 2"]).await;

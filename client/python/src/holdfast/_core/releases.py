@@ -26,7 +26,7 @@ def watch_releases(hold_id: str) -> Iterator[ReleaseWatch]:
 
 
 def note_release(hold: types.Hold) -> types.Hold:
-    """Takes and returns the response to a release. A partial release leaves the hold open, and does not count."""
+    """Takes and returns the response to a release. A partial release does not count."""
     watch = _watches.get(hold.get("holdId", "").lower())
     if watch is not None and hold["status"] == "RELEASED":
         watch.released_here = True
