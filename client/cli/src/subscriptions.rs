@@ -36,6 +36,8 @@ pub enum SubscriptionCommand {
     ///
     /// The sync service starts to deliver within seconds, beginning with a reset that contains the store's rows.
     ///
+    /// Each run generates a new secret, so a retry with --idempotency-key needs --id and --secret-file.
+    ///
     /// Example: holdfast subscription create S1 http://127.0.0.1:9000/hook
     Create(CreateArgs),
     /// Delete a subscription and its secrets

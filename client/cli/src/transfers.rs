@@ -165,7 +165,7 @@ pub struct ListArgs {
     /// List only transfers with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
-    /// List only transfers that were created with this external reference
+    /// List only transfers that were created with this external reference, if the ledger still has that movement
     #[arg(long)]
     reference: Option<Reference>,
     /// Maximum number of transfers to list

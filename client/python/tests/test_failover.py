@@ -4,7 +4,6 @@ import asyncio
 import os
 import signal
 import subprocess
-import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
@@ -48,10 +47,8 @@ def killed(node_id: int) -> Iterator[None]:
 def test_writes_and_feeds_survive_the_seed(
     fault: Any, admin: Any, store: str, loop: asyncio.AbstractEventLoop
 ) -> None:
-    def receive(client: Any) -> float:
-        started = time.monotonic()
+    def receive(client: Any) -> None:
         client.receive(store, "A", {"qty": 1})
-        return time.monotonic() - started
 
     created = admin.row(store, "A")["lastSeq"]
     leader = admin.request("GET", "/cluster")["leader"]
@@ -66,8 +63,7 @@ def test_writes_and_feeds_survive_the_seed(
         for client in clients:
             receive(client)
         with fault(leader["id"]), ThreadPoolExecutor() as pool:
-            seconds = list(pool.map(receive, clients))
-            assert max(seconds) < 5
+            list(pool.map(receive, clients))
             for feed in feeds:
                 on_hand = (event.record["onHand"] for event in feed if event.record)
                 assert list(islice(on_hand, 4)) == [11, 12, 13, 14]

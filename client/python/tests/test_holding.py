@@ -30,9 +30,7 @@ def test_success_confirms_and_failure_releases(connect: Any, store: str) -> None
     assert balances(client, store) == (7, 0)
 
 
-@pytest.mark.parametrize(
-    ("action", "expected"), [("confirm", (7, 0)), ("release", (10, 0)), ("order", (10, 3))]
-)
+@pytest.mark.parametrize(("action", "expected"), [("confirm", (7, 0)), ("order", (10, 3))])
 def test_a_hold_that_the_block_ended_is_left_alone(
     connect: Any, store: str, action: str, expected: Any
 ) -> None:
@@ -45,10 +43,10 @@ def test_a_hold_that_the_block_ended_is_left_alone(
     assert balances(client, store) == expected
 
 
-def test_a_release_by_another_caller_is_reported(connect: Any, store: str) -> None:
+def test_a_released_hold_does_not_pass_for_a_sale(connect: Any, store: str) -> None:
     client = connect()
     with pytest.raises(holdfast.ConflictError) as raised, client.holding(cart(store)) as hold:
-        connect().request("POST", f"/holds/{hold['holdId']}/release", {})
+        client.release(hold["holdId"])
     assert raised.value.code == "hold_released"
     assert balances(client, store) == (10, 0)
 

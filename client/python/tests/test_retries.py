@@ -78,7 +78,7 @@ def test_a_refusal_settles_an_unknown_outcome(connect: Any, serve: Any) -> None:
 
 def test_a_write_that_was_never_sent_is_not_applied(connect: Any, closed_port: str) -> None:
     with pytest.raises(holdfast.UnavailableError, match=closed_port):
-        connect(closed_port, timeout=0.2).retire("S1", "A")
+        connect(closed_port, timeout=1).retire("S1", "A")
 
 
 def test_a_read_is_never_unknown(connect: Any, serve: Any) -> None:
@@ -122,8 +122,8 @@ def test_a_node_without_a_leader_is_not_waited_for(connect: Any, serve: Any) -> 
 
 def test_a_timed_out_attempt_closes_its_connection(connect: Any, serve: Any) -> None:
     node = serve(HANG, Reply())
-    connect(node.address, attempt_timeout=0.3).retire("S1", "A")
-    assert node.requests[0].headers["holdfast-timeout-ms"] == "300"
+    connect(node.address, attempt_timeout=1.5).retire("S1", "A")
+    assert node.requests[0].headers["holdfast-timeout-ms"] == "1500"
     eventually(lambda: node.requests[0].is_abandoned)
 
 

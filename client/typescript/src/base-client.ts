@@ -7,7 +7,6 @@ import { type NewApiKey, type Routes, WRITES_WITHOUT_IDEMPOTENCY_KEY } from "./g
 import { type ClientOptions, type ReadOptions, type WriteOptions, resolveOptions } from "./options.js";
 import { Paginated } from "./pages.js";
 import type { ApiResponse } from "./response.js";
-import { HoldScopes } from "./with-hold.js";
 
 /** The default `limit` of a list, ten times a node's, because an iterator is usually read to its end. */
 const PAGE_SIZE = 1000;
@@ -45,7 +44,6 @@ interface Arguments {
 
 export class BaseClient {
   protected readonly cluster: Cluster;
-  protected readonly holdScopes = new HoldScopes();
 
   /** Validates the options. It does not connect until the first call. */
   constructor(options: ClientOptions) {
@@ -102,7 +100,8 @@ export class BaseClient {
       if (id !== undefined) ids[name as keyof RequestIds] = id;
     }
     const body = given.body === undefined ? undefined : { ...given.body, ...ids };
-    const idempotencyKey = options.idempotencyKey ?? (idempotency === "key" ? randomUUID() : undefined);
+    // An id is stored only if the write succeeds. The key stores a refusal too, so a delayed copy cannot succeed after it.
+    const idempotencyKey = options.idempotencyKey ?? (idempotency === "inherent" ? undefined : randomUUID());
     return (await this.#send(route, { ...given, body }, "idempotent", { ...options, idempotencyKey }, ids)).body;
   }
 
@@ -144,9 +143,7 @@ export class BaseClient {
     const path = buildPath(template, args.path, args.query);
     const body = args.body === undefined ? undefined : serialize(args.body);
     try {
-      const response = await this.cluster.call({ method, path, body, idempotencyKey, kind }, options);
-      if (kind !== "read") this.holdScopes.observe(response.body);
-      return response;
+      return await this.cluster.call({ method, path, body, idempotencyKey, kind }, options);
     } catch (error) {
       if (error instanceof HoldfastError) Object.assign(error, { ids, idempotencyKey });
       throw error;

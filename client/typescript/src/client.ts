@@ -15,7 +15,7 @@ import {
 import type { Paginated } from "./pages.js";
 import { type Snapshot, type SnapshotQuery, openSnapshot } from "./snapshot.js";
 import { StockClient } from "./stock-client.js";
-import type { WithHoldOptions } from "./with-hold.js";
+import { type WithHoldOptions, withHold } from "./with-hold.js";
 
 /** A dead letter may have 256 KiB. */
 const DEAD_LETTER_PAGE_SIZE = 20;
@@ -52,15 +52,15 @@ export class Client extends StockClient {
 
   /**
    * Holds stock while `block` runs, and returns the block's result. If the block throws, the hold is released and the
-   * block's error is rethrown. Otherwise the hold is confirmed, unless the block has ended it through this client or
-   * handed it to an order. If it cannot be confirmed, for example because it has expired, that error is thrown.
+   * block's error is rethrown. Otherwise the hold is confirmed, unless the block has confirmed it or handed it to an
+   * order. If it has expired or was released, nothing was sold, and that refusal is thrown.
    */
   withHold<Result>(
     request: api.NewHold,
     block: (hold: api.Hold) => Result | PromiseLike<Result>,
     options: WithHoldOptions = {},
   ): Promise<Result> {
-    return this.holdScopes.run(this, request, block, options);
+    return withHold(this, request, block, options);
   }
 
   /** Reads a hold or a block. */

@@ -51,14 +51,15 @@ export function classify(node: string, { status, headers }: HttpResponse, text: 
   if (isProblem(body)) {
     const detail = `${node}: ${body.code}: ${body.detail}`;
     if (body.code === "outcome_unknown") return { kind: "unknown", detail, problem: body };
-    if (!body.retryable) return { kind: "refused", problem: body };
+    // The key has stored an aborted batch, so a retry would get the same refusal.
+    if (!body.retryable || body.code === "batch_aborted") return { kind: "refused", problem: body };
     const mustWait = status === 429 || OVERLOAD_CODES.has(body.code);
     return { kind: "not-applied", detail, problem: body, retryAfterMs: mustWait ? retryAfterMs : undefined };
   }
   const detail = `${node}: unexpected response with status ${status}: ${JSON.stringify(text.slice(0, MAX_EXCERPT_LENGTH))}`;
   // A proxy may have forwarded the request before it failed.
-  if (status >= 500) return { kind: "unknown", detail, retryAfterMs };
-  if (status === 408 || status === 429) return { kind: "not-applied", detail, retryAfterMs };
+  if (status >= 500 || status === 408) return { kind: "unknown", detail, retryAfterMs };
+  if (status === 429) return { kind: "not-applied", detail, retryAfterMs };
   return { kind: "invalid", detail, status };
 }
 

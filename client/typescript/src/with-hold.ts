@@ -24,64 +24,46 @@ const NOTHING_TO_RELEASE: readonly ErrorCode[] = [
   "unknown_hold",
 ];
 
-/**
- * The holds whose blocks are running. The cluster does not say who released a hold, so a client notes its own
- * releases: a release by anyone else must not pass for a sale.
- */
-export class HoldScopes {
-  readonly #active = new Set<{ holdId: string; hasEnded: boolean }>();
+/** Refusals of a confirmation which show that the units are sold, or belong to an order. */
+const SOLD_OR_ORDERED: readonly ErrorCode[] = ["hold_confirmed", "hold_of_order"];
 
-  /** Inspects the response to a write, which may be a batch. */
-  observe(body: unknown): void {
-    if (this.#active.size === 0) return;
-    const { holdId, status, outcomes } = (body ?? {}) as Partial<Hold> & { outcomes?: { body: unknown }[] };
-    for (const outcome of outcomes ?? []) this.observe(outcome.body);
-    if (status !== "RELEASED" && status !== "CONFIRMED") return;
-    for (const scope of this.#active) scope.hasEnded ||= scope.holdId === holdId;
-  }
-
-  async run<Result>(
-    client: HoldClient,
-    request: NewHold,
-    block: (hold: Hold) => Result | PromiseLike<Result>,
-    { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
-  ): Promise<Result> {
-    const options = { timeoutMs, traceparent };
-    const release = async (holdId: string): Promise<void> => {
-      try {
-        await client.release(holdId, {}, options);
-      } catch (error) {
-        if (!(error instanceof RefusedError && NOTHING_TO_RELEASE.includes(error.code)))
-          report(onReleaseError, error, holdId);
-      }
-    };
-    const hold = await client.hold(request, { ...options, signal }).catch(async (error: unknown) => {
-      // The hold may exist, and the block will not run.
-      if (error instanceof OutcomeUnknownError && error.ids.holdId !== undefined) await release(error.ids.holdId);
-      throw error;
-    });
-    const { holdId } = hold;
-    if (hold.status !== "HELD") {
-      throw new InvalidArgumentError(`${holdId} is already ${hold.status} and reserves nothing: use a new holdId`);
-    }
-    const scope = { holdId, hasEnded: false };
-    this.#active.add(scope);
-    let result: Result;
+export async function withHold<Result>(
+  client: HoldClient,
+  request: NewHold,
+  block: (hold: Hold) => Result | PromiseLike<Result>,
+  { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
+): Promise<Result> {
+  const options = { timeoutMs, traceparent };
+  const release = async (holdId: string): Promise<void> => {
     try {
-      result = await block(hold);
-    } catch (blockError) {
-      if (!scope.hasEnded) await release(holdId);
-      throw blockError;
-    } finally {
-      this.#active.delete(scope);
-    }
-    try {
-      if (!scope.hasEnded) await client.confirm(holdId, {}, options);
+      await client.release(holdId, {}, options);
     } catch (error) {
-      if (!(error instanceof RefusedError && error.code === "hold_of_order")) throw error;
+      if (!(error instanceof RefusedError && NOTHING_TO_RELEASE.includes(error.code)))
+        report(onReleaseError, error, holdId);
     }
-    return result;
+  };
+  const hold = await client.hold(request, { ...options, signal }).catch(async (error: unknown) => {
+    // The hold may exist, and the block will not run.
+    if (error instanceof OutcomeUnknownError && error.ids.holdId !== undefined) await release(error.ids.holdId);
+    throw error;
+  });
+  const { holdId } = hold;
+  if (hold.status !== "HELD") {
+    throw new InvalidArgumentError(`${holdId} is already ${hold.status} and reserves nothing: use a new holdId`);
   }
+  let result: Result;
+  try {
+    result = await block(hold);
+  } catch (blockError) {
+    await release(holdId);
+    throw blockError;
+  }
+  try {
+    await client.confirm(holdId, {}, options);
+  } catch (error) {
+    if (!(error instanceof RefusedError && SOLD_OR_ORDERED.includes(error.code))) throw error;
+  }
+  return result;
 }
 
 /** Not even a failing callback may replace the block's error. */

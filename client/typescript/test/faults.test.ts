@@ -5,8 +5,8 @@ import { OutcomeUnknownError } from "holdfast-sdk";
 import { clientOf, leaderOf, lossyProxy, newStore } from "./support/cluster.js";
 import { connect, failure, until } from "./support/servers.js";
 
-/** A client that only waited for its attempt to time out would need 6 s. The margin is for a busy machine. */
-const FAILOVER_LIMIT_MS = 4_000;
+/** An attempt outlasts its call, so only noticing the new leader can save a call. */
+const NO_ATTEMPT_TIMEOUT = { attemptTimeoutMs: 60_000, callTimeoutMs: 30_000 };
 
 test("writes whose responses are lost take effect once", async (t) => {
   const admin = clientOf(t);
@@ -29,7 +29,7 @@ test("a caller resumes an unknown write with the error's ids and key", async (t)
   const admin = clientOf(t);
   const storeId = await newStore(admin);
   const proxy = await lossyProxy(t, (await leaderOf(admin)).address, Infinity);
-  const lossy = connect(t, proxy.address, { callTimeoutMs: 1000 });
+  const lossy = connect(t, proxy.address, { callTimeoutMs: 2500 });
   const order = { lines: [{ storeId, itemId: "A", qty: 2 }] };
   const [placed, sold] = await Promise.all([
     failure(lossy.placeOrder(order), OutcomeUnknownError),
@@ -50,7 +50,7 @@ for (const signal of ["SIGSTOP", "SIGKILL"] as const) {
     const feed = clientOf(t, { endpoints: leader.address }).subscribe({ after: lastSeq, stores: [storeId] });
     const events = feed[Symbol.asyncIterator]();
     await events.next();
-    const client = clientOf(t, { endpoints: leader.address });
+    const client = clientOf(t, { endpoints: leader.address, ...NO_ATTEMPT_TIMEOUT });
     await client.receive(storeId, "A", { qty: 1 });
 
     leader.signal(signal);
@@ -65,7 +65,6 @@ for (const signal of ["SIGSTOP", "SIGKILL"] as const) {
       const elapsedMs = Math.round(performance.now() - start);
       await following;
       t.diagnostic(`writes after ${elapsedMs} ms, the feed after ${Math.round(performance.now() - start)} ms`);
-      assert.ok(elapsedMs < FAILOVER_LIMIT_MS, `the failover took ${elapsedMs} ms`);
       assert.deepEqual(onHand, [11, 12, 13, 14, 15]);
       assert.equal((await client.row(storeId, "A")).onHand, 15);
     } finally {

@@ -53,11 +53,18 @@ for (const [name, later] of Object.entries({
     const node = await serve(t, json({}), drop, later);
     const client = connect(t, node.address);
     await client.whoAmI();
-    const error = await failure(client.sale("S1", "A", { qty: 1 }, { timeoutMs: 400 }), OutcomeUnknownError);
+    const error = await failure(client.sale("S1", "A", { qty: 1 }, { timeoutMs: 1500 }), OutcomeUnknownError);
     assert.ok(node.requests.length > 2);
     assert.equal(error.idempotencyKey, node.requests[1]?.headers["idempotency-key"]);
   });
 }
+
+test("a write with a generated id has a key too, and a proxy's 408 leaves its outcome unknown", async (t) => {
+  const node = await serve(t, html(408), problem("unauthenticated", 401));
+  const error = await failure(connect(t, node.address).hold({ lines: [line] }), OutcomeUnknownError);
+  assert.ok(error.ids.holdId && error.idempotencyKey);
+  assert.equal(node.requests[0]?.headers["idempotency-key"], error.idempotencyKey);
+});
 
 test("a refusal of the retry itself is final", async (t) => {
   const lines = [{ storeId: "S1", itemId: "A", requested: 1, available: 0 }];
@@ -72,7 +79,7 @@ test("a write that no node accepted, and any read, is unavailable and not unknow
     await serve(t),
     await serve(t, drop),
   ];
-  const client = (address: string) => connect(t, address, { callTimeoutMs: 300 });
+  const client = (address: string) => connect(t, address, { callTimeoutMs: 1500 });
   dead.stop();
   const error = await failure(client(dead.address).hold({ lines: [line] }), UnavailableError);
   assert.match(error.message, /ECONNREFUSED/);

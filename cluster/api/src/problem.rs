@@ -274,7 +274,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::SubscriptionExists { subscription } => Self::new(
                 Code::SubscriptionExists,
-                format!("{subscription} already exists with a different store, url or description"),
+                format!("{subscription} already exists with a different store, url, description or signals"),
             ),
             Refusal::SubscriptionsFull { limit } => Self::new(
                 Code::SubscriptionsFull,

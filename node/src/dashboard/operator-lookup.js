@@ -11,6 +11,7 @@ import { MAX_MATCHES, search, searchLedger } from "./operator-search.js";
  * @property {string} text
  * @property {Map<string, Found>} found
  * @property {boolean} isCut Whether some matches are not shown.
+ * @property {boolean} isTrimmed Whether the search has reached the start of a trimmed ledger.
  * @property {number | null} ledgerUpto The newest ledger record that is not searched yet: null before the first window, 0 after the last.
  */
 
@@ -33,7 +34,7 @@ export function startLookup() {
 function lookUp(text) {
   input().value = text;
   /** @type {Results} */
-  const results = { text, found: new Map(), isCut: false, ledgerUpto: 0 };
+  const results = { text, found: new Map(), isCut: false, isTrimmed: false, ledgerUpto: 0 };
   current = results;
   if (!text) return show(results, "Enter an id, a reference, or a hold's owner.");
   void run(results, async () => {
@@ -51,6 +52,7 @@ async function searchOlder(results) {
     const matches = await searchLedger(results.text, results.ledgerUpto);
     addMatches(results, matches);
     results.ledgerUpto = matches.olderUpto;
+    results.isTrimmed = matches.isTrimmed;
   } catch (error) {
     // A key that is restricted to some stores may not read the whole ledger.
     if (/** @type {{ status?: number }} */ (error).status !== 403) throw error;
@@ -77,9 +79,9 @@ async function run(results, step) {
   try {
     await step();
     const summary = results.found.size === 0 ? "Nothing found." : `${count(results.found.size, "record", "records")} found.`;
-    show(results, results.isCut ? `${summary} There are more: at most ${MAX_MATCHES} of each kind are shown.` : summary, olderButton(results));
+    show(results, results.isCut ? `${summary} There are more: at most ${MAX_MATCHES} of each kind are shown.` : summary, ledgerFooter(results));
   } catch (error) {
-    show(results, "", note("The search failed", /** @type {Error} */ (error).message, "error"), olderButton(results));
+    show(results, "", note("The search failed", /** @type {Error} */ (error).message, "error"), ledgerFooter(results));
   }
 }
 
@@ -87,7 +89,8 @@ async function run(results, step) {
  * @param {Results} results
  * @returns {HTMLElement | null}
  */
-function olderButton(results) {
+function ledgerFooter(results) {
+  if (results.isTrimmed) return h("p", { class: "more" }, "The ledger is trimmed. Find transfers and blocks from before its start by id.");
   if (!results.ledgerUpto) return null;
   const onclick = () => {
     input().focus({ preventScroll: true });

@@ -12,6 +12,9 @@ export const MAX_MATCHES = 50;
 /** The number of ledger records that one step searches, which is as many as the node examines for one page. */
 const LEDGER_WINDOW = 100_000;
 
+/** The most movements that one step reads, which is the largest page. One block or order can have many. */
+const MAX_MOVEMENTS = 10_000;
+
 const ID = /^(?:([OHT])-)?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i;
 /** Other text cannot be a hold's owner, and the node would reject the query. */
 const OWNER = /^(?!\.\.?$)[A-Za-z0-9_.:~@+=,-]{1,64}$/;
@@ -78,24 +81,28 @@ export async function search(text) {
  * Searches one window of the ledger for a reference. Only the ledger has the references of blocks, receipts and archived transfers.
  * @param {string} reference
  * @param {number | null} upto The last sequence number to search, or null for the newest.
- * @returns {Promise<Matches & { olderUpto: number }>} `olderUpto` is where the next window ends, or 0 if nothing older is retained.
+ * @returns {Promise<Matches & { olderUpto: number, isTrimmed: boolean }>} `olderUpto` is where the next window ends, or 0 if nothing
+ *   older is retained.
  */
 export async function searchLedger(reference, upto) {
   /** @type {number} */
   const last = upto ?? (await ask("/cluster")).appliedSeq;
   let olderUpto = Math.max(0, last - LEDGER_WINDOW);
+  let isTrimmed = false;
   /** @param {number} after @returns {Promise<{ movements: Movement[], next: number | null }>} */
-  const read = (after) => ask(`/movements?${new URLSearchParams({ reference, after: String(after), limit: String(MAX_MATCHES) })}`);
+  const read = (after) => ask(`/movements?${new URLSearchParams({ reference, after: String(after), limit: String(MAX_MOVEMENTS) })}`);
   const page = await read(olderUpto).catch((error) => {
     if (error.code !== "cursor_compacted") throw error;
-    olderUpto = 0;
+    [olderUpto, isTrimmed] = [0, true];
     return read(error.problem.oldestSeq - 1);
   });
   // Order events have no store, and `search` has found their orders.
   const movements = page.movements.filter((movement) => movement.storeId && (upto === null || movement.seq <= upto));
   const idOf = (/** @type {Movement} */ movement) => movement.transferId ?? movement.orderId ?? movement.holdId;
-  const records = await Promise.all([...new Set(movements.flatMap((movement) => idOf(movement) ?? []))].map(byId));
+  const ids = [...new Set(movements.flatMap((movement) => idOf(movement) ?? []))];
+  const records = await Promise.all(ids.slice(0, MAX_MATCHES).map(byId));
   /** @type {Found[]} */
   const plain = movements.filter((movement) => !idOf(movement)).map((record) => ({ type: "movement", record }));
-  return { found: [...records.flat(), ...plain], isCut: page.next !== null && page.next < last, olderUpto };
+  const isCut = Math.max(ids.length, plain.length) > MAX_MATCHES || page.movements.length === MAX_MOVEMENTS;
+  return { found: [...records.flat(), ...plain.slice(0, MAX_MATCHES)], isCut, olderUpto, isTrimmed };
 }

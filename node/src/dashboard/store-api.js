@@ -145,3 +145,13 @@ export const hasRole = (caller, role) => caller.roles.includes("admin") || calle
  * @type {(record: { lines: Line[] }, store: string) => Line[]}
  */
 export const openLines = (record, store) => record.lines.filter((line) => line.storeId === store && line.reserved > 0);
+
+/**
+ * Whether the hold or order at `path` still has exactly the open units that `lines` show.
+ * @type {(path: string, lines: Line[]) => Promise<boolean>}
+ */
+export async function hasOpenUnits(path, lines) {
+  /** @type {{ lines: Line[] }} */
+  const record = await ask(path);
+  return lines.every((seen) => openLines(record, seen.storeId).some((line) => line.itemId === seen.itemId && line.reserved === seen.reserved));
+}

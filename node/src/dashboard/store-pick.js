@@ -2,7 +2,7 @@
 // Orders to pick: the list, and the sheets that fulfil an order in full or short.
 
 import { count, h, number, tail } from "./dom.js";
-import { hasRole, listOrdersToPick, listRows, openLines, startCount } from "./store-api.js";
+import { hasOpenUnits, hasRole, listOrdersToPick, listRows, openLines, startCount } from "./store-api.js";
 import { badge, button, emptyState, heading, itemLink, moreButton, userText } from "./store-dom.js";
 import { address } from "./store-route.js";
 import { InvalidInput, checkboxField, openSheet, quantityField } from "./store-sheet.js";
@@ -63,7 +63,7 @@ function orderCard({ caller, route: { store } }, order, shortItems) {
     "div",
     { class: "s-actions" },
     button("Short pick", () => shortPick(caller, order, lines), { class: "s-secondary", "data-action": "short-pick", "aria-label": `Short pick ${name}` }),
-    button("Fulfil", () => fulfil(order, lines), { "data-action": "fulfil", "aria-label": `Fulfil ${name}` }),
+    button("Fulfil", () => fulfil(order, lines, shortItems), { "data-action": "fulfil", "aria-label": `Fulfil ${name}` }),
   );
   return h(
     "li",
@@ -74,10 +74,13 @@ function orderCard({ caller, route: { store } }, order, shortItems) {
   );
 }
 
-/** @type {(order: Order, lines: Line[]) => void} */
-function fulfil(order, lines) {
+/** @type {(order: Order, lines: Line[], shortItems: Set<string>) => void} */
+function fulfil(order, lines, shortItems) {
+  const short = lines.map((line) => line.itemId).filter((item) => shortItems.has(item));
   const form = () => ({
+    isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, lines),
     body: [
+      short.length === 0 ? null : h("p", { class: "aside" }, "The store is short of ", userText(short.join(", ")), ". Fulfil only if you have found every unit."),
       h("p", {}, "Confirm that all of these are leaving the store, with the customer or in a parcel."),
       h("ul", { class: "s-lines" }, lines.map((line) => h("li", {}, h("b", { class: "s-qty" }, `${number(line.reserved)} ×`), userText(line.itemId)))),
     ],
@@ -100,11 +103,14 @@ function fulfil(order, lines) {
 function shortPickLine(line, index, start) {
   const { itemId, reserved } = line;
   const found = quantityField({ name: `found-${index}`, label: itemId, hint: `Units found, of ${number(reserved)}`, value: reserved, min: 0, max: reserved });
+  // The picker may have some of these at hand, so no default is safe.
+  const forOthers = (start?.row.committed ?? 0) - reserved;
+  const otherOrders = forOthers > 0 ? ` Other paid orders have ${number(forOthers)}: include any that are picked.` : "";
   const others = quantityField({
     name: `others-${index}`,
     label: "Other units still in the store",
-    hint: "Blocked, or set aside for other customers. The shelf is counted as empty.",
-    value: start?.row.blocked ?? 0,
+    hint: `Blocked, or set aside for other customers. The shelf is counted as empty.${otherOrders}`,
+    value: forOthers > 0 ? undefined : (start?.row.blocked ?? 0),
     min: 0,
   });
   const isShort = () => (found.peek() ?? reserved) < reserved;
@@ -151,7 +157,8 @@ function shortPick(caller, order, lines) {
     const intro = "The units that you found are fulfilled. Missing units stay on the order, so that another store can supply them.";
     const warning = "This key cannot correct the stock. Ask a colleague to count each short item, or the shop may keep selling it.";
     const body = [h("p", {}, intro), mayCount ? null : h("p", { class: "aside" }, warning), ...entries.map((entry) => entry.element)];
-    return { body: [...body, mayCount && hasRole(caller, "sell") ? cancel.element : null], write };
+    const isCurrent = () => hasOpenUnits(`/orders/${orderId}`, lines);
+    return { body: [...body, mayCount && hasRole(caller, "sell") ? cancel.element : null], write, isCurrent };
   }
   openSheet({ title: "Short pick", subject: orderName(order), submit: "Save short pick", form });
 }

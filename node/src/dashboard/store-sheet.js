@@ -5,12 +5,14 @@ import { h, number } from "./dom.js";
 import { button, userText } from "./store-dom.js";
 import { currentRoute } from "./store-route.js";
 import { Burst, SCANNER_KEY_MS, isCharacter } from "./store-scanner.js";
-import { canRetry, retry, send, setUnconfirmed, unconfirmed } from "./store-write.js";
+import { CHANGED, canRetry, retry, send, setUnconfirmed, unconfirmed } from "./store-write.js";
 
 /**
  * `write` builds the request from the fields, or throws `InvalidInput`. `saved` words the result, which defaults to the write's summary.
+ * `isCurrent` reads whether the record is still as the form shows it. The cluster accepts two partial changes that fit, so without it
+ * two people who enter the same goods would both succeed.
  * @typedef {{ body: import("./store-dom.js").Child[], write: () => import("./store-write.js").Write,
- *   saved?: (response: any) => string }} Form
+ *   saved?: (response: any) => string, isCurrent?: () => Promise<boolean> }} Form
  * @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet
  */
 
@@ -103,6 +105,18 @@ export function openUnconfirmed() {
   const body = [h("p", {}, `No confirmation arrived. ${advice}`), button("I have checked the history: forget it", discard, { class: "s-secondary" })];
   dialog.show({ body, write: () => attempt });
   dialog.submit.hidden = !canRetry(attempt);
+}
+
+/** @type {(form: Form, write: import("./store-write.js").Write, store: string) => ReturnType<typeof send>} */
+async function sendIfCurrent(form, write, store) {
+  try {
+    if (form.isCurrent && !(await form.isCurrent())) return { state: "refused", message: `Nothing was saved. ${CHANGED}` };
+  } catch (error) {
+    // A record that this key may not read is one that it may not change, and the write's refusal explains that.
+    const { status, message } = /** @type {import("./api.js").Failed} */ (error);
+    if (status !== 403) return { state: "refused", message: `Nothing was saved. ${message}` };
+  }
+  return send(write, store);
 }
 
 class SheetDialog {
@@ -223,11 +237,12 @@ class SheetDialog {
   async #save() {
     if (this.#isBusy || !this.#form) return;
     const earlier = unconfirmed();
+    if (earlier && !canRetry(earlier)) return this.say("It is too late to try again safely. Close this and check the item's history.", "unknown");
     const write = earlier ?? this.#read(this.#form);
     if (!write) return;
     this.#setBusy(true);
     this.say("Saving…", "wait");
-    const outcome = await (earlier ? retry(earlier) : send(write, this.store));
+    const outcome = await (earlier ? retry(earlier) : sendIfCurrent(this.#form, write, this.store));
     this.#setBusy(false);
     if (outcome.state === "saved") {
       announceSaved(this.#form.saved?.(outcome.response) ?? `Saved: ${write.summary}.`);

@@ -1,9 +1,9 @@
 // @ts-check
 // The sheets that change stock: count, block, release, write off and receive.
 
-import { rowPath } from "./api.js";
+import { ask, rowPath } from "./api.js";
 import { count, h, number } from "./dom.js";
-import { byteLength, findRow, startCount } from "./store-api.js";
+import { byteLength, findRow, hasOpenUnits, startCount } from "./store-api.js";
 import { InvalidInput, checkboxField, openSheet, quantityField } from "./store-sheet.js";
 
 const MAX_REASON_BYTES = 256;
@@ -73,7 +73,8 @@ const ENDINGS = {
  * @param {import("./store-api.js").Line} line
  * @param {keyof typeof ENDINGS} ending
  */
-export function endBlock(block, { storeId, itemId, reserved }, ending) {
+export function endBlock(block, line, ending) {
+  const { storeId, itemId, reserved } = line;
   const { title, submit, done, text } = ENDINGS[ending];
   function form() {
     const qty = quantityField({ name: "qty", label: "Units", hint: `${number(reserved)} blocked: ${block.reason}`, value: reserved, min: 1, max: reserved });
@@ -82,7 +83,7 @@ export function endBlock(block, { storeId, itemId, reserved }, ending) {
       body: { lines: [{ storeId, itemId, qty: qty.read() }] },
       summary: `${done} ${units(qty.read(), itemId)}`,
     });
-    return { body: [h("p", {}, text), qty.element], write };
+    return { body: [h("p", {}, text), qty.element], write, isCurrent: () => hasOpenUnits(`/holds/${block.holdId}`, [line]) };
   }
   openSheet({ title, subject: itemId, submit, isDestructive: ending === "write-off", form });
 }
@@ -111,7 +112,8 @@ export function receiveGoods(transfer) {
       if (arrived === 0) throw new InvalidInput("Enter how many arrived, or record them all as missing.", qty.input);
       return { path: `/transfers/${transferId}/receive`, body: { qty: arrived }, summary };
     }
-    return { body: [qty.element, close.element], write };
+    const isCurrent = async () => (await ask(`/transfers/${transferId}`)).inTransit === inTransit;
+    return { body: [qty.element, close.element], write, isCurrent };
   }
   openSheet({ title: "Receive goods", subject: itemId, submit: "Receive", form });
 }

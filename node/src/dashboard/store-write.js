@@ -18,7 +18,7 @@ const RETRY_WINDOW_MS = 23 * 3600 * 1000;
 /** These statuses concern the caller or the connection, and say nothing about an earlier attempt. */
 const INCONCLUSIVE = [401, 403, 408, 429, 503];
 
-const CHANGED = "Somebody has changed this in the meantime. Close this and look again.";
+export const CHANGED = "Somebody has changed this in the meantime. Close this and look again.";
 /** @type {Record<string, string>} */
 const REFUSALS = {
   exceeds_order: CHANGED,
@@ -28,7 +28,6 @@ const REFUSALS = {
   exceeds_hold: CHANGED,
   hold_released: CHANGED,
   hold_confirmed: CHANGED,
-  batch_aborted: CHANGED,
   // A list hides other stores' lines from a store's key, so the page cannot tell beforehand that a block spans stores.
   forbidden: "This also concerns another store. Ask somebody whose key covers all of them.",
   cursor_compacted: "The count was started too long ago. Close this and count again.",
@@ -97,9 +96,15 @@ async function post(attempt, isRetry) {
       return { state: "unknown", message: "It is not known whether this was saved. Try again: it will not be saved twice." };
     }
     setUnconfirmed(null);
-    const reason = error.status === 503 ? "The system is busy or offline. Try again in a moment." : (REFUSALS[error.code] ?? error.message);
-    return { state: "refused", message: `Nothing was saved. ${reason}` };
+    return { state: "refused", message: `Nothing was saved. ${reasonOf(error)}` };
   }
+}
+
+/** @param {Failed & { problem?: { retryable?: boolean, failures?: { code: string, detail: string }[] } }} error */
+function reasonOf({ status, code, message, problem }) {
+  if (status === 503 || problem?.retryable) return "The system is busy or offline. Try again in a moment.";
+  const cause = problem?.failures?.[0];
+  return REFUSALS[cause?.code ?? code] ?? cause?.detail ?? message;
 }
 
 /** @param {Failed} error */

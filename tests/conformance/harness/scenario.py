@@ -24,6 +24,8 @@ WAIT_TIMEOUT_SECONDS = 70
 POLL_SECONDS = 0.02
 # A leader without followers stops appending when its lease ends, so waiting longer for that is pointless.
 APPEND_TIMEOUT_SECONDS = 0.8
+# A fault loses no response if it comes just after an election, or if the machine stalls. Further pauses make up for that.
+MAX_EXTRA_PAUSES = 3
 
 
 @dataclass(frozen=True)
@@ -79,12 +81,13 @@ class _Scenario:
         cluster.start(seed)
         self._trade("after the restart")
 
-        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
-        paused = self._feed_server()
-        pause = self._inject(paused, cluster.pause)
-        self._recover("during the pause", paused)
-        cluster.resume(paused)
-        self._trade("after the pause")
+        pause = self._pause()
+        faults = [kill, pause]
+        for _ in range(MAX_EXTRA_PAUSES):
+            ledger = cluster.read_all(_await_leader(cluster, NODES), "/movements", "movements", self._after)
+            if _is_conclusive(_lost_responses(faults, ledger)):
+                break
+            faults.append(self._pause())
 
         self._wait("the last operations", lambda: not driver.in_flight)
         leader = _await_leader(cluster, NODES)
@@ -93,10 +96,19 @@ class _Scenario:
         cluster.audit()
         history = self._history(leader)
         found = violations(history)
-        lost = kill.lost_responses(history.ledger) + pause.lost_responses(history.ledger)
-        if not (lost["ORDER_PLACED"] and lost["RECEIVED"]):
+        lost = _lost_responses(faults, history.ledger)
+        if not _is_conclusive(lost):
             found.append(f"inconclusive: the faults must lose a response to an order and a receipt, but lost {lost}")
         return Report(history, kill, pause, driver.longest_stall_seconds, found)
+
+    def _pause(self) -> Fault:
+        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
+        paused = self._feed_server()
+        fault = self._inject(paused, self._cluster.pause)
+        self._recover("during the pause", paused)
+        self._cluster.resume(paused)
+        self._trade("after the pause")
+        return fault
 
     def _trade(self, phase: str) -> None:
         """Keeps every buyer busy until the phase has had enough of each outcome. Operations remain in flight."""
@@ -211,6 +223,14 @@ class _Scenario:
             rows=[row for store in stores for row in cluster.read_all(node, f"/inventory/{store}/items", "rows")],
             ledger=cluster.read_all(node, "/movements", "movements", self._after),
         )
+
+
+def _lost_responses(faults: list[Fault], ledger: list[Json]) -> Counter[str]:
+    return sum((fault.lost_responses(ledger) for fault in faults), Counter[str]())
+
+
+def _is_conclusive(lost: Counter[str]) -> bool:
+    return lost["ORDER_PLACED"] > 0 and lost["RECEIVED"] > 0
 
 
 def _await_leader(cluster: Cluster, nodes: tuple[int, ...]) -> int:

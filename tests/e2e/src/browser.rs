@@ -17,6 +17,9 @@ use crate::{PATIENCE, eventually};
 /// The program that starts and steers the browser: Debian's package chromium-driver.
 const DRIVER: &str = "chromedriver";
 
+/// The driver's messages for a script that a page load interrupted. WebDriver has no error code of its own for that.
+const NAVIGATION_ERRORS: [&str; 3] = ["document unloaded", "aborted by navigation", "execution context"];
+
 /// How long saying goodbye to the driver may take.
 const GOODBYE: Duration = Duration::from_secs(5);
 
@@ -86,10 +89,18 @@ impl Browser {
         self.ask("execute/async", json!({"script": script, "args": []})).await
     }
 
-    /// Waits until a script returns something true.
+    /// Waits until a script returns something true, also across a page load that the page itself starts.
     pub async fn until(&self, what: &str, script: &str) {
         let script = format!("return !!({script});");
-        eventually(what, || async { (self.run(&script).await == true).then_some(()) }).await;
+        let path = format!("/session/{}/execute/sync", self.session);
+        eventually(what, || async {
+            let value = self.send(Method::POST, &path, Some(json!({"script": script, "args": []}))).await;
+            let message = value["message"].as_str().unwrap_or_default();
+            let is_navigating = NAVIGATION_ERRORS.iter().any(|error| message.contains(error));
+            assert!(value["error"].is_null() || is_navigating, "{what}: {value}");
+            (value == true).then_some(())
+        })
+        .await;
     }
 
     /// The text of the first element that fits a selector; empty when none does.
@@ -141,13 +152,19 @@ impl Browser {
     }
 
     async fn call(&self, method: Method, path: &str, body: Option<Value>) -> Value {
+        let value = self.send(method, path, body).await;
+        assert!(value["error"].is_null(), "{path}: {value}");
+        value
+    }
+
+    /// Returns the `value` of the driver's response, which may describe an error.
+    async fn send(&self, method: Method, path: &str, body: Option<Value>) -> Value {
         let mut request = self.client.request(method, format!("http://{}{path}", self.address));
         if let Some(body) = body {
             request = request.header("content-type", "application/json").body(body.to_string());
         }
         let text = request.send().await.expect("the driver answers").text().await.expect("an answer");
         let mut answer: Value = serde_json::from_str(&text).expect("an answer is JSON");
-        assert!(answer["value"]["error"].is_null(), "{path}: {text}");
         answer["value"].take()
     }
 

@@ -82,7 +82,7 @@ enum DevCommand {
         #[command(flatten)]
         target: Target,
         /// Exit instead of waiting for more lines
-        #[arg(long)]
+        #[arg(long, overrides_with = "no_follow")]
         no_follow: bool,
     },
     /// Stop all processes and delete the data and credentials

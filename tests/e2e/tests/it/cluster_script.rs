@@ -112,6 +112,7 @@ fn the_script_keeps_its_exit_codes_and_builds_only_to_start_something() {
         (&["down", "--nodes", "0"], 1, "--nodes"),
         (&["kill", "1"], 1, "node 1 does not run"),
         (&["logs", "2"], 1, "there is no node 2"),
+        (&["logs", "1", "--no-follow", "--nodes=1"], 1, "node 1 has no log"),
         (&["status"], 3, "no node is running"),
         (&["down"], 0, ""),
         (&["wipe"], 0, ""),

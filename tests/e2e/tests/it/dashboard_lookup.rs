@@ -75,6 +75,7 @@ async fn orders_holds_and_transfers_are_found_by_id_and_reference() {
     // The search starts at the oldest retained record once the ledger is trimmed.
     http.post("/ledger/trim", json!({"before": 3})).await.expect(200);
     assert_eq!(find(&browser, MARKUP).await, json!([order, transfer, block]));
+    assert!(browser.text("#records").await.contains("The ledger is trimmed"));
 }
 
 #[tokio::test]

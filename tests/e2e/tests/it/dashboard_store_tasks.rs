@@ -90,6 +90,26 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
         .expect(200);
     page.submit().await;
     page.shows("dialog .said", "Nothing was saved. Somebody has changed this").await;
+    page.cancel().await;
+
+    // Another paid order may have units set aside, so the picker must state them. A colleague then saves the same short pick first.
+    let twice = page.paid_order("twice", &[line("S1", "POT", 3)]).await;
+    page.paid_order("waiting", &[line("S1", "POT", 2)]).await;
+    page.open(&key, "#view=store&store=S1&tab=pick").await;
+    page.click("[aria-label='Short pick twice']").await;
+    page.fill("[name=found-0]", "1").await;
+    page.shows("dialog", "Other paid orders have 2").await;
+    page.submit().await;
+    page.shows("dialog .said", "Enter a whole number").await;
+    page.fill("[name=others-0]", "2").await;
+    let first = json!({"fulfillmentId": "first", "lines": [line("S1", "POT", 1)]});
+    page.admin.post(&format!("{twice}/fulfillments"), first).await.expect(200);
+    page.submit().await;
+    page.shows("dialog .said", "Nothing was saved. Somebody has changed this").await;
+    assert_eq!(units(&page, &twice, "S1", "POT").await, json!([2, 1, 0]));
+    page.cancel().await;
+    page.click("[aria-label='Fulfil short']").await;
+    page.shows("dialog .aside", "short of MUG").await;
     page.assert_nothing_was_forbidden().await;
     page.cluster.audit().await;
 }
@@ -191,8 +211,21 @@ async fn receive(page: &StorePage) {
     page.has(".s-banner", 0).await;
     assert_eq!(page.fields(&transfer, &["received", "inTransit"]).await, json!([2, 4]));
 
+    // A colleague books a unit while the sheet is open. Entering it again would fit the transfer, and count it twice.
+    page.shows(".s-qty", "4 ×").await;
     page.click(from_store).await;
-    page.fill("[name=qty]", "3").await;
+    page.fill("[name=qty]", "1").await;
+    page.admin
+        .post_with_key(&format!("{transfer}/receive"), "colleague", json!({"qty": 1}))
+        .await
+        .expect(200);
+    page.submit().await;
+    page.shows("dialog .said", "Nothing was saved. Somebody has changed this").await;
+    page.cancel().await;
+
+    page.shows(".s-qty", "3 ×").await;
+    page.click(from_store).await;
+    page.fill("[name=qty]", "2").await;
     page.click("[name=close]").await;
     page.save("1 missing").await;
     assert_eq!(page.fields(&transfer, &["status", "received", "shortfall"]).await, json!(["RECEIVED", 5, 1]));

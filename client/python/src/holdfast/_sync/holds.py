@@ -7,7 +7,6 @@ from contextlib import contextmanager
 
 from holdfast import types
 from holdfast._core.calls import route, row_route, write
-from holdfast._core.releases import note_release, watch_releases
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
 from holdfast.ids import new_hold_id
@@ -28,13 +27,13 @@ class Holds(Base):
     def holding(self, body: types.NewHold) -> Iterator[types.Hold]:
         """Holds stock for a block of code: confirms the hold if the block succeeds, and releases it if not.
 
-        A hold that the block has confirmed, released or handed to an order is left as it is. The block's own
+        A hold that the block has confirmed or handed to an order is left as it is. The block's own
         error always propagates; if the release fails too, that is added to it as a note. Set `ttlSeconds`, so
         that the units return even if this process dies.
 
         Raises:
             HoldExpiredError: The hold expired before the block ended, so its units were not sold.
-            ConflictError: Another process released the hold (`hold_released`), so its units were not sold.
+            ConflictError: The hold was released (`hold_released`), so its units were not sold.
         """
         hold_id = body.get("holdId") or new_hold_id()
         try:
@@ -47,16 +46,14 @@ class Holds(Base):
         if hold["status"] != "HELD":
             raise InvalidRequestError(f"{hold_id} is already {hold['status']}; use a new holdId")
         try:
-            with watch_releases(hold_id) as watch:
-                yield hold
+            yield hold
         except BaseException as error:
             self._release_after(error, hold_id)
             raise
         try:
             hold.update(self._end_hold(hold_id, "confirm"))
         except HoldfastError as error:
-            expected = (*_SOLD_OR_ORDERED, "hold_released") if watch.released_here else _SOLD_OR_ORDERED
-            if not (isinstance(error, RefusedError) and error.code in expected):
+            if not (isinstance(error, RefusedError) and error.code in _SOLD_OR_ORDERED):
                 error.ids = {"holdId": hold_id}
                 raise
 
@@ -111,7 +108,7 @@ class Holds(Base):
     ) -> types.Hold:
         """Puts the whole hold back on sale, or only `lines`."""
         call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
-        return note_release(self._send(types.Hold, call))
+        return self._send(types.Hold, call)
 
     def confirm_line(
         self, store_id: str, item_id: str, body: types.Confirm, *, idempotency_key: str | None = None
@@ -125,7 +122,7 @@ class Holds(Base):
     ) -> types.Hold:
         """Releases `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
-        return note_release(self._send(types.Hold, call))
+        return self._send(types.Hold, call)
 
     def extend(self, hold_id: str, ttl_seconds: int, *, idempotency_key: str | None = None) -> types.Hold:
         """Moves a hold's deadline to `ttl_seconds` from now, unless it is later already."""
