@@ -24,7 +24,7 @@ WAIT_TIMEOUT_SECONDS = 70
 POLL_SECONDS = 0.02
 # A leader without followers stops appending when its lease ends, so waiting longer for that is pointless.
 APPEND_TIMEOUT_SECONDS = 0.8
-# A fault loses no response if it comes just after an election, or if the machine stalls. Further pauses make up for that.
+# A fault loses no response just after an election, or if the machine stalls. Further pauses make up for that.
 MAX_EXTRA_PAUSES = 3
 
 
