@@ -35,7 +35,7 @@ pub async fn collect<T, C>(
     Ok(found)
 }
 
-/// The number of records to fetch so that [`print`] can tell whether the list goes on after `limit`.
+/// The number of records to fetch so that [`print()`] can tell whether the list goes on after `limit`.
 pub fn one_more(limit: usize) -> usize {
     limit.saturating_add(1)
 }
