@@ -98,3 +98,18 @@ proptest! {
         prop_assert!(Ledger::open_at(&location).is_ok());
     }
 }
+
+#[test]
+fn a_read_fails_instead_of_skipping_a_missing_block() {
+    let dir = TempDir::new().unwrap();
+    let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
+    for movements in inventory(5).1.iter().filter(|movements| movements[0].seq() != Seq(3)) {
+        ledger.append(movements).unwrap();
+    }
+    assert_eq!(ledger.movements(Seq(0), 2).unwrap().len(), 2);
+    assert_eq!(ledger.movements(Seq(3), 10).unwrap().len(), 2);
+    for after in [0, 2] {
+        let error = ledger.movements(Seq(after), 10).unwrap_err();
+        assert!(error.to_string().contains("record 3 is missing"), "{error}");
+    }
+}

@@ -117,6 +117,16 @@ impl Ledger {
             found.extend(block(&bytes)?.into_iter().filter(|record| record.seq() > after));
         }
         found.truncate(limit);
+        // A repair or a trim may have dropped blocks since the checks above, and the iterator skips them.
+        let mut expected = after.next();
+        for record in &found {
+            if record.seq() != expected {
+                self.check_kept(expected)?;
+                self.check_gap(expected, expected)?;
+                return Err(damaged(format!("record {expected} is missing")));
+            }
+            expected = expected.next();
+        }
         Ok(found)
     }
 
