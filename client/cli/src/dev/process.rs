@@ -61,7 +61,7 @@ impl Process {
         Self::recorded(layout, component).filter(|it| it.runs(layout, component) && !it.is_exiting())
     }
 
-    /// Waits for the component's previous process if it is exiting, whoever ended it.
+    /// Waits for the component's previous process if it is exiting, including after an external signal.
     pub async fn await_previous(layout: &Layout, component: Component) -> CliResult {
         match Self::recorded(layout, component).filter(|process| process.is_exiting()) {
             Some(process) => process.await_exit().await,
