@@ -18,12 +18,14 @@ pub struct Due {
     pub payment: PaymentId,
     /// The refund for cancelled units, or `None` if the whole payment is due.
     pub refund: Option<RefundId>,
+    /// The refund's own key, if its id is not unique enough.
+    pub key: Option<String>,
 }
 
 impl Due {
     /// The id by which the receiver deduplicates. One payment can have many partial refunds, so each uses its own.
     pub fn id(&self) -> &str {
-        self.refund.as_ref().map_or(self.payment.as_str(), RefundId::as_str)
+        self.key.as_deref().or(self.refund.as_ref().map(RefundId::as_str)).unwrap_or(self.payment.as_str())
     }
 
     /// The request that records the refund as paid.
@@ -44,7 +46,12 @@ pub fn due_refunds(order: &Order) -> Vec<Result<(Due, Value), String>> {
 }
 
 fn whole(order: &Order, payment: &Payment) -> Result<(Due, Value), String> {
-    let due = Due { order: parse(&order.order_id)?, payment: parse(&payment.payment_id)?, refund: None };
+    let due = Due {
+        order: parse(&order.order_id)?,
+        payment: parse(&payment.payment_id)?,
+        refund: None,
+        key: payment.idempotency_key.clone(),
+    };
     let message = json!({
         "orderId": order.order_id, "paymentId": payment.payment_id, "amountMinor": payment.amount_minor,
         "currency": payment.currency, "reference": order.reference,
@@ -57,6 +64,7 @@ fn partial(order: &Order, refund: &Refund) -> Result<(Due, Value), String> {
         order: parse(&order.order_id)?,
         payment: parse(&refund.payment_id)?,
         refund: Some(parse(&refund.refund_id)?),
+        key: refund.idempotency_key.clone(),
     };
     let message = json!({
         "refundId": refund.refund_id, "lines": refund.lines,
@@ -96,6 +104,17 @@ mod tests {
             "orderId": ORDER, "paymentId": "p2", "amountMinor": 5, "currency": "EUR", "reference": "customer 7",
         });
         assert_eq!(message, expected);
+    }
+
+    #[test]
+    fn a_refund_with_a_key_of_its_own_is_announced_under_that_key_and_settled_under_its_id() {
+        let payments = json!([{"paymentId": "p2", "status": "REFUND_DUE", "idempotencyKey": "key-1"}]);
+        let refunds = json!([
+            {"refundId": "R1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "idempotencyKey": "key-2"},
+        ]);
+        let [(whole, _), (part, _)] = due_of(&payments, &refunds).try_into().unwrap();
+        assert_eq!((whole.id(), json!(whole.settlement())), ("key-1", json!({"paymentId": "p2"})));
+        assert_eq!((part.id(), json!(part.settlement())), ("key-2", json!({"refundId": "R1"})));
     }
 
     #[test]

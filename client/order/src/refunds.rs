@@ -3,7 +3,7 @@
 //!
 //! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
-//! refund: delivery is at least once, with the payment id or refund id, spelled in ASCII, as the idempotency key.
+//! refund: delivery is at least once, with an idempotency key that the cluster assigns, spelled in ASCII.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -152,7 +152,7 @@ impl Refunds {
                     holdfast_metrics::one(&self.counters.failed_attempts);
                     let attempts = before.map_or(0, |before| before.attempts).saturating_add(1);
                     if attempts == 1 {
-                        let Due { order, payment, refund } = &due;
+                        let Due { order, payment, refund, .. } = &due;
                         let refund = refund.as_ref().map(tracing::field::display);
                         tracing::warn!(%order, %payment, refund, reason, "a refund failed; retrying");
                     }
@@ -306,7 +306,7 @@ mod tests {
 
     fn due(payment: &str) -> Due {
         let order = OrderId::from_uuid(uuid::Uuid::from_u128(7));
-        Due { order, payment: payment.parse().unwrap(), refund: None }
+        Due { order, payment: payment.parse().unwrap(), refund: None, key: None }
     }
 
     fn failed() -> Option<Result<(), Failure>> {

@@ -94,10 +94,16 @@ impl Client {
     }
 }
 
-/// The request for a binary batch. Without `details`, a node omits whatever the first release's decoder does not know.
+/// The request for a binary batch. Its parameters tell the node which fields and variants this client can decode.
 pub(crate) fn batch_call(commands: &[BatchCommand], is_repeatable: bool) -> Call<'static> {
     let payload = Payload::Octets(codec::encode_fast(commands).into());
-    Call { method: Method::POST, path: "/batch?details=true", key: None, payload, is_repeatable }
+    Call {
+        method: Method::POST,
+        path: "/batch?details=true&modelVersion=7",
+        key: None,
+        payload,
+        is_repeatable,
+    }
 }
 
 pub(crate) fn decode_replies(body: &[u8]) -> Result<Vec<Reply>, CodecError> {

@@ -28,6 +28,7 @@ mod error;
 mod fast_path;
 mod feed;
 mod fulfillment;
+mod goods;
 mod lines;
 mod nodes;
 mod pages;

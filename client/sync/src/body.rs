@@ -227,13 +227,13 @@ pub struct EventResult {
     pub event_id: Option<String>,
     /// Whether the event was applied, was a duplicate, became a dead letter or must be sent again.
     pub status: EventStatus,
-    /// The sequence number of the resulting movement. Absent if there is none.
+    /// The sequence number of the last ledger record that the event wrote, or 0 if it wrote none. Absent unless it was applied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seq: Option<u64>,
-    /// The ID of the dead letter that holds the event. Absent unless the event was dead-lettered.
+    /// The ID of the dead letter that holds the event. Absent unless the event was dead-lettered or contradicts its document.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dead_letter_id: Option<String>,
-    /// Why the event was not applied.
+    /// Why the event was not applied, or how an applied event contradicts its order, transfer or block.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub problem: Option<Problem>,
 }

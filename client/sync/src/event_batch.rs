@@ -1,37 +1,51 @@
-//! Submits store events to a cluster that may not accept Unicode IDs yet. `events` calls it.
+//! Submits a store's events to the cluster as one batch. `events` calls it.
 //!
-//! Such a cluster can refuse a whole batch because of one ID. That must not hold up the store's other events.
+//! A cluster at an older model version can refuse a whole batch because of one new type of event or one Unicode ID. That must not
+//! hold up the store's other events.
 
 use holdfast_api::{BatchCommand, ErrorCode, Problem};
-use holdfast_sdk::model::{Command, Reply, StoreId};
+use holdfast_sdk::model::{Command, Reply, SHOP_FLOOR_VERSION, StoreId};
 use holdfast_sdk::{Client, Error};
 use holdfast_service::{is_basic_id, of_cluster};
 
-/// Executes the commands in order and returns one result for each. If the cluster refuses the batch because of Unicode IDs, the
-/// commands that have one get that refusal, and the others are executed without them.
+/// Tests for the commands that an older cluster refuses, newest feature first.
+const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document, has_unicode_id];
+
+/// Executes the commands and returns one result for each, in their order. If the cluster refuses the batch because of a newer
+/// feature, the commands that use it get that refusal, and the others are executed without them.
 ///
 /// # Errors
 /// Fails if the batch was not accepted for another reason, or its outcome is unknown.
 pub async fn submit(
     client: &Client,
-    mut requests: Vec<BatchCommand>,
+    requests: Vec<BatchCommand>,
 ) -> Result<Vec<Result<Reply, Problem>>, Problem> {
-    let is_unicode: Vec<bool> = requests.iter().map(has_unicode_id).collect();
-    if !is_unicode.contains(&true) {
-        return Ok(send(client, requests).await.map_err(of_cluster)?.into_iter().map(Ok).collect());
+    let mut pending: Vec<(usize, BatchCommand)> = requests.into_iter().enumerate().collect();
+    // Balances do not depend on the order, but documents do: a return finds nothing to take back before its fulfillment.
+    if pending.iter().any(|(_, request)| names_document(request)) {
+        pending.sort_by_key(|(_, request)| request.command.occurred_at());
     }
-    let refusal = match send(client, requests.clone()).await {
-        Ok(replies) => return Ok(replies.into_iter().map(Ok).collect()),
-        Err(Error::Refused(problem)) if refuses_unicode_ids(&problem) => *problem,
-        Err(error) => return Err(of_cluster(error)),
+    let mut results = Vec::with_capacity(pending.len());
+    let replies = loop {
+        let feature =
+            NEWER_FEATURES.into_iter().find(|uses| pending.iter().any(|(_, request)| uses(request)));
+        match (send(client, pending.iter().map(|(_, request)| request.clone()).collect()).await, feature) {
+            (Ok(replies), _) => break replies,
+            (Err(Error::Refused(problem)), Some(uses)) if is_too_new(&problem) => {
+                let refused = pending.extract_if(.., |(_, request)| uses(request));
+                results.extend(refused.map(|(position, _)| (position, Err((*problem).clone()))));
+            }
+            (Err(error), _) => return Err(of_cluster(error)),
+        }
     };
-    requests.retain(|request| !has_unicode_id(request));
-    let mut replies = send(client, requests).await.map_err(of_cluster)?.into_iter();
     // The SDK returns exactly one reply per command.
-    Ok(is_unicode
-        .into_iter()
-        .filter_map(|is_refused| if is_refused { Some(Err(refusal.clone())) } else { replies.next().map(Ok) })
-        .collect())
+    results.extend(pending.into_iter().zip(replies).map(|((position, _), reply)| (position, Ok(reply))));
+    results.sort_unstable_by_key(|(position, _)| *position);
+    Ok(results.into_iter().map(|(_, result)| result).collect())
+}
+
+fn names_document(request: &BatchCommand) -> bool {
+    request.command.model_version() >= SHOP_FLOOR_VERSION
 }
 
 /// Whether a store event's command has an ID that needs model version 4.
@@ -58,13 +72,13 @@ async fn send(client: &Client, requests: Vec<BatchCommand>) -> Result<Vec<Reply>
 /// Returns the cluster's refusal of the store's ID.
 pub fn check_store_is_accepted<T>(store: &StoreId, stored: &[Result<T, Problem>]) -> Result<(), Problem> {
     let mut problems = stored.iter().filter_map(|result| result.as_ref().err());
-    match problems.find(|problem| refuses_unicode_ids(problem)) {
+    match problems.find(|problem| is_too_new(problem)) {
         Some(problem) if !is_basic_id(store.as_str()) => Err(problem.clone()),
         _ => Ok(()),
     }
 }
 
-/// Whether this is how a cluster refuses a Unicode ID. A node of an older release cannot decode one, and calls it malformed.
-fn refuses_unicode_ids(problem: &Problem) -> bool {
+/// Whether this is how a cluster refuses a newer feature. A node of an older release cannot decode it, and calls it malformed.
+fn is_too_new(problem: &Problem) -> bool {
     matches!(problem.code, ErrorCode::ModelVersion | ErrorCode::Malformed)
 }

@@ -1,27 +1,27 @@
-//! Parses store events and applies them to the cluster, for the event and dead letter routes. An event is a fact with its own ID,
+//! Splits a request into store events and applies them to the cluster, for the event and dead letter routes. An event is a fact with its own ID,
 //! so the cluster applies it once however often it is sent.
 //!
-//! An event that cannot be parsed or applied is stored verbatim as a dead letter, with the reason.
+//! An event that cannot be parsed or applied is stored verbatim as a dead letter, with the reason. So is one that was applied but
+//! contradicts its order, transfer or block, because a person must look at it.
 
 #[cfg(test)]
 mod fuzz;
+mod parse;
 
 use std::collections::BTreeMap;
 
-use holdfast_api::openapi;
-use holdfast_api::{BatchCommand, Count, ErrorCode, MAX_BATCH_COMMANDS, Problem, Receive, Sale};
-use holdfast_http::json::{decode, without_bom};
+use holdfast_api::{BatchCommand, ErrorCode, MAX_BATCH_COMMANDS, Problem};
+use holdfast_http::json::without_bom;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{
-    Command, DeadLetterId, EventId, ItemId, Quantity, Reason, Reference, Reply, StoreId,
-};
+use holdfast_sdk::model::{self, Command, DeadLetterId, Reply, StoreId};
 use holdfast_service::of_cluster;
-use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
+pub use self::parse::StoreEvent;
+use self::parse::{command, object};
 use crate::app::App;
 use crate::body::{EventResult, EventStatus};
 use crate::event_batch;
@@ -37,25 +37,6 @@ pub enum Unreadable {
     NotEvents(String),
     /// The body contains more than `MAX_EVENTS` events. The value is how many it contains.
     TooMany(usize),
-}
-
-/// An event reported by a store: a sale, a receipt, a return or a count.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct StoreEvent {
-    event_id: EventId,
-    #[schemars(schema_with = "openapi::utc")]
-    occurred_at: String,
-    #[serde(rename = "type")]
-    #[schemars(extend("enum" = ["SALE", "RECEIPT", "RETURN", "COUNT"]))]
-    kind: String,
-    item_id: ItemId,
-    qty: Option<Quantity>,
-    #[schemars(range(max = openapi::MAX_TOTAL))]
-    counted: Option<u64>,
-    as_of_seq: Option<u64>,
-    reason: Option<Reason>,
-    reference: Option<Reference>,
 }
 
 /// Only the ID of an event, so that it can be read even if the other fields are invalid.
@@ -140,14 +121,30 @@ pub async fn apply(
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }
 
-/// The status and movement sequence number of an applied event, or the problem that prevented it.
-type Outcome = Result<(EventStatus, u64), Problem>;
+/// An event whose goods are booked.
+struct Applied {
+    status: EventStatus,
+    seq: u64,
+    /// How the event contradicts its order, transfer or block, if it does.
+    conflict: Option<Problem>,
+}
 
-/// Builds the dead letter for a store event that failed permanently. Returns `None` for any other outcome.
+/// An applied event, or the problem that prevented it.
+type Outcome = Result<Applied, Problem>;
+
+/// Builds the dead letter for a store event that failed permanently or contradicts its document. Returns `None` for any other outcome.
 fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter> {
-    let problem = outcome.as_ref().err().filter(|problem| !problem.retryable)?;
-    let reason = format!("{}: {}", problem.code.as_str(), problem.detail);
-    Some(Letter::refused(store, event.get().as_bytes().to_vec(), &reason))
+    let (body, reason) = (
+        || event.get().as_bytes().to_vec(),
+        |problem: &Problem| format!("{}: {}", problem.code.as_str(), problem.detail),
+    );
+    match outcome {
+        Ok(Applied { conflict, .. }) => {
+            let reason = reason(conflict.as_ref()?);
+            Some(Letter::conflict(store, &id_of(event)?, body(), &reason))
+        }
+        Err(problem) => (!problem.retryable).then(|| Letter::refused(store, body(), &reason(problem))),
+    }
 }
 
 /// Replays an event from a dead letter.
@@ -166,9 +163,17 @@ pub async fn apply_again(
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
     let replies = replies.map_err(of_cluster)?;
     let missing = || Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result");
-    let (status, seq) = applied(replies.first().ok_or_else(missing)?)?;
+    let Applied { status, seq, conflict } = applied(replies.first().ok_or_else(missing)?)?;
+    // The caller removes the letter. A conflict that this replay has found is news, and needs a letter of its own.
+    let mut dead_letter_id = None;
+    if status == EventStatus::Applied
+        && let Some(letter) = letter(store, event, &Ok(Applied { status, seq, conflict: conflict.clone() }))
+    {
+        dead_letter_id =
+            store_dead_letters(app, &[letter]).await?.pop().transpose()?.map(|id| id.to_string());
+    }
     count(app, status);
-    Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id: None, problem: None })
+    Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id, problem: conflict })
 }
 
 /// Stores a whole unparsable body as a dead letter, and returns the letter's ID.
@@ -202,36 +207,38 @@ async fn store_dead_letters(
 }
 
 fn applied(reply: &Reply) -> Outcome {
-    match &reply.result {
-        Ok(_) if reply.replayed => Ok((EventStatus::Repeated, reply.seq.0)),
-        Ok(_) => Ok((EventStatus::Applied, reply.seq.0)),
-        Err(refusal) => Err(Problem::from(refusal)),
-    }
+    let conflict = match &reply.result {
+        Ok(model::Outcome::Booked(booked)) => booked.conflict.map(Problem::from),
+        Ok(_) => None,
+        Err(refusal) => return Err(Problem::from(refusal)),
+    };
+    let status = if reply.replayed { EventStatus::Repeated } else { EventStatus::Applied };
+    Ok(Applied { status, seq: reply.seq.0, conflict })
 }
 
-/// Builds the result reported for one event. If the event failed permanently, the next item of `kept` says whether its dead
-/// letter was stored; only then is the event reported as dead-lettered.
+/// Builds the result reported for one event. If the event needs a dead letter, the next item of `kept` says whether that was stored.
+/// If it was not, the store must send the event again.
 fn result(
     app: &App,
     event: &RawValue,
     outcome: Outcome,
     kept: &mut impl Iterator<Item = Result<DeadLetterId, Problem>>,
 ) -> EventResult {
-    let event_id = id_of(event);
-    let (status, problem, letter) = match outcome {
-        Ok((status, seq)) => {
-            count(app, status);
-            return EventResult { event_id, status, seq: Some(seq), dead_letter_id: None, problem: None };
-        }
-        Err(problem) if problem.retryable => (EventStatus::Retry, problem, None),
-        Err(problem) => match kept.next() {
-            Some(Ok(letter)) => (EventStatus::DeadLettered, problem, Some(letter.to_string())),
-            Some(Err(full)) => (EventStatus::Retry, full, None),
-            None => (EventStatus::Retry, problem, None),
-        },
+    let (status, seq, problem) = match outcome {
+        Ok(Applied { status, seq, conflict }) => (status, Some(seq), conflict),
+        Err(problem) if problem.retryable => (EventStatus::Retry, None, Some(problem)),
+        Err(problem) => (EventStatus::DeadLettered, None, Some(problem)),
     };
-    count(app, status);
-    EventResult { event_id, status, seq: None, dead_letter_id: letter, problem: Some(problem) }
+    let mut result = EventResult { event_id: id_of(event), status, seq, dead_letter_id: None, problem };
+    if result.problem.is_some() && status != EventStatus::Retry {
+        match kept.next() {
+            Some(Ok(letter)) => result.dead_letter_id = Some(letter.to_string()),
+            Some(Err(full)) => (result.status, result.problem) = (EventStatus::Retry, Some(full)),
+            None => result.status = EventStatus::Retry,
+        }
+    }
+    count(app, result.status);
+    result
 }
 
 fn count(app: &App, status: EventStatus) {
@@ -247,51 +254,14 @@ fn id_of(event: &RawValue) -> Option<String> {
     serde_json::from_str::<Identified>(object(event)?).ok().map(|event| event.event_id)
 }
 
-/// Returns the event's text if it is a JSON object. Without this check, serde would also accept an array of field values.
-fn object(event: &RawValue) -> Option<&str> {
-    Some(event.get()).filter(|text| text.starts_with('{'))
-}
-
-/// Converts an event into a command.
-///
-/// # Errors
-/// Returns a description of what is wrong with the event.
-fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
-    let text = object(event).ok_or("an event must be a JSON object")?;
-    let event: StoreEvent =
-        decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
-    let StoreEvent { event_id, occurred_at, kind, item_id, qty, counted, as_of_seq, reason, reference } =
-        event;
-    let (event_id, occurred_at) = (Some(event_id), Some(occurred_at));
-    if kind != "COUNT" && (counted.is_some() || as_of_seq.is_some()) {
-        return Err(format!("counted and asOfSeq belong to a COUNT, not to a {kind}"));
-    }
-    let some_qty = || qty.ok_or_else(|| format!("a {kind} needs qty"));
-    match kind.as_str() {
-        "SALE" => Sale { qty: some_qty()?, reason, reference, event_id, occurred_at }
-            .into_command(store.clone(), item_id),
-        "RECEIPT" | "RETURN" => {
-            let kind = if kind == "RETURN" { "RETURN" } else { "DELIVERY" };
-            let (qty, kind) = (some_qty()?, kind.to_owned());
-            Receive { qty, kind, reason, reference, event_id, occurred_at }
-                .into_command(store.clone(), item_id)
-        }
-        "COUNT" if qty.is_some() => Err("a COUNT has counted, not qty".to_owned()),
-        "COUNT" => {
-            let counted = counted.ok_or("a COUNT needs counted")?;
-            Count { counted, as_of_seq, reason, reference, event_id, occurred_at }
-                .into_command(store.clone(), item_id)
-        }
-        other => Err(format!("type must be SALE, COUNT, RECEIPT or RETURN, got {other:?}")),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::value::to_raw_value;
     use serde_json::{Value, json};
 
     use super::*;
+
+    const ORDER: &str = "O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5";
 
     fn command_of(event: &Value) -> Result<Command, String> {
         command(&StoreId::new("S1").unwrap(), &to_raw_value(event).unwrap())
@@ -337,6 +307,18 @@ mod tests {
             ("SALE", json!({"qty": 1, "eventId": ""}), "eventId"),
             ("COUNT", json!({}), "counted"),
             ("COUNT", json!({"counted": 1, "qty": 1}), "qty"),
+            ("SALE", json!({"qty": 1, "orderId": ORDER}), "RETURN or FULFILLMENT"),
+            ("WASTE", json!({}), "qty"),
+            ("VOID", json!({"voidsEventId": "e0"}), "itemId"),
+            ("VOID", json!({"itemId": null}), "voidsEventId"),
+            ("VOID", json!({"itemId": null, "voidsEventId": "e1"}), "of its own"),
+            ("FULFILLMENT", json!({"itemId": null, "orderId": ORDER, "lines": []}), "lines"),
+            ("FULFILLMENT", json!({"itemId": null, "lines": [{"itemId": "A", "qty": 1}]}), "orderId"),
+            (
+                "FULFILLMENT",
+                json!({"itemId": null, "orderId": ORDER, "lines": [{"storeId": "S2", "itemId": "A", "qty": 1}]}),
+                "S2",
+            ),
             ("THEFT", json!({"qty": 1}), "THEFT"),
         ] {
             let reason = event(kind, more.clone()).expect_err("it is wrong");

@@ -54,6 +54,9 @@ pub struct Letter {
     pub reason: Reason,
     /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
     pub body: Vec<u8>,
+    /// Whether a request to store the letter again is a retry for as long as idempotency keys are kept, even if an operator has
+    /// removed the letter.
+    pub is_stored_once: bool,
 }
 
 /// The payload of the dead letter for an undelivered webhook message.
@@ -93,6 +96,7 @@ impl Letter {
                 subscription.id
             )),
             body: serde_json::to_vec(&marker).expect("an ID is text"),
+            is_stored_once: false,
         }
     }
 
@@ -112,13 +116,27 @@ impl Letter {
             direction: Direction::ToStore,
             reason: reason(&format!("not delivered in {attempts} attempts: {error}")),
             body: serde_json::to_vec(&kept).expect("a message is text"),
+            is_stored_once: false,
         }
     }
 
     /// Creates the dead letter for an event that cannot be applied, or for a body that cannot be parsed.
     pub fn refused(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
         let id = letter_id(&[store.as_str().as_bytes(), &body]);
-        Self { id, store: store.clone(), direction: Direction::FromStore, reason: reason(why), body }
+        Self {
+            id,
+            store: store.clone(),
+            direction: Direction::FromStore,
+            reason: reason(why),
+            body,
+            is_stored_once: false,
+        }
+    }
+
+    /// Creates the dead letter for an event that was applied, but contradicts its document.
+    pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, why: &str) -> Self {
+        let id = letter_id(&[store.as_str().as_bytes(), b"conflict", event_id.as_bytes()]);
+        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
     }
 
     /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
@@ -134,6 +152,7 @@ impl Letter {
             direction,
             reason: reason(why),
             body: letter.body().map_err(Error::Protocol)?,
+            is_stored_once: false,
         })
     }
 
@@ -144,7 +163,8 @@ impl Letter {
             reason: self.reason.clone(),
             body: LetterBody::new(self.body.as_slice()),
         };
-        BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key: None }
+        let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
+        BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key }
     }
 }
 
@@ -218,7 +238,7 @@ impl Registry {
             // call timed out.
             for reply in self.0.batch(some.iter().map(Letter::request).collect()).await? {
                 kept.push(match reply.result {
-                    Ok(_) | Err(Refusal::DeadLetterExists { .. }) => Ok(()),
+                    Ok(_) | Err(Refusal::DeadLetterExists { .. } | Refusal::KeyReused) => Ok(()),
                     Err(refusal) => Err(Problem::from(&refusal)),
                 });
             }

@@ -114,8 +114,14 @@ impl Judged<'_> {
         if self.stores.is_none_or(|stores| stores.contains(store)) {
             return Ok(());
         }
+        Err(self.not_in_store(store))
+    }
+
+    /// The problem for a request that needs a store that the principal lacks.
+    #[must_use]
+    pub fn not_in_store(self, store: &StoreId) -> Problem {
         let detail = format!("{} may not act in store {store}", self.name);
-        Err(Problem::new(ErrorCode::Forbidden, detail).with("storeId", store.as_str()))
+        Problem::new(ErrorCode::Forbidden, detail).with("storeId", store.as_str())
     }
 
     /// Checks access to a store id from the request. An invalid id is treated as outside the principal's scope.

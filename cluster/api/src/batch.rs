@@ -22,10 +22,11 @@ use serde_json::{Value, json};
 
 use crate::body::{Hold, Row, Transfer, settings};
 use crate::{
-    Adjust, Cancel, CancelOrder, Close, ConfirmHold, Count, EndBlock, ErrorCode, Extend, Group, GroupStores,
-    NewBlock, NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines,
-    NewReturn, NewShipment, NewSku, NewSourcedHold, Order, Policy, Problem, Receive, ReceiveTransfer,
-    ReleaseHold, ReportPayment, ReportRefund, Retire, RowPolicy, Sale, json_error_code,
+    Adjust, Adjustment, CancelOrder, Count, EndBlock, ErrorCode, Extend, Group, GroupStores,
+    HoldConfirmation, NewBlock, NewDeadLetter, NewFilteredSubscription, NewFulfillment, NewHoldLines,
+    NewOrder, NewOrderLines, NewReturn, NewReversal, NewShipment, NewSku, NewSourcedHold, Order, Policy,
+    Problem, Receive, ReleaseHold, ReportPayment, ReportRefund, Retire, RowPolicy, Sale,
+    TransferCancellation, TransferClosure, TransferReceipt, json_error_code,
 };
 
 /// The maximum number of commands in a batch.
@@ -265,8 +266,11 @@ macro_rules! operations {
 }
 
 operations! {
-    // `Fact` is another form of `count`, `sale` and `receive`. The others are not batchable.
+    // `Fact` is another form of `count`, `sale` and `receive`, and `Qualified` of the command that it wraps. The sync service
+    // sends a `StoreEvent` in the binary encoding. The others are not batchable.
     no_row: Command::Fact(_)
+        | Command::Qualified(_)
+        | Command::StoreEvent(_)
         | Command::Tick
         | Command::Configure { .. }
         | Command::TrimLedger { .. }
@@ -290,13 +294,13 @@ operations! {
     Command::DeleteGroup { .. } =>
         "deleteGroup" ["groupId" group: GroupId] (_: Retire) => Command::DeleteGroup { group };
     Command::Confirm { .. } =>
-        "confirm" ["holdId" hold: HoldId] (body: ConfirmHold) => body.into_command(hold);
+        "confirm" ["holdId" hold: HoldId] (body: HoldConfirmation) => body.into_command(hold);
     Command::Release { .. } =>
         "release" ["holdId" hold: HoldId] (body: ReleaseHold) => body.into_command(hold);
     Command::Extend { .. } =>
         "extend" ["holdId" hold: HoldId] (body: Extend) => body.into_command(hold);
     Command::Adjust { .. } =>
-        "adjust" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Adjust) =>
+        "adjust" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Adjustment) =>
         body.into_command(store, item);
     Command::Count { .. } =>
         "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Count) =>
@@ -322,14 +326,15 @@ operations! {
     Command::Transfer { .. } | Command::Ship { .. } =>
         "transfer" [] (body: NewShipment) => body.into_command()?;
     Command::ReceiveTransfer { .. } =>
-        "receiveTransfer" ["transferId" transfer: TransferId] (body: ReceiveTransfer) =>
-        Command::ReceiveTransfer { transfer, qty: body.qty };
+        "receiveTransfer" ["transferId" transfer: TransferId] (body: TransferReceipt) =>
+        body.into_command(transfer);
     Command::CloseTransfer { .. } =>
-        "closeTransfer" ["transferId" transfer: TransferId] (body: Close) =>
-        Command::CloseTransfer { transfer, reason: body.reason };
+        "closeTransfer" ["transferId" transfer: TransferId] (body: TransferClosure) =>
+        body.into_command(transfer);
     Command::CancelTransfer { .. } =>
-        "cancelTransfer" ["transferId" transfer: TransferId] (body: Cancel) =>
-        Command::CancelTransfer { transfer, reason: body.reason };
+        "cancelTransfer" ["transferId" transfer: TransferId] (body: TransferCancellation) =>
+        body.into_command(transfer);
+    Command::Reverse(_) => "reverse" ["seq" seq: u64] (body: NewReversal) => body.into_command(seq);
     Command::Order { action: OrderAction::Place { .. } | OrderAction::Checkout(_), .. } =>
         "placeOrder" [] (body: NewOrder) => body.into_command()?;
     Command::Order { action: OrderAction::ReplaceLines { .. } | OrderAction::ReplaceSourced { .. }, .. } =>
@@ -471,6 +476,7 @@ impl From<&Outcome> for AnswerBody {
             Outcome::Transfer(transfer) => Self::Transfer(transfer.into()),
             Outcome::Order(order) => Self::Order(order.into()),
             Outcome::Ticked => Self::Other(json!({})),
+            Outcome::Booked(booked) => Self::Other(json!({"conflict": booked.conflict.map(Problem::from)})),
             Outcome::Group(group) => Self::Other(json!(Group::from(group))),
             Outcome::GroupDeleted(group) => Self::Other(json!({"groupId": group})),
             Outcome::Subscribed(id) | Outcome::Unsubscribed(id) => Self::Other(json!({"subscriptionId": id})),

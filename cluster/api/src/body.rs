@@ -154,6 +154,12 @@ bodies! {
         /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_at: Option<String>,
+        /// The block that the goods were shipped from. They are then not incoming.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_block_id: Option<String>,
+        /// For goods from a block, the `holdId` of the block that their latest arrival created.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        block_id: Option<String>,
     }
     /// A digest of the replicated state. Members at the same applied index have equal digests.
     Digest {
@@ -368,6 +374,13 @@ impl From<&TransferView> for Transfer {
             kind: transfer.detail.is_delivery.then(|| "DELIVERY".to_owned()),
             supplier: transfer.detail.supplier.as_ref().map(ToString::to_string),
             expected_at: transfer.detail.expected_at.map(rfc3339),
+            from_block_id: transfer.detail.blocked.as_ref().map(|goods| goods.from.to_string()),
+            block_id: transfer
+                .detail
+                .blocked
+                .as_ref()
+                .and_then(|goods| goods.arrived_in)
+                .map(|block| block.to_string()),
         }
     }
 }

@@ -10,7 +10,9 @@ use holdfast_model::{
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::goods::{dated, only_if};
 use crate::macros::open_requests;
+use crate::time::Timestamp;
 use crate::{LineBody, lines_of, ttl_ms};
 
 /// A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required.
@@ -101,6 +103,13 @@ open_requests! {
         /// The business document behind the change.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
+        /// When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+        /// ignores it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
     }
 }
 
@@ -221,6 +230,7 @@ impl EndBlock {
     }
 
     fn into_command(self, hold: HoldId, write_off: bool) -> Command {
+        let options = only_if(dated(self.occurred_at.filter(|_| write_off)), None, self.if_open_qty);
         Command::Unblock {
             hold,
             lines: self.lines.map(lines_of),
@@ -228,5 +238,6 @@ impl EndBlock {
             reason: self.reason,
             reference: self.reference,
         }
+        .with_options(options)
     }
 }

@@ -222,7 +222,7 @@ codes! {
     RefundExists = "refund_exists", 409, "The refund id is already in use";
     /// The order has a return with this id and different content.
     ReturnExists = "return_exists", 409, "The return id is already in use";
-    /// The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+    /// The refund is in another currency than the payment, or the order's refunds could add up to more than the payment.
     RefundExceedsPayment = "refund_exceeds_payment", 409, "The refund exceeds the payment";
     /// The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
     OrderHistoryFull = "order_history_full", 409, "The order has too many recorded lines";
@@ -236,6 +236,14 @@ codes! {
     TooManyPairs = "too_many_pairs", 422, "The request covers too many item and store pairs";
     /// The node knows of no archived records that every member has lost.
     NoArchiveLoss = "no_archive_loss", 409, "There is no loss of archived records to accept";
+    /// A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked.
+    StockBlocked = "stock_blocked", 409, "The stock is blocked";
+    /// The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again.
+    RecordChanged = "record_changed", 409, "The record has changed";
+    /// The ledger record cannot be reversed. The detail says what to do instead.
+    NotReversible = "not_reversible", 409, "The movement cannot be reversed";
+    /// The movement was already reversed, for another reason.
+    AlreadyReversed = "already_reversed", 409, "The movement is already reversed";
 }
 
 impl ErrorCode {
@@ -337,6 +345,10 @@ impl ErrorCode {
             | Self::OrderHistoryFull
             | Self::GroupsFull
             | Self::BatchAborted
+            | Self::StockBlocked
+            | Self::RecordChanged
+            | Self::NotReversible
+            | Self::AlreadyReversed
             | Self::GroupSize
             | Self::TooManyPairs
             | Self::NoArchiveLoss

@@ -3,14 +3,16 @@
 //! As in `cart`, a body that extends a released one converts to the released command whenever it uses nothing new.
 
 use holdfast_model::{
-    self as model, Amount, Checkout, Command, Currency, FulfillmentId, FulfillmentMode, Goods, HoldId, Line,
-    OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId, Reason, Reference, RefundId,
-    ReturnId, ReturnRequest, StoreId,
+    self as model, Amount, Checkout, Command, CommandOptions, Currency, FulfillmentId, FulfillmentMode,
+    Goods, HoldId, Line, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId, Reason,
+    Reference, RefundId, ReturnId, ReturnRequest, StoreId,
 };
 use uuid::Uuid;
 
 use crate::cart::{Lines, or_generated};
+use crate::goods::{dated, only_if};
 use crate::macros::{open_requests, open_responses};
+use crate::time::Timestamp;
 use crate::{Extend, LineBody, Order, PayOrder, SourcedLineBody, lines_of, order_status_name, ttl_ms};
 
 open_requests! {
@@ -32,7 +34,7 @@ open_requests! {
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
-        /// How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline.
+        /// How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,
@@ -63,6 +65,9 @@ open_requests! {
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
     }
 
     /// Reports the result of a payment attempt.
@@ -99,7 +104,7 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Option<Vec<LineBody>>,
-        /// The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated.
+        /// The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund_id: Option<RefundId>,
         /// The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount.
@@ -109,6 +114,12 @@ open_requests! {
         /// The currency of the amount.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         currency: Option<Currency>,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
     }
 
     /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
@@ -132,6 +143,18 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
         lines: Option<Vec<LineBody>>,
+        /// When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// Whether the fulfillment may take blocked units.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        force: bool,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
     }
 
     /// Takes back units that have left with an order.
@@ -151,6 +174,9 @@ open_requests! {
         /// A free-text reason, which is also the reason of the block.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
+        /// When the units came back, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
     }
 }
 
@@ -169,7 +195,7 @@ open_responses! {
     Fulfillment {
         /// The caller's id for the fulfillment.
         fulfillment_id: String,
-        /// The units that left.
+        /// The units that left. A reversal removes its lines, so the list can be empty.
         lines: Vec<OrderUnits>,
         /// The sequence number of the order event that recorded it.
         seq: u64,
@@ -177,7 +203,7 @@ open_responses! {
 
     /// The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`.
     Refund {
-        /// The refund's id, which is its idempotency key at the payment provider.
+        /// The refund's id, which is unique within its order.
         refund_id: String,
         /// The payment from which the money is refunded.
         payment_id: String,
@@ -193,13 +219,16 @@ open_responses! {
         currency: Option<String>,
         /// The sequence number of the order event that recorded the cancellation.
         seq: u64,
+        /// The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        idempotency_key: Option<String>,
     }
 
     /// Units of an order that came back together.
     Return {
         /// The caller's id for the return.
         return_id: String,
-        /// The returned units, each under the store that it left from.
+        /// The returned units, each under the store that it left from. A reversal removes its lines.
         lines: Vec<OrderUnits>,
         /// The store that received the units, if the request named one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -310,7 +339,11 @@ impl NewOrderLines {
             Lines::Fixed(lines) => OrderAction::ReplaceLines { hold, lines },
             Lines::Sourced(lines) => OrderAction::ReplaceSourced { hold, lines },
         };
-        Ok(Command::Order { order, action })
+        Ok(Command::Order { order, action }.with_options(only_if(
+            CommandOptions::default(),
+            self.if_hold_id,
+            None,
+        )))
     }
 }
 
@@ -349,7 +382,8 @@ impl CancelOrder {
                     OrderAction::CancelLines { refund, lines, amount, reason: self.reason }
                 }
             };
-        Ok(Command::Order { order, action })
+        let options = only_if(CommandOptions::default(), self.if_hold_id, self.if_open_qty);
+        Ok(Command::Order { order, action }.with_options(options))
     }
 }
 
@@ -372,10 +406,11 @@ impl NewFulfillment {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
-        Command::Order {
-            order,
-            action: OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) },
-        }
+        let mut options = only_if(dated(self.occurred_at), self.if_hold_id, self.if_open_qty);
+        options.force = self.force;
+        let action =
+            OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) };
+        Command::Order { order, action }.with_options(options)
     }
 }
 
@@ -387,6 +422,7 @@ impl NewReturn {
         (request.to, request.block, request.reason) =
             (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
         Command::Order { order, action: OrderAction::Return(Box::new(request)) }
+            .with_options(dated(self.occurred_at))
     }
 }
 
@@ -426,6 +462,7 @@ impl From<&model::Refund> for Refund {
             amount_minor: part.amount.map(Amount::minor_units),
             currency: part.amount.map(|amount| amount.currency().to_string()),
             seq: part.seq.0,
+            idempotency_key: None,
         }
     }
 }

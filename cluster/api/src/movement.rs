@@ -15,7 +15,7 @@ bodies! {
         at: String,
         /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
         /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
-        /// `WRITTEN_OFF` or `EXPECTED`.
+        /// `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
         kind: String,
         /// The store of the row that changed.
         store_id: String,
@@ -42,7 +42,7 @@ bodies! {
         /// The transfer that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         transfer_id: Option<String>,
-        /// The id that the store assigned to the sale, receipt or count that caused the movement.
+        /// The id that the store assigned to the event that caused the movement.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         event_id: Option<String>,
         /// The safety stock that a policy change set.
@@ -60,8 +60,8 @@ bodies! {
         /// An external reference, such as a document number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
-        /// When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
-        /// `at` applies.
+        /// When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+        /// applies. A reversal has the time of its original.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<String>,
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
@@ -83,6 +83,15 @@ bodies! {
         /// For a movement of a transfer, what is still in transit, and to which store.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         incoming: Option<Box<IncomingTransfer>>,
+        /// For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reverses_seq: Option<u64>,
+        /// For `REVERSED`: the kind of that movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reversed_kind: Option<String>,
+        /// For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        already_counted: bool,
     }
 
     /// A page of ledger records.
@@ -112,19 +121,22 @@ impl From<&model::Movement> for Movement {
             hold_id: None,
             order_id: None,
             transfer_id: None,
-            event_id: None,
+            event_id: movement.event().map(ToString::to_string),
             safety_stock: None,
             backorder_limit: None,
             actor: movement.actor.as_ref().map(ToString::to_string),
             reason: movement.reason.as_ref().map(ToString::to_string),
             reference: movement.reference.as_ref().map(ToString::to_string),
-            occurred_at: None,
+            occurred_at: movement.fact().and_then(|fact| fact.occurred_at).map(rfc3339),
             receipt_kind: None,
             committed: None,
             blocked: None,
             low_stock_at: None,
             signals: Vec::new(),
             incoming: None,
+            reverses_seq: None,
+            reversed_kind: None,
+            already_counted: movement.is_already_counted_correction(),
         };
         if let Some(detail) = &movement.detail {
             [body.committed, body.blocked] =
@@ -134,8 +146,13 @@ impl From<&model::Movement> for Movement {
             body.incoming = detail.incoming.as_ref().map(|incoming| Box::new(incoming.into()));
             body.order_id = detail.returned_from.as_ref().map(ToString::to_string);
         }
+        if let Some(reversal) = movement.reversal() {
+            body.reverses_seq = Some(reversal.of.0);
+            body.reversed_kind = Some(kind_name(reversal.kind).to_owned());
+            body.occurred_at = Some(rfc3339(reversal.occurred_at));
+        }
         match &movement.cause {
-            Cause::Row => {}
+            Cause::Row | Cause::Event { .. } => {}
             Cause::Hold { hold, order, .. } => {
                 body.hold_id = Some(hold.to_string());
                 body.order_id = order.as_ref().map(ToString::to_string);
@@ -145,10 +162,7 @@ impl From<&model::Movement> for Movement {
                 let is_delivery = movement.kind == MovementKind::Received;
                 body.receipt_kind = is_delivery.then(|| receipt_kind_name(ReceiptKind::Delivery).to_owned());
             }
-            Cause::Event { event } => body.event_id = Some(event.to_string()),
             Cause::Fact(fact) => {
-                body.event_id = fact.event.as_ref().map(ToString::to_string);
-                body.occurred_at = fact.occurred_at.map(rfc3339);
                 body.receipt_kind = fact.receipt_kind.map(|kind| receipt_kind_name(kind).to_owned());
             }
             Cause::Policy(policy) => {
@@ -197,5 +211,6 @@ pub const fn kind_name(kind: MovementKind) -> &'static str {
         MovementKind::Blocked => "BLOCKED",
         MovementKind::WrittenOff => "WRITTEN_OFF",
         MovementKind::Expected => "EXPECTED",
+        MovementKind::Reversed => "REVERSED",
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::fulfillment::{Fulfillment, Refund, Return, amount_of, fulfillment_name};
 use holdfast_model::{
     Amount, Command, Currency, FulfillmentMode, HoldId, OrderAction, OrderEventKind, OrderId, OrderStatus,
-    OrderView, Owner, Payment as PaymentView, PaymentId, PaymentOutcome, PaymentState, Reference,
+    OrderView, Owed, Owner, Payment as PaymentView, PaymentId, PaymentOutcome, PaymentState, Reference,
 };
 use serde::{Deserialize, Serialize};
 
@@ -191,6 +191,9 @@ pub struct Payment {
     /// The ISO 4217 code of the payment's currency, such as `EUR`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub currency: Option<String>,
+    /// The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idempotency_key: Option<String>,
 }
 
 /// A page of orders.
@@ -219,6 +222,14 @@ impl From<&OrderView> for Order {
         for line in &mut hold.lines {
             line.returned = returned.get(&(line.store_id.as_str(), line.item_id.as_str())).copied();
         }
+        let payment = |payment: &PaymentView| Payment {
+            idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
+            ..payment.into()
+        };
+        let refund = |refund: &holdfast_model::Refund| Refund {
+            idempotency_key: order.refund_key(&Owed::Refund(refund.id.clone())),
+            ..refund.into()
+        };
         Self {
             order_id: order.order.to_string(),
             status: order_status_name(order.status).to_owned(),
@@ -229,14 +240,14 @@ impl From<&OrderView> for Order {
             reference: order.reference.as_ref().map(ToString::to_string),
             refund_due: order.is_refund_due(),
             lines: hold.lines,
-            payments: order.payments.iter().map(Payment::from).collect(),
+            payments: order.payments.iter().map(payment).collect(),
             fulfillment: fulfillment_name(order.fulfillment()).to_owned(),
             fulfillments: detail
                 .clone()
                 .flat_map(|detail| &detail.fulfillments)
                 .map(Fulfillment::from)
                 .collect(),
-            refunds: detail.clone().flat_map(|detail| &detail.refunds).map(Refund::from).collect(),
+            refunds: detail.clone().flat_map(|detail| &detail.refunds).map(refund).collect(),
             returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
         }
     }
@@ -249,6 +260,7 @@ impl From<&PaymentView> for Payment {
             status: payment_state_name(payment.state).to_owned(),
             amount_minor: payment.amount.map(Amount::minor_units),
             currency: payment.amount.map(|amount| amount.currency().to_string()),
+            idempotency_key: None,
         }
     }
 }
@@ -312,7 +324,7 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::LinesReplaced => "ORDER_LINES_REPLACED",
         OrderEventKind::Paid => "ORDER_PAID",
         OrderEventKind::PaymentFailed => "ORDER_PAYMENT_FAILED",
-        OrderEventKind::Cancelled => "ORDER_CANCELLED",
+        OrderEventKind::Cancelled | OrderEventKind::CancelledAfterExpiry => "ORDER_CANCELLED",
         OrderEventKind::Expired => "ORDER_EXPIRED",
         OrderEventKind::RefundDue => "ORDER_REFUND_DUE",
         OrderEventKind::Refunded => "ORDER_REFUNDED",
@@ -320,6 +332,7 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::LinesCancelled => "ORDER_LINES_CANCELLED",
         OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
         OrderEventKind::Returned => "ORDER_RETURNED",
+        OrderEventKind::Reversed => "ORDER_REVERSED",
     }
 }
 

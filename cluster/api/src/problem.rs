@@ -375,7 +375,7 @@ impl From<&Refusal> for Problem {
                     OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
                     OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
                 };
-                Self::new(code, format!("the order already has a {what} {id} with different content"))
+                Self::new(code, format!("the order already has a {what} {id} that differs or was reversed; use a new id"))
             }
             Refusal::UnknownRefund { refund } => {
                 Self::new(Code::UnknownRefund, format!("the order has no refund {refund}"))
@@ -389,7 +389,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::OrderHistoryFull => {
                 let detail = format!(
-                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns"
+                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns, and as many replacements"
                 );
                 Self::new(Code::OrderHistoryFull, detail).with("limit", MAX_RECORDED_LINES)
             }
@@ -397,6 +397,47 @@ impl From<&Refusal> for Problem {
                 Code::BatchAborted,
                 "nothing was applied, because a command of the atomic batch was refused",
             ),
+            Refusal::OutOfScope { store: Some(store) } => {
+                Self::new(Code::Forbidden, format!("the caller may not act in store {store}")).with("storeId", store.as_str())
+            }
+            Refusal::OutOfScope { store: None } => Self::new(Code::Forbidden, "the caller is restricted to specific stores"),
+            Refusal::HoldOnOtherRows { hold } => Self::new(
+                Code::ExceedsHold,
+                format!("{hold} has lines on other rows: give a qty, or use /holds/{hold}/confirm or /release"),
+            ),
+            Refusal::StockBlocked { lines, omitted } => with_lines(
+                Code::StockBlocked,
+                "only blocked units are left; release the block, use another store or pass force, for",
+                lines,
+                *omitted,
+            ),
+            Refusal::WriteOffBelowZero { lines, omitted } => with_lines(
+                Code::BelowZero,
+                "more is blocked than is on hand; write off fewer units, or state occurredAt if a count has missed them, for",
+                lines,
+                *omitted,
+            ),
+            Refusal::HoldChanged { hold } => {
+                Self::new(Code::RecordChanged, format!("the order's lines have changed, and its hold is now {hold}"))
+                    .with("holdId", hold.to_string())
+            }
+            Refusal::OpenQtyChanged { open } => {
+                Self::new(Code::RecordChanged, format!("the number of open units is now {open}")).with("openQty", *open)
+            }
+            Refusal::RefundsMixed { remaining, needs_amount } => {
+                let detail = if *needs_amount {
+                    "the order's earlier refunds have amounts, so this one needs amountMinor too, or they could exceed the payment"
+                } else {
+                    "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment"
+                };
+                Self::new(Code::RefundExceedsPayment, detail)
+                    .with("remainingMinor", remaining.minor_units())
+                    .with("currency", remaining.currency().as_str())
+            }
+            Refusal::NotReversible { cause } => crate::explanations::not_reversible(*cause),
+            Refusal::AlreadyReversed => {
+                Self::new(Code::AlreadyReversed, "the movement has been reversed before, with another reason")
+            }
             Refusal::StaleLookup => {
                 Self::new(Code::Overloaded, "the row moved too fast for the count's look-up; retry the count")
             }

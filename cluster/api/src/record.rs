@@ -18,8 +18,8 @@ pub struct OrderEvent {
     /// When it was committed, in RFC 3339. `seq` gives the order.
     pub at: String,
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
-    /// `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED` or
-    /// `ORDER_RETURNED`.
+    /// `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
+    /// `ORDER_RETURNED` or `ORDER_REVERSED`.
     pub kind: String,
     /// The order that changed.
     pub order_id: String,

@@ -324,9 +324,7 @@ pub fn event(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Option<Ev
 }
 
 fn parse_occurred_at(text: &str) -> Result<UtcMillis, String> {
-    time::parse(text).ok_or_else(|| {
-        format!("occurredAt must be RFC 3339, such as 2026-11-24T13:05:00Z or 2026-11-24T14:05:00+01:00, got {text:?}")
-    })
+    text.parse().map(time::Timestamp::get)
 }
 
 fn occurred(id: Option<EventId>, occurred_at: Option<&str>) -> Result<Occurred, String> {

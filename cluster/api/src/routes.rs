@@ -205,6 +205,10 @@ route_table! {
             List: ("GET", "/movements", READ, Parameter),
             History: ("GET", "/inventory/{storeId}/items/{itemId}/movements", READ, Named),
         }
+        /// The route that takes back a movement that never happened.
+        ReversalRoute {
+            Reverse: ("POST", "/movements/{seq}/reverse", STOCK, Named),
+        }
         /// Routes for the change feed, and for a snapshot to start it from.
         FeedRoute {
             Stream: ("GET", "/feed", READ, Parameter),

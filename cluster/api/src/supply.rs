@@ -2,11 +2,15 @@
 //!
 //! As in `cart`, a body that extends a released one converts to the released command whenever it uses nothing new.
 
-use holdfast_model::{Command, Incoming, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId};
+use holdfast_model::{
+    Command, HoldId, Incoming, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId,
+};
 use serde::{Deserialize, Deserializer};
 use uuid::Uuid;
 
+use crate::goods::dated;
 use crate::macros::{open_requests, open_responses};
+use crate::time::Timestamp;
 use crate::{Transfer, time};
 
 open_requests! {
@@ -43,6 +47,12 @@ open_requests! {
         /// The business document behind the transfer, such as a purchase order.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
+        /// When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// A block whose units are shipped. They are not incoming, and arrive in a new block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_block_id: Option<HoldId>,
     }
 
     /// Changes a row's policy. An absent member stays unchanged.
@@ -117,9 +127,15 @@ impl NewShipment {
             })
         };
         let expected_at = self.expected_at.map(parse).transpose()?;
+        let mut options = dated(self.occurred_at);
+        options.from_block = self.from_block_id;
+        if self.from_store_id.is_none() && (self.occurred_at.is_some() || self.from_block_id.is_some()) {
+            return Err("occurredAt and fromBlockId need a fromStoreId; for a delivery, state occurredAt when you receive it".to_owned());
+        }
         let from = match (self.from_store_id, self.supplier, expected_at) {
             (Some(from), None, None) => {
-                return Ok(Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference });
+                return Ok(Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference }
+                    .with_options(options));
             }
             (Some(_), Some(_), _) => {
                 return Err("a transfer must not have both a fromStoreId and a supplier".to_owned());
@@ -134,7 +150,8 @@ impl NewShipment {
             (Some(from), None, Some(_)) => Origin::Store(from),
             (None, supplier, _) => Origin::Supplier(supplier),
         };
-        Ok(Command::Ship { transfer, item, from: Box::new(from), to, qty, expected_at, reason, reference })
+        Ok(Command::Ship { transfer, item, from: Box::new(from), to, qty, expected_at, reason, reference }
+            .with_options(options))
     }
 }
 

@@ -1,9 +1,77 @@
 //! Formats and parses the RFC 3339 timestamps of request and response bodies, with millisecond precision.
 
+use std::fmt;
+use std::str::FromStr;
+
 use chrono::{DateTime, Datelike, NaiveDateTime};
 use holdfast_model::UtcMillis;
+use serde::{Deserialize, Serialize};
 
 const MS_PER_DAY: i64 = 86_400_000;
+
+/// The `occurredAt` of a request: RFC 3339 with any offset, kept to the millisecond.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Timestamp(UtcMillis);
+
+impl Timestamp {
+    /// The time in UTC.
+    #[must_use]
+    pub const fn get(self) -> UtcMillis {
+        self.0
+    }
+}
+
+impl From<UtcMillis> for Timestamp {
+    fn from(at: UtcMillis) -> Self {
+        Self(at)
+    }
+}
+
+impl FromStr for Timestamp {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        parse(text).map(Self).ok_or_else(|| {
+            format!("occurredAt must be RFC 3339, such as 2026-11-24T13:05:00Z or 2026-11-24T14:05:00+01:00, got {text:?}")
+        })
+    }
+}
+
+impl TryFrom<String> for Timestamp {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl From<Timestamp> for String {
+    fn from(time: Timestamp) -> Self {
+        rfc3339(time.0)
+    }
+}
+
+impl fmt::Display for Timestamp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&rfc3339(self.0))
+    }
+}
+
+#[cfg(feature = "openapi")]
+impl schemars::JsonSchema for Timestamp {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Timestamp".into()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        crate::openapi::utc(generator)
+    }
+}
 
 /// Formats a time in UTC, such as `2026-11-24T13:05:00.250Z`. Years with more than four digits are written in full.
 #[must_use]

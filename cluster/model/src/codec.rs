@@ -78,6 +78,7 @@ macro_rules! by_serde {
 
 by_serde!(
     crate::ApiKeyAction,
+    crate::Booked,
     crate::Config,
     crate::ConfigChange,
     crate::Fact,
@@ -85,6 +86,10 @@ by_serde!(
     crate::MovementDetail,
     crate::OrderEventDetail,
     crate::Origin,
+    crate::Qualified,
+    crate::Reverse,
+    crate::StoreEvent,
+    crate::detail::MovementExtension,
     crate::SourcedLine,
     crate::reply_codec::OutcomeDetail,
     crate::LetterAction,

@@ -7,8 +7,8 @@ use crate::codec::{BorrowDecode, Encode};
 use crate::{
     Actor, Amount, ApiKeyAction, ArchiveLookup, Checkout, ConfigChange, DeadLetterId, EventId, Fact,
     FulfillmentId, GroupId, HoldId, ItemId, LetterAction, OrderId, Origin, Owner, PaymentId, PaymentOutcome,
-    Quantity, Reason, Reference, RefundId, ReturnRequest, Seq, SourcedLine, StoreId, SubscriptionAction,
-    SubscriptionId, TransferId, UtcMillis,
+    Qualified, Quantity, Reason, Reference, RefundId, ReturnRequest, Reverse, Seq, SourcedLine, StoreEvent,
+    StoreId, SubscriptionAction, SubscriptionId, TransferId, UtcMillis,
 };
 
 /// One line of a hold: a quantity of an item in a store.
@@ -366,6 +366,12 @@ pub enum Command {
         /// The oldest position to keep.
         before: Seq,
     },
+    /// Another command with the options and guards of model version 7. See [`Command::with_options`] and [`Command::plain`].
+    Qualified(Box<Qualified>),
+    /// Says that a movement never happened. Build one with [`Reverse::command`].
+    Reverse(Box<Reverse>),
+    /// Records a store event that refers to an order, a transfer, a block or another event.
+    StoreEvent(Box<StoreEvent>),
 }
 
 /// An operation on an order.

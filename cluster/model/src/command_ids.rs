@@ -3,7 +3,7 @@
 
 use crate::id_rules::{Rule, is_ascii_id};
 use crate::{
-    ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, Origin, Source,
+    ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, Origin, Source, StoreEventKind,
     SubscriptionAction,
 };
 
@@ -35,7 +35,15 @@ impl Command {
     /// the model version gate.
     #[inline]
     pub(crate) fn for_each_id<'a>(&'a self, mut visit: impl FnMut(&'a str)) {
-        match self {
+        match self.plain() {
+            Self::StoreEvent(event) => {
+                visit(event.store.as_str());
+                visit(event.event.id.as_str());
+                event.items().for_each(|(item, _)| visit(item.as_str()));
+                if let StoreEventKind::Void { event } = &event.kind {
+                    visit(event.as_str());
+                }
+            }
             Self::CreateSku { store, item, .. }
             | Self::Adjust { store, item, .. }
             | Self::SetPolicy { store, item, .. }
@@ -143,6 +151,8 @@ impl Command {
                 }
             }
             Self::Tick
+            | Self::Qualified(_)
+            | Self::Reverse(_)
             | Self::Confirm { lines: None, .. }
             | Self::Release { lines: None, .. }
             | Self::Extend { .. }

@@ -1,11 +1,14 @@
-//! The parts of rows, holds, transfers and movements that model version 5 adds.
+//! The parts of rows, holds, transfers and movements that model versions 5 and 7 add.
 //!
 //! Earlier releases fixed the binary encoding of those types, so each keeps its additions in a `detail` field that its own
 //! encoding omits. A ledger [`crate::Record`] and [`crate::encode_replies`] write a detail separately, and only if it is not empty.
+//! The encoding of the details is fixed too, so it omits the fields of version 7 in the same way.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{OrderId, Reason, Reference, Signals, StoreId, TransferId, UtcMillis};
+use crate::{
+    FactCause, HoldId, OrderId, Reason, Reference, Reversal, Signals, StoreId, TransferId, UtcMillis,
+};
 
 /// The parts of a row's reserved quantity, its incoming stock and its low-stock level.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +66,21 @@ pub struct TransferDetail {
     pub supplier: Option<Reference>,
     /// When the goods are expected. Passing this time changes nothing.
     pub expected_at: Option<UtcMillis>,
+    /// Set if the goods were shipped from a block.
+    #[serde(skip)]
+    pub blocked: Option<Box<BlockedGoods>>,
+}
+
+/// The goods of a transfer that travel blocked. They are not incoming, and arrive in a new block.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BlockedGoods {
+    /// The block that the goods were shipped from.
+    pub from: HoldId,
+    /// The reason of that block, which the new blocks repeat.
+    pub reason: Reason,
+    /// The block of the latest arrival. If the transfer was cancelled, it is in the source store.
+    pub arrived_in: Option<HoldId>,
 }
 
 /// The units of one transfer that are in transit to a row.
@@ -95,4 +113,14 @@ pub struct MovementDetail {
     pub incoming: Option<Incoming>,
     /// For the receipt of returned units, the order that they left with.
     pub returned_from: Option<OrderId>,
+    #[serde(skip)]
+    pub(crate) extension: Option<Box<MovementExtension>>,
+}
+
+/// The fields that a movement gains in model version 7.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct MovementExtension {
+    /// The event and time of a movement whose cause is a hold or a transfer.
+    pub fact: Option<FactCause>,
+    pub reversal: Option<Reversal>,
 }

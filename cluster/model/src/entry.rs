@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{AtMost, BorrowDecode, Encode};
 use crate::id_rules::MAX_ASCII_ID_BYTES;
+use crate::qualified::Scope;
 use crate::{
     Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, Record, Reply, Seq,
     SubscriptionAction,
@@ -76,12 +77,17 @@ impl Request {
                 action: SubscriptionAction::Subscribe { .. } | SubscriptionAction::SubscribeToSignals { .. },
                 ..
             } => SUBSCRIPTION_BYTES,
+            Command::StoreEvent(event) => event.items().count() * LINE_BYTES,
+            Command::Qualified(qualified) => match &qualified.scope {
+                Some(Scope::Stores(stores)) => (lines + stores.len()) * LINE_BYTES,
+                Some(Scope::AsBefore) | None => lines * LINE_BYTES,
+            },
             _ => lines * LINE_BYTES,
         };
         // The bounds above allow for 64 bytes per id.
         let mut long_ids = 0;
         self.command.for_each_id(|id| long_ids += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
-        REQUEST_BYTES + more + long_ids
+        REQUEST_BYTES + more + long_ids + self.command.originals().len() * 2 * LINE_BYTES
     }
 }
 

@@ -128,6 +128,16 @@ pub enum CountTime {
         /// The commit time of that ledger record, in UTC.
         at_utc: UtcMillis,
     },
+    /// Like `Stated`, and also tells which changes without a stated time the count includes, so that their reversals can be placed.
+    /// The state keeps this form from model version 7 on.
+    Placed {
+        /// The time that the store stated.
+        at: UtcMillis,
+        /// No change without a stated time after this ledger record is included.
+        through: Seq,
+        /// Whether the store named that record, so that all such changes up to it are included, whatever their commit time.
+        is_named: bool,
+    },
 }
 
 impl Fact {
@@ -231,15 +241,22 @@ impl Command {
         Some(FactRef { store, item, kind, occurred_at, event, reason, reference, lookup: None })
     }
 
-    /// The time at which the store says that this command's sale, receipt or count occurred, if the command states one.
+    /// The time at which the command's goods moved or were counted, if it states one.
     #[must_use]
     pub fn occurred_at(&self) -> Option<UtcMillis> {
-        self.fact()?.occurred_at
+        match self {
+            Self::Qualified(qualified) => qualified.options.occurred_at,
+            Self::StoreEvent(reported) => Some(reported.event.occurred_at),
+            _ => self.fact()?.occurred_at,
+        }
     }
 
     /// The store event that this command reports, if any, and the store within which the event's id is unique.
     #[must_use]
     pub fn event(&self) -> Option<(&StoreId, &Event)> {
+        if let Self::StoreEvent(reported) = self {
+            return Some((&reported.store, &reported.event));
+        }
         let fact = self.fact()?;
         Some((fact.store, fact.event?))
     }

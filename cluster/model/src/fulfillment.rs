@@ -99,6 +99,25 @@ pub struct OrderDetail {
     pub refunds: Vec<Refund>,
     /// The returns, oldest first.
     pub returns: Vec<Return>,
+    /// In a view, the refunds whose idempotency key is not their id. See [`crate::OrderView::refund_key`].
+    #[serde(skip)]
+    pub(crate) refund_keys: Vec<RefundKey>,
+}
+
+/// Money that an order owes or has refunded.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Owed {
+    /// A whole payment.
+    Payment(PaymentId),
+    /// The refund for cancelled units.
+    Refund(RefundId),
+}
+
+/// The part of a refund's idempotency key that is unique within its order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefundKey {
+    pub(crate) of: Owed,
+    pub(crate) hash: u128,
 }
 
 /// Units of a paid order that left their stores together.
@@ -107,7 +126,7 @@ pub struct OrderDetail {
 pub struct Fulfillment {
     /// The caller's id for the fulfillment.
     pub id: FulfillmentId,
-    /// The units that left.
+    /// The units that left. A reversal removes its lines.
     pub lines: Vec<Line>,
     /// The sequence number of the order event that recorded it.
     pub seq: Seq,
@@ -119,7 +138,7 @@ pub struct Fulfillment {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Refund {
-    /// The refund's id, which is its idempotency key at the payment provider.
+    /// The refund's id, which is unique within its order.
     pub id: RefundId,
     /// The payment from which the money is refunded.
     pub payment: PaymentId,

@@ -30,7 +30,22 @@ impl Key {
 
 /// The key under which a store's event id is remembered.
 pub(crate) fn event_key(store: &crate::StoreId, event: &crate::Event, fingerprint: u64) -> Key {
-    Key::new("event", Some(store.as_str()), event.id.as_str(), fingerprint)
+    Key { id: event_id(store, &event.id), fingerprint }
+}
+
+/// The id in the table of store events of a store's event.
+pub(crate) fn event_id(store: &crate::StoreId, event: &crate::EventId) -> u128 {
+    Key::new("event", Some(store.as_str()), event.as_str(), 0).id
+}
+
+/// The id in the table of store events that marks a movement as reversed.
+pub(crate) fn reversal_id(seq: crate::Seq) -> u128 {
+    Key::new("reversal", None, &seq.to_string(), 0).id
+}
+
+/// The id in the table of store events that marks a payment's id as the key of a refund.
+pub(crate) fn payment_refund_id(payment: &crate::PaymentId) -> u128 {
+    Key::new("refund", None, payment.as_str(), 0).id
 }
 
 /// The fingerprint of a command. Ids that the leader will generate must still be nil, so that they do not affect it.

@@ -31,16 +31,19 @@ mod outcome;
 #[cfg(feature = "planted-bugs")]
 pub mod planted;
 mod properties;
+mod qualified;
 mod quantity;
 mod record;
 mod record_codec;
 mod refusal;
 mod registry;
 mod reply_codec;
+mod reversal;
 #[cfg(feature = "schema")]
 mod schema;
 mod signal;
 mod sourcing;
+mod store_event;
 mod time;
 mod view;
 
@@ -51,12 +54,14 @@ pub use api_key::{
 pub use archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use config::{Config, ConfigChange, Retention, Setting};
-pub use detail::{HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail};
+pub use detail::{
+    BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
+};
 pub use entry::{Applied, Entry, Request};
 pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
-    OrderEventDetail, OrderPart, Refund, Return, ReturnRequest,
+    OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest,
 };
 pub use id_rules::MAX_ID_BYTES;
 pub use ids::{
@@ -65,9 +70,10 @@ pub use ids::{
 };
 pub use inventory::{
     ARCHIVE_VERSION, Audit, CompactReplay, CountQuery, FULFILLMENT_VERSION, Fetched, Frozen, History,
-    HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page,
-    PairAvailability, Piece, PieceReader, Replay, RestoreError, RowFilter, RowSlot, Scan, Stats,
-    TransferFilter, UNICODE_IDS_VERSION, Violation,
+    HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection,
+    OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter,
+    RowHead, RowSlot, SHOP_FLOOR_VERSION, Scan, ScopeCheck, Stats, TransferFilter, UNICODE_IDS_VERSION,
+    Violation,
 };
 pub use key::{Key, fingerprint};
 pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
@@ -76,6 +82,7 @@ pub use order::{
 };
 pub use outcome::{Outcome, Reply};
 pub use properties::{Effect, Properties, Target};
+pub use qualified::{CommandOptions, Qualified, share_scopes};
 pub use quantity::{MAX_TOTAL, Quantity, QuantityError};
 pub use record::{OrderEvent, OrderEventKind, Record};
 pub use refusal::{Refusal, ShortLine};
@@ -83,9 +90,11 @@ pub use registry::{
     DeadLetterView, Direction, LetterAction, LetterBody, LetterStatus, Secret, SecretError,
     SubscriptionAction, SubscriptionView, UrlError, WebhookUrl,
 };
-pub use reply_codec::{decode_replies, encode_released_replies, encode_replies};
+pub use reply_codec::{decode_replies, encode_released_replies, encode_replies, encode_version_6_replies};
+pub use reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
 pub use signal::{Signal, SignalError, Signals};
 pub use sourcing::{GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine};
+pub use store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
 pub use time::{ClusterTime, UtcMillis};
 pub use view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,

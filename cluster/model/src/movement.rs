@@ -4,10 +4,15 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode, without_detail};
+use crate::detail::MovementExtension;
 use crate::{
     Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReceiptKind,
-    Reference, Signals, StoreId, TransferId, UtcMillis,
+    Reference, Reversal, Signals, StoreId, TransferId, UtcMillis,
 };
+
+/// The reason of the correction that cancels a change which the row's latest count already includes.
+pub(crate) const ALREADY_COUNTED: &str =
+    "the previous movement occurred before the latest count, which includes it";
 
 /// The sequence number of a ledger record. Numbers start at 1, have no gaps and are the same on every member. 0 means "before the
 /// first record".
@@ -65,8 +70,8 @@ pub enum MovementKind {
     Received,
     /// The available quantity was adjusted by `qty`, which may be negative.
     Adjusted,
-    /// The on-hand quantity was corrected by `qty`, which may be negative or 0. This follows a stock count, or cancels a late sale
-    /// or receipt that the latest count already includes.
+    /// The on-hand quantity was corrected by `qty`, which may be negative or 0. This follows a stock count, or cancels a late change
+    /// that the latest count already includes.
     Counted,
     /// `qty` units were shipped to another store.
     TransferOut,
@@ -88,6 +93,8 @@ pub enum MovementKind {
     WrittenOff,
     /// A delivery of `qty` units was announced, or withdrawn if `qty` is negative; no balance changed.
     Expected,
+    /// An earlier movement never happened. `qty` is the change to the on-hand quantity, and may be negative.
+    Reversed,
 }
 
 impl MovementKind {
@@ -119,6 +126,7 @@ impl MovementKind {
             Self::Blocked,
             Self::WrittenOff,
             Self::Expected,
+            Self::Reversed,
         ])
     }
 }
@@ -260,6 +268,83 @@ impl Movement {
     #[must_use]
     pub fn signals(&self) -> Signals {
         self.detail.as_ref().map(|detail| detail.signals).unwrap_or_default()
+    }
+
+    /// The event and time that were reported with the movement, if any.
+    #[must_use]
+    pub fn fact(&self) -> Option<&FactCause> {
+        if let Cause::Fact(fact) = &self.cause { Some(fact) } else { self.extension()?.fact.as_ref() }
+    }
+
+    /// The id of the store event that caused the movement, if any.
+    #[must_use]
+    pub fn event(&self) -> Option<&EventId> {
+        if let Cause::Event { event } = &self.cause { Some(event) } else { self.fact()?.event.as_ref() }
+    }
+
+    /// For a [`MovementKind::Reversed`] movement, what it reverses.
+    #[must_use]
+    pub fn reversal(&self) -> Option<Reversal> {
+        self.extension()?.reversal
+    }
+
+    /// The change in physical stock that the movement represents. It is 0 for opening stock and count corrections, which only change
+    /// the records.
+    #[must_use]
+    pub const fn goods_moved(&self) -> i64 {
+        match self.kind {
+            MovementKind::Received
+            | MovementKind::Adjusted
+            | MovementKind::TransferIn
+            | MovementKind::Reversed => self.qty,
+            MovementKind::Sold
+            | MovementKind::Confirmed
+            | MovementKind::TransferOut
+            | MovementKind::WrittenOff => self.qty.saturating_neg(),
+            MovementKind::Created
+            | MovementKind::Counted
+            | MovementKind::Reserved
+            | MovementKind::Released
+            | MovementKind::Expired
+            | MovementKind::Extended
+            | MovementKind::Shortfall
+            | MovementKind::Policy
+            | MovementKind::Retired
+            | MovementKind::Reactivated
+            | MovementKind::Committed
+            | MovementKind::Blocked
+            | MovementKind::Expected => 0,
+        }
+    }
+
+    /// Whether this is no count, but the correction that cancels a late change which a count already includes.
+    #[must_use]
+    pub fn is_already_counted_correction(&self) -> bool {
+        (self.kind, &self.cause) == (MovementKind::Counted, &Cause::Row)
+            && self.reason.as_ref().is_some_and(|reason| reason.as_str() == ALREADY_COUNTED)
+    }
+
+    /// Records an event and a time, in the cause if that has nothing else to say.
+    pub(crate) fn set_fact(&mut self, fact: FactCause) {
+        match &mut self.cause {
+            Cause::Row => self.cause = Cause::Fact(fact),
+            Cause::Fact(known) => *known = FactCause { receipt_kind: known.receipt_kind, ..fact },
+            Cause::Hold { .. } | Cause::Transfer { .. } | Cause::Event { .. } | Cause::Policy(_) => {
+                self.extension_mut().fact = Some(fact);
+            }
+        }
+    }
+
+    pub(crate) fn set_reversal(&mut self, reversal: Reversal) {
+        self.extension_mut().reversal = Some(reversal);
+    }
+
+    fn extension(&self) -> Option<&MovementExtension> {
+        self.detail.as_ref()?.extension.as_deref()
+    }
+
+    fn extension_mut(&mut self) -> &mut MovementExtension {
+        self.detail.get_or_insert_default().extension.get_or_insert_default()
     }
 
     /// The row's on-hand quantity after the movement.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Config, DeadLetterId, GroupId, GroupView, HoldView, OrderView, Refusal, RowView, Seq,
+    Actor, Booked, Config, DeadLetterId, GroupId, GroupView, HoldView, OrderView, Refusal, RowView, Seq,
     SubscriptionId, TransferView,
 };
 
@@ -45,6 +45,8 @@ pub enum Outcome {
     Group(GroupView),
     /// A group was deleted.
     GroupDeleted(GroupId),
+    /// A [`crate::StoreEvent`] was booked.
+    Booked(Booked),
 }
 
 /// The reply to one command.

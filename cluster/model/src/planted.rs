@@ -49,10 +49,16 @@ pub enum Bug {
     ArchivedIdTakenForNew,
     /// Planted bug: a leader whose archive is incomplete treats an id that it cannot find as new.
     ArchiveGapIgnored,
+    /// Planted bug: a fulfillment that occurred before the latest count is subtracted from the counted quantity.
+    LateFulfillmentSubtractedAfterCount,
+    /// Planted bug: a reversal changes the on-hand quantity although a later count has absorbed its original.
+    ReversalAddedAfterCount,
+    /// Planted bug: `apply` trusts the node's check of a caller's stores, although the order may have moved since.
+    ScopeCheckedOnlyByNode,
 }
 
 impl Bug {
-    /// Every planted bug.
+    /// The planted bugs that the cluster simulation must find. The shelf oracle must find the others.
     pub const ALL: [Self; 21] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,

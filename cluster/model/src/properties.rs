@@ -7,7 +7,8 @@ use uuid::Uuid;
 use crate::config::model_version_of;
 use crate::{
     Actor, ArchiveId, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred,
-    OrderAction, OrderId, Origin, Role, SourcedLine, StoreId, SubscriptionAction, SubscriptionId, TransferId,
+    OrderAction, OrderId, Origin, Role, Seq, SourcedLine, StoreEventKind, StoreId, SubscriptionAction,
+    SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -26,8 +27,8 @@ pub struct Properties<'a> {
     /// Whether a retry is safe without an idempotency key. A command that leaves its ID to the node is not idempotent, because each
     /// attempt would get a different ID.
     pub idempotent: bool,
-    /// Whether the command is a stock count for which the leader must read the row's history from the ledger before proposing it.
-    /// See [`crate::Inventory::count_query`].
+    /// Whether the command is a late count, a reversal or a void, for which the leader must read the ledger before proposing it.
+    /// See [`crate::Inventory::count_query`] and [`crate::History::reversal_query`].
     pub needs_lookup: bool,
     /// Whether the command may appear in a batch. Commands that administer the cluster may not.
     pub batchable: bool,
@@ -59,7 +60,7 @@ pub enum Target<'a> {
     Transfer(TransferId),
     /// A new or existing order. One variant covers both, because a retried `Place` finds its order already there.
     Order(OrderId),
-    /// A subscription or dead letter that the command creates for this store.
+    /// A store: the command reports one of its events, or creates a subscription or dead letter for it.
     Store(&'a StoreId),
     /// An existing subscription.
     Subscription(SubscriptionId),
@@ -69,6 +70,8 @@ pub enum Target<'a> {
     Cluster,
     /// Nothing. The command only marks the start of an atomic batch.
     Batch,
+    /// A record of the ledger.
+    Movement(Seq),
 }
 
 /// Whether a command adds to the state.
@@ -276,6 +279,16 @@ impl Command {
             }
             Self::RaiseModelVersion { to } => Properties::administrative(Target::Cluster, *to),
             Self::ApiKey { name, .. } => Properties::administrative(Target::ApiKey(name), 2),
+
+            Self::Qualified(qualified) => Properties { model_version: 7, ..qualified.command.properties() },
+            Self::Reverse(reverse) => Properties {
+                needs_lookup: true,
+                ..Properties::new(Stock, Target::Movement(reverse.seq), Updates, true, 7)
+            },
+            Self::StoreEvent(event) => Properties {
+                needs_lookup: matches!(event.kind, StoreEventKind::Void { .. }),
+                ..Properties::new(Stock, Target::Store(&event.store), Updates, true, 7)
+            },
         }
     }
 
@@ -286,8 +299,8 @@ impl Command {
         self.properties().model_version
     }
 
-    /// Whether this is a stock count that states when it was taken, as a time or a sequence number. The leader must read the row's
-    /// history from the ledger before proposing such a count.
+    /// Whether the leader must read the ledger before proposing the command: for a count that states when it was taken, as a time or
+    /// a sequence number, and for a reversal or a void.
     #[must_use]
     pub const fn needs_lookup(&self) -> bool {
         self.properties().needs_lookup
@@ -296,7 +309,7 @@ impl Command {
     /// The lines of a command whose lines may name groups. Empty for other commands.
     #[must_use]
     pub fn sourced_lines(&self) -> &[SourcedLine] {
-        match self {
+        match self.plain() {
             Self::ReserveSourced { lines, .. }
             | Self::ReplaceHoldLines { lines, .. }
             | Self::Order { action: OrderAction::ReplaceSourced { lines, .. }, .. } => lines,
@@ -311,7 +324,7 @@ impl Command {
     /// The hold that this command turns into an order, if any.
     #[must_use]
     pub fn cart(&self) -> Option<HoldId> {
-        let Self::Order { action: OrderAction::Checkout(checkout), .. } = self else { return None };
+        let Self::Order { action: OrderAction::Checkout(checkout), .. } = self.plain() else { return None };
         match checkout.goods {
             Goods::Cart(hold) => Some(hold),
             Goods::Lines { .. } => None,
@@ -321,7 +334,7 @@ impl Command {
     /// Replaces each nil ID of a resource that this command creates with one from `new_id`.
     pub fn assign_ids(&mut self, mut new_id: impl FnMut() -> Uuid) {
         let mut or_new = |id: Uuid| if id.is_nil() { new_id() } else { id };
-        match self {
+        match self.plain_mut() {
             Self::Reserve { hold, .. }
             | Self::ReserveSourced { hold, .. }
             | Self::Block { hold, .. }
@@ -397,13 +410,16 @@ impl Command {
             | Self::DeleteGroup { .. }
             | Self::Atomic { .. }
             | Self::ArchiveLookup(_)
-            | Self::TrimArchive { .. } => {}
+            | Self::TrimArchive { .. }
+            | Self::Qualified(_)
+            | Self::Reverse(_)
+            | Self::StoreEvent(_) => {}
         }
     }
 
     /// The holds, orders and transfers that this command names, any of which may be archived.
     #[inline]
-    pub(crate) fn named_records(&self) -> impl Iterator<Item = ArchiveId> + use<> {
+    pub(crate) fn named_records(&self) -> impl Iterator<Item = ArchiveId> {
         let target = match self.properties().target {
             Target::NewHold(hold) | Target::Hold(hold) => Some(ArchiveId::Hold(hold)),
             Target::NewTransfer { transfer, .. } | Target::Transfer(transfer) => {
@@ -415,10 +431,15 @@ impl Command {
             | Target::Subscription(_)
             | Target::ApiKey(_)
             | Target::Cluster
+            | Target::Movement(_)
             | Target::Batch => None,
         };
-        let hold = if let Self::Order { action, .. } = self { action.named_hold() } else { None };
-        target.into_iter().chain(hold.map(ArchiveId::Hold))
+        let other = match self.plain() {
+            Self::Order { action, .. } => action.named_hold().map(ArchiveId::Hold),
+            Self::StoreEvent(event) => event.document(),
+            _ => self.options().from_block.map(ArchiveId::Hold),
+        };
+        target.into_iter().chain(other).chain(self.originals().iter().filter_map(crate::Original::archive_id))
     }
 
     /// The hold that this command names.

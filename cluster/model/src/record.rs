@@ -35,6 +35,11 @@ pub enum OrderEventKind {
     LinesRefunded,
     /// Units that had left with the order came back.
     Returned,
+    /// Units of a fulfillment or a return never moved. Those of a fulfillment are open again.
+    Reversed,
+    /// An expired order was cancelled. The API shows it as [`Self::Cancelled`]. The audit needs the difference, because it does not
+    /// track expired orders.
+    CancelledAfterExpiry,
 }
 
 impl OrderEventKind {
@@ -49,13 +54,14 @@ impl OrderEventKind {
         Self::RefundDue,
         Self::Refunded,
     ];
-    /// All order event kinds that this release supports.
+    /// All order event kinds that have a name of their own in the API.
     pub fn all() -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().chain([
             Self::Fulfilled,
             Self::LinesCancelled,
             Self::LinesRefunded,
             Self::Returned,
+            Self::Reversed,
         ])
     }
 }

@@ -8,6 +8,7 @@ use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::{BorrowDecode, Encode};
+use crate::detail::MovementExtension;
 use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record};
 
 /// A record as it is written. [`Stored`] must have the same variants in the same order.
@@ -17,6 +18,7 @@ enum Borrowed<'a> {
     Order(&'a OrderEvent),
     DetailedMovement(&'a Movement, &'a MovementDetail),
     DetailedOrder(&'a OrderEvent, &'a OrderEventDetail),
+    ExtendedMovement(&'a Movement, &'a MovementDetail, &'a MovementExtension),
 }
 
 #[derive(BorrowDecode, Deserialize)]
@@ -25,6 +27,7 @@ enum Stored {
     Order(OrderEvent),
     DetailedMovement(Movement, Box<MovementDetail>),
     DetailedOrder(OrderEvent, Box<OrderEventDetail>),
+    ExtendedMovement(Movement, Box<MovementDetail>, Box<MovementExtension>),
 }
 
 impl<'a> From<&'a Record> for Borrowed<'a> {
@@ -33,7 +36,10 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
         match record {
             Record::Movement(movement) => match &movement.detail {
                 None => Self::Movement(movement),
-                Some(detail) => Self::DetailedMovement(movement, detail),
+                Some(detail) => match &detail.extension {
+                    None => Self::DetailedMovement(movement, detail),
+                    Some(extension) => Self::ExtendedMovement(movement, detail, extension),
+                },
             },
             Record::Order(event) => match &event.detail {
                 None => Self::Order(event),
@@ -53,6 +59,10 @@ impl From<Stored> for Record {
                 Self::Movement(Movement { detail: Some(detail), ..movement })
             }
             Stored::DetailedOrder(event, detail) => Self::Order(OrderEvent { detail: Some(detail), ..event }),
+            Stored::ExtendedMovement(movement, mut detail, extension) => {
+                detail.extension = Some(extension);
+                Self::Movement(Movement { detail: Some(detail), ..movement })
+            }
         }
     }
 }

@@ -4,9 +4,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, Amount, ChangedTotal, DeadLetterId, GroupId, HoldId, HoldStatus, OrderId, OrderPart, OrderStatus,
-    PaymentId, PaymentState, RefundId, RowKey, Seq, Setting, SubscriptionId, TransferId, TransferStatus,
-    UnsourcedLine,
+    Actor, Amount, ChangedTotal, DeadLetterId, GroupId, HoldId, HoldStatus, Irreversible, OrderId, OrderPart,
+    OrderStatus, PaymentId, PaymentState, RefundId, RowKey, Seq, Setting, StoreId, SubscriptionId,
+    TransferId, TransferStatus, UnsourcedLine,
 };
 
 /// A requested line (store, item and quantity) that asks for more units than are available.
@@ -318,7 +318,7 @@ pub enum Refusal {
         /// The maximum number of stores that one API key can list.
         limit: u64,
     },
-    /// A look-up by the leader is missing or outdated: in the ledger for a stock count taken in the past, or in the archive. This
+    /// A look-up by the leader is missing or outdated: in the ledger for a late count or a reversal, or in the archive. This
     /// refusal is never stored in the dedup table. The leader repeats the look-up, so a client never receives the refusal.
     StaleLookup,
     /// The group does not exist.
@@ -397,4 +397,53 @@ pub enum Refusal {
     OrderHistoryFull,
     /// The command had no effect, because another command of its atomic batch was refused.
     BatchAborted,
+    /// The command needs a store that its caller lacks. This refusal is never stored in the dedup table.
+    OutOfScope {
+        /// That store, or `None` if the command concerns all stores.
+        store: Option<StoreId>,
+    },
+    /// A confirm or release of a whole hold was addressed to one row, and the hold has units on others. This refusal is never stored in
+    /// the dedup table.
+    HoldOnOtherRows {
+        /// The hold that the command named.
+        hold: HoldId,
+    },
+    /// A confirm or a fulfillment would take blocked units.
+    StockBlocked {
+        /// The lines that would. Their `available` is the quantity that is not blocked.
+        lines: Vec<ShortLine>,
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// A write-off would make the on-hand quantity negative.
+    WriteOffBelowZero {
+        /// The lines that would. Their `available` is the quantity on hand.
+        lines: Vec<ShortLine>,
+        /// The number of further lines that are not listed. It is nonzero only when the refusal is replayed from the dedup table.
+        omitted: u32,
+    },
+    /// The order's hold is not the one that the caller expected.
+    HoldChanged {
+        /// The order's current hold.
+        hold: HoldId,
+    },
+    /// The order, block or transfer has another number of open units than the caller expected.
+    OpenQtyChanged {
+        /// The current number.
+        open: u64,
+    },
+    /// The order would have refunds with and without an amount, whose sum could exceed the payment.
+    RefundsMixed {
+        /// The part of the payment that no refund with an amount has claimed.
+        remaining: Amount,
+        /// Whether the earlier refunds have amounts, so that this one needs one too.
+        needs_amount: bool,
+    },
+    /// The ledger record cannot be reversed.
+    NotReversible {
+        /// Why not.
+        cause: Irreversible,
+    },
+    /// The movement has already been reversed, for another reason.
+    AlreadyReversed,
 }

@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::{
-    HoldDetail, HoldStatus, OrderDetail, OrderStatus, Outcome, Refusal, Reply, RowDetail, TransferDetail,
+    BlockedGoods, HoldDetail, HoldStatus, OrderDetail, OrderStatus, Outcome, RefundKey, Refusal, Reply,
+    RowDetail, TransferDetail,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -20,6 +21,8 @@ pub(crate) enum OutcomeDetail {
     Hold(HoldDetail),
     Transfer(TransferDetail),
     Order(HoldDetail, Box<OrderDetail>),
+    BlockedTransfer(TransferDetail, Box<BlockedGoods>),
+    KeyedOrder(HoldDetail, Box<OrderDetail>, Vec<RefundKey>),
 }
 
 impl OutcomeDetail {
@@ -32,9 +35,21 @@ impl OutcomeDetail {
                 Some(Self::Hold(hold.detail.clone()))
             }
             Outcome::Transfer(transfer) if transfer.detail != TransferDetail::default() => {
-                Some(Self::Transfer(transfer.detail.clone()))
+                let mut detail = transfer.detail.clone();
+                Some(match detail.blocked.take() {
+                    None => Self::Transfer(detail),
+                    Some(blocked) => Self::BlockedTransfer(detail, blocked),
+                })
             }
-            Outcome::Order(order) => Some(Self::Order(order.hold.detail.clone(), order.detail.clone()?)),
+            Outcome::Order(order) => {
+                let (hold, mut detail) = (order.hold.detail.clone(), order.detail.clone()?);
+                let keys = std::mem::take(&mut detail.refund_keys);
+                Some(if keys.is_empty() {
+                    Self::Order(hold, detail)
+                } else {
+                    Self::KeyedOrder(hold, detail, keys)
+                })
+            }
             _ => None,
         }
     }
@@ -46,6 +61,13 @@ impl OutcomeDetail {
             (Self::Hold(detail), Outcome::Hold(hold)) => hold.detail = detail,
             (Self::Transfer(detail), Outcome::Transfer(transfer)) => transfer.detail = detail,
             (Self::Order(hold, detail), Outcome::Order(order)) => {
+                (order.hold.detail, order.detail) = (hold, Some(detail));
+            }
+            (Self::BlockedTransfer(detail, blocked), Outcome::Transfer(transfer)) => {
+                transfer.detail = TransferDetail { blocked: Some(blocked), ..detail };
+            }
+            (Self::KeyedOrder(hold, mut detail, keys), Outcome::Order(order)) => {
+                detail.refund_keys = keys;
                 (order.hold.detail, order.detail) = (hold, Some(detail));
             }
             _ => return None,
@@ -65,11 +87,45 @@ pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
     if details.is_empty() { codec::encode_fast(replies) } else { codec::encode_fast(&(replies, details)) }
 }
 
+/// Encodes replies with the details of model version 6, for a client that knows no later version.
+#[must_use]
+pub fn encode_version_6_replies(mut replies: Vec<Reply>) -> Vec<u8> {
+    replies.iter_mut().for_each(downgrade_to_version_6);
+    encode_replies(&replies)
+}
+
+/// Replaces what a released command can get from model version 7 with the closest reply of version 6.
+fn downgrade_to_version_6(reply: &mut Reply) {
+    let refusal = match &mut reply.result {
+        Ok(Outcome::Transfer(transfer)) => return transfer.detail.blocked = None,
+        Ok(Outcome::Order(order)) => {
+            return order.detail.iter_mut().for_each(|detail| detail.refund_keys.clear());
+        }
+        Ok(_) => return,
+        Err(refusal) => refusal,
+    };
+    *refusal = match refusal {
+        Refusal::StockBlocked { lines, omitted } => {
+            Refusal::InsufficientStock { lines: std::mem::take(lines), omitted: *omitted }
+        }
+        Refusal::WriteOffBelowZero { lines, .. } => {
+            let (available, requested) =
+                lines.first().map_or((0, 0), |line| (line.available, line.requested));
+            Refusal::BelowZero { available, delta: 0_i64.saturating_sub_unsigned(requested) }
+        }
+        Refusal::RefundsMixed { remaining, .. } => Refusal::RefundExceedsPayment { remaining: *remaining },
+        // To this caller, a row of another store does not exist.
+        Refusal::OutOfScope { .. } => Refusal::UnknownItem { rows: Vec::new(), omitted: 1 },
+        _ => return,
+    };
+}
+
 /// Encodes replies for a client that did not ask for details. A released command can meet a record that a newer client made, so
 /// each variant that the client cannot decode is replaced by the closest one that it can.
 #[must_use]
 pub fn encode_released_replies(mut replies: Vec<Reply>) -> Vec<u8> {
     for reply in &mut replies {
+        downgrade_to_version_6(reply);
         match &mut reply.result {
             Ok(Outcome::Order(crate::OrderView { status: state, .. }))
             | Err(Refusal::OrderConflict { state, .. } | Refusal::OrderExists { state, .. })

@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode, without_detail};
 use crate::{
-    ClusterTime, FulfillmentMode, HoldDetail, HoldId, ItemId, Line, OrderDetail, OrderId, OrderStatus, Owner,
-    Payment, PaymentState, Policy, Reference, Refund, RowDetail, Seq, StoreId, TransferDetail, TransferId,
-    UtcMillis,
+    ClusterTime, FulfillmentMode, HoldDetail, HoldId, ItemId, Line, OrderDetail, OrderId, OrderStatus, Owed,
+    Owner, Payment, PaymentState, Policy, Reference, Refund, RowDetail, Seq, StoreId, TransferDetail,
+    TransferId, UtcMillis,
 };
 
 /// The key of a stock row: an item in a store.
@@ -189,6 +189,13 @@ impl OrderView {
     pub fn is_refund_due(&self) -> bool {
         self.payments.iter().any(|payment| payment.state == PaymentState::RefundDue)
             || self.detail.iter().flat_map(|detail| &detail.refunds).any(Refund::is_due)
+    }
+
+    /// The idempotency key of a refund at the payment provider, or `None` if that is the refund's or payment's id.
+    #[must_use]
+    pub fn refund_key(&self, of: &Owed) -> Option<String> {
+        let key = self.detail.as_ref()?.refund_keys.iter().find(|key| key.of == *of)?;
+        Some(format!("{}-{:032x}", self.order, key.hash))
     }
 
     /// When the order's goods leave the store's on-hand quantity.

@@ -10,7 +10,7 @@ use holdfast_replica::Replica;
 
 use super::Caller;
 use super::jwt::ESCAPED_PREFIX;
-use super::stores::{check_stores, needs_state};
+use super::stores::check_stores;
 use crate::errors::{of_archive_error, of_read_error};
 
 /// Checks that the caller is authorized to execute every command in `requests`. Returns the position and the refusal of each
@@ -36,7 +36,7 @@ pub async fn check_commands(
         return Ok(Vec::new());
     }
     // A look-up by ID is reliable only after this node has applied every acknowledged write.
-    if requests.iter().any(|request| needs_state(&request.command)) {
+    if requests.iter().any(|request| request.command.has_dynamic_scope()) {
         let caught_up = replica.read_barrier(timeout).await;
         caught_up.map_err(|error| of_read_error(&error))?;
     }

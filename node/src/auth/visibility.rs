@@ -3,25 +3,9 @@
 
 use holdfast_api::Problem;
 use holdfast_api::access::Judged;
-use holdfast_model::{FulfillmentMode, HoldView, OrderView, Outcome, Reply, StoreId, TransferView};
+use holdfast_model::{HoldView, OrderView, Outcome, Reply, StoreId, TransferView};
 
 use super::Principal;
-
-/// Checks that the caller has every store of a hold.
-pub(super) fn needs_hold(caller: Judged<'_>, hold: &HoldView) -> Result<(), Problem> {
-    hold.lines.iter().try_for_each(|line| caller.needs_store(&line.row.store))
-}
-
-/// Checks that the caller may see an order. Each store fulfils its own part of a deferred order, so one line is enough there.
-pub(super) fn needs_order(caller: Judged<'_>, order: &OrderView) -> Result<(), Problem> {
-    let is_own = |store: &StoreId| caller.stores.is_none_or(|stores| stores.contains(store));
-    if order.fulfillment() == FulfillmentMode::Deferred
-        && order.hold.lines.iter().any(|line| is_own(&line.row.store))
-    {
-        return Ok(());
-    }
-    needs_hold(caller, &order.hold)
-}
 
 /// Removes the lines of other stores than `stores` from replies. Any reply can have some, because a retry returns the record as it
 /// is now, and another caller may have moved its lines.
@@ -64,7 +48,12 @@ impl Principal {
     /// # Errors
     /// Fails if one of the hold's stores is outside the caller's scope.
     pub fn may_see_hold(&self, hold: &HoldView) -> Result<(), Problem> {
-        self.check(|caller| needs_hold(caller, hold))
+        self.check(|caller| {
+            caller
+                .stores
+                .and_then(|stores| hold.store_outside(stores))
+                .map_or(Ok(()), |store| Err(caller.not_in_store(store)))
+        })
     }
 
     /// Checks that the caller may read an order by its ID. The handler must still remove the lines of other stores.
@@ -72,7 +61,12 @@ impl Principal {
     /// # Errors
     /// Fails if the caller has no store of a deferred order, or lacks one of any other order.
     pub fn may_see_order(&self, order: &OrderView) -> Result<(), Problem> {
-        self.check(|caller| needs_order(caller, order))
+        self.check(|caller| {
+            caller
+                .stores
+                .and_then(|stores| order.store_outside(stores))
+                .map_or(Ok(()), |store| Err(caller.not_in_store(store)))
+        })
     }
 
     /// Checks that the caller may read a transfer.

@@ -10,7 +10,7 @@ use holdfast_replica::{SubmitError, Submitted};
 use tokio::time::Instant;
 
 use super::write_path::Attempt;
-use super::{App, count_lookup};
+use super::{App, count_lookup, guards};
 use crate::auth::needs_admin;
 use crate::errors::of_submit_error;
 
@@ -93,5 +93,5 @@ async fn propose(app: &App, mut requests: Vec<Request>, deadline: Instant) -> At
         return count_lookup::submit(app, requests, deadline).await;
     }
     let left = deadline.saturating_duration_since(Instant::now());
-    Attempt::of_submit(app.replica().submit(&mut requests, left).await)
+    Attempt::of_submit(guards::propose(app, &mut requests, left).await)
 }

@@ -1,5 +1,5 @@
-//! Proposes requests that contain late stock counts, which are counts taken as of an earlier time or sequence number. The leader
-//! first looks each count up in the ledger, and does so again if the state machine refuses the result as stale.
+//! Proposes requests that need the ledger: counts taken as of an earlier time or sequence number, reversals and voids. The leader
+//! first looks each of them up, and does so again if the state machine refuses the result as stale.
 //!
 //! Look-ups run on blocking threads, hold no lock on the state, and take turns on one core, so other writes do not wait for them.
 
@@ -7,18 +7,19 @@ use std::sync::Arc;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
-    Command, CountBasis, CountLookup, Inventory, ItemId, Refusal, Reply, Request, Seq, StoreId,
+    Command, CountBasis, CountLookup, Inventory, ItemId, Record, Refusal, Reply, Request, ReversalLookup,
+    ReversalQuery, Seq, StoreId,
 };
 use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted, wall_clock};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 
-use super::App;
 use super::idempotency::is_atomic;
 use super::write_path::{Attempt, catch_up_as_leader};
+use super::{App, guards};
 use crate::blocking::blocking;
-use crate::errors::{of_ledger_error, of_submit_error};
+use crate::errors::{of_archive_error, of_ledger_error, of_submit_error};
 
 /// The maximum number of blocking threads that look-ups may occupy. Further requests wait without a thread, so that the rest of
 /// the pool stays available for disk I/O.
@@ -62,7 +63,7 @@ pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Att
         if stale.is_empty() {
             return Attempt::Done(submitted);
         }
-        // A late count has the same effect wherever it is in the log, so it may follow the rest of its batch.
+        // A late count or a void has the same effect on the shelf wherever it is in the log, so it may follow the rest of its batch.
         let counts = stale.iter().map(|&position| requests[position].clone()).collect();
         match attempt(app, counts, deadline).await {
             Attempt::Done(retried) => {
@@ -93,7 +94,6 @@ async fn submit_atomic(app: &App, requests: &[Request], deadline: Instant) -> At
 }
 
 async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
-    let replica = app.replica();
     let left = || deadline.saturating_duration_since(Instant::now());
     // The look-up must include every acknowledged write, or a valid `asOfSeq` would appear to be ahead.
     if let Some(failed) = catch_up_as_leader(app, deadline).await {
@@ -101,19 +101,30 @@ async fn attempt(app: &App, requests: Vec<Request>, deadline: Instant) -> Attemp
     }
     let looked_up = timeout_at(deadline, look_up(app, requests, deadline)).await;
     match looked_up.unwrap_or_else(|_| Err(timed_out())) {
-        Ok(mut requests) => Attempt::of_submit(replica.submit(&mut requests, left()).await),
+        Ok(mut requests) => Attempt::of_submit(guards::propose(app, &mut requests, left()).await),
         Err(problem) => Attempt::Refused(problem),
     }
 }
 
 async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Result<Vec<Request>, Problem> {
     let (replica, LookupLimiter { threads, turn }) = (app.replica().clone(), app.lookups().clone());
+    // A voided event may be archived.
+    let queries = replica.read_history(deadline.saturating_duration_since(Instant::now()), |history| {
+        let wanted = requests.iter().filter(|request| request.command.needs_lookup());
+        wanted.map(|request| history.reversal_query(&request.command)).collect::<Vec<_>>()
+    });
+    let queries = queries.await.map_err(|error| of_archive_error(&error))?;
     let thread = threads.acquire_owned().await.expect("the semaphore is never closed");
     let work = move || {
         let (_thread, mut turn) = (thread, Turn { guard: turn.lock(), steps: 0, deadline });
-        for request in requests.iter_mut().filter(|request| request.command.needs_lookup()) {
+        for (request, query) in
+            requests.iter_mut().filter(|request| request.command.needs_lookup()).zip(queries)
+        {
             turn.step()?;
-            attach(&replica, &mut request.command, &mut turn)?;
+            match query {
+                Some(query) => request.command.attach_originals(find_originals(&replica, &query, &mut turn)?),
+                None => attach(&replica, &mut request.command, &mut turn)?,
+            }
         }
         Ok(requests)
     };
@@ -159,20 +170,37 @@ fn attach(replica: &Replica, command: &mut Command, turn: &mut Turn<'_>) -> Resu
         }
         return Ok(());
     };
-    let mut ledger = replica.ledger_reader();
-    let read = |seq| {
-        turn.step().map_err(Interrupted::Failed)?;
-        ledger.read(seq).map_err(|error| match error {
-            LedgerError::Compacted { oldest } => Interrupted::Trimmed(oldest),
-            error => Interrupted::Failed(of_ledger_error(&error)),
-        })
-    };
-    command.attach_lookup(match query.run(read) {
+    command.attach_lookup(match query.run(reader(replica, turn)) {
         Ok(lookup) => lookup,
         Err(Interrupted::Trimmed(oldest)) => CountLookup::OutOfReach { oldest },
         Err(Interrupted::Failed(problem)) => return Err(problem),
     });
     Ok(())
+}
+
+fn find_originals(
+    replica: &Replica,
+    query: &ReversalQuery,
+    turn: &mut Turn<'_>,
+) -> Result<ReversalLookup, Problem> {
+    match query.run(reader(replica, turn), |movement| replica.read(|inventory| inventory.row_head(movement)))
+    {
+        Ok(lookup) => Ok(lookup),
+        Err(Interrupted::Trimmed(_)) => Ok(ReversalLookup::OutOfReach),
+        Err(Interrupted::Failed(problem)) => Err(problem),
+    }
+}
+
+/// Reads ledger records during a turn.
+fn reader(replica: &Replica, turn: &mut Turn<'_>) -> impl FnMut(Seq) -> Result<Record, Interrupted> {
+    let mut ledger = replica.ledger_reader();
+    move |seq| {
+        turn.step().map_err(Interrupted::Failed)?;
+        ledger.read(seq).map_err(|error| match error {
+            LedgerError::Compacted { oldest } => Interrupted::Trimmed(oldest),
+            error => Interrupted::Failed(of_ledger_error(&error)),
+        })
+    }
 }
 
 /// Finds a row's on-hand quantity right after the ledger record `seq`. Versions 1 and 2 of the state machine's rules need it to
@@ -205,6 +233,6 @@ fn version_2_basis(
 }
 
 fn timed_out() -> Problem {
-    let detail = "nothing was applied: the counts could not be looked up in the ledger in time; retry, with fewer counts per request";
+    let detail = "nothing was applied: the counts or reversals could not be looked up in the ledger in time; retry, with fewer per request";
     Problem::new(ErrorCode::Overloaded, detail)
 }

@@ -9,7 +9,7 @@ use axum::http::HeaderName;
 use axum::http::request::Parts;
 use holdfast_api::{Problem, header, quote_idempotency_key, unquote_idempotency_key};
 use holdfast_http::response::malformed;
-use holdfast_model::{Actor, Command, History, Inventory, Key, Request, fingerprint};
+use holdfast_model::{Actor, Command, History, Inventory, Key, Request, RowKey, fingerprint};
 use holdfast_replica::{ArchiveError, Replica};
 use sha2::{Digest, Sha256};
 use uuid::{Builder, Uuid};
@@ -63,7 +63,7 @@ impl KeyText {
     }
 
     /// Derives the key of the command at `position` from the key of its batch.
-    pub fn at(&self, position: usize) -> Self {
+    pub fn at(&self, position: impl std::fmt::Display) -> Self {
         let derive = |text: &str| format!("{text}#{position}");
         Self { sent: derive(&self.sent), alias: self.alias.as_deref().map(derive), is_quoted: self.is_quoted }
     }
@@ -85,12 +85,14 @@ pub struct Submission {
     pub requests: Vec<Request>,
     /// The other spellings of those keys.
     pub aliases: Aliases,
+    /// The row in the URL of a confirm or release of a whole hold, which must affect no other.
+    pub only_row: Option<RowKey>,
 }
 
 impl Submission {
     /// Creates an empty submission for `commands` commands.
     pub fn with_capacity(commands: usize) -> Self {
-        Self { requests: Vec::with_capacity(commands), aliases: Aliases::default() }
+        Self { requests: Vec::with_capacity(commands), aliases: Aliases::default(), only_row: None }
     }
 
     /// Appends a command. Keys are scoped to the route and the caller, so two callers can use the same text without colliding.
@@ -119,6 +121,18 @@ impl Submission {
             key = Some(sent);
         }
         self.requests.push(Request { command, key, actor });
+    }
+
+    /// Makes the fingerprint of an atomic batch's marker cover the commands at `own_keys`, which have keys of their own. It covers
+    /// the number of commands already, and each other command has a key that derives from the batch's.
+    pub fn seal_marker(&mut self, own_keys: &[usize]) {
+        let keys: Vec<Option<Key>> = own_keys.iter().map(|&position| self.requests[position].key).collect();
+        let hash: [u8; 32] = Sha256::digest(holdfast_model::codec::encode(&(own_keys, keys))).into();
+        let sealed = u64::from_le_bytes(std::array::from_fn(|index| hash[index]));
+        let alias = self.aliases.keys.iter_mut().find(|(position, _)| *position == 0).map(|(_, alias)| alias);
+        for key in self.requests[0].key.iter_mut().chain(alias) {
+            key.fingerprint ^= sealed;
+        }
     }
 
     /// Removes the commands whose entry in `is_kept` is false, together with their keys.

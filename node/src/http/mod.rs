@@ -7,6 +7,7 @@ mod body_budgets;
 mod count_lookup;
 mod dead_letter_share;
 mod forward;
+mod guards;
 mod idempotency;
 pub(crate) mod limit_metrics;
 mod metrics;

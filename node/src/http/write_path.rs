@@ -22,6 +22,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use uuid::Uuid;
 
 use super::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
+use super::guards::{self, Guards};
 pub use super::idempotency::keyed;
 use super::idempotency::{Aliases, Submission};
 use super::reply::{EndedHolds, of_reply};
@@ -195,11 +196,12 @@ async fn authorize_and_execute(
         }
         some => some,
     };
-    let Submission { mut requests, aliases } = submission;
+    let Submission { mut requests, aliases, only_row } = submission;
+    let guards = &Guards { stores: caller.and_then(|caller| caller.stores.as_ref()), only_row };
     for request in &mut requests {
         request.command.assign_ids(Uuid::now_v7);
     }
-    let has_late_count = requests.iter().any(|request| request.command.needs_lookup());
+    let needs_lookup = requests.iter().any(|request| request.command.needs_lookup());
     let is_new = requests.iter().any(|request| request.command.properties().effect != Effect::Updates);
     let rules = requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default();
     let needs_admission = aliases.is_quoted() || requests.iter().any(|request| needs_admin(&request.command));
@@ -219,18 +221,19 @@ async fn authorize_and_execute(
         if let Err(error) = ensure_model_version(app, rules, left).await {
             return Attempt::of_admin_error(error);
         }
+        guards.attach(app, &mut requests.lock());
         let committing = traced.filter(|_| app.replica().leads());
         let _span = committing.map(|headers| app.tracer().within(headers, SpanKind::Internal, "commit"));
         if needs_admission {
             let requests = requests.lock().clone();
             return Box::pin(admit_and_submit(app, requests, aliases, start + left)).await;
         }
-        if has_late_count {
+        if needs_lookup {
             let requests = requests.lock().clone();
             return Box::pin(count_lookup::submit(app, requests, start + left)).await;
         }
         let mut mine = std::mem::take(&mut *requests.lock());
-        let submitted = app.replica().submit(&mut mine, left.saturating_sub(start.elapsed())).await;
+        let submitted = guards::propose(app, &mut mine, left.saturating_sub(start.elapsed())).await;
         if matches!(submitted, Err(SubmitError::NotLeader { .. })) {
             *requests.lock() = mine;
         }

@@ -137,20 +137,22 @@ async fn read_row(
     Ok(if counted.is_some() { Since { is_superseded: true, ..Since::default() } } else { since })
 }
 
-/// Returns whether `counted` is the correction that the cluster books after a sale or receipt which an earlier count includes.
+/// Returns whether `counted` is the correction that the cluster books after a change which an earlier count includes. A node of an
+/// older release does not mark it.
 fn cancels(counted: &Movement, previous: &Movement) -> bool {
-    counted.occurred_at.is_none()
-        && counted.seq == previous.seq + 1
-        && counted.at == previous.at
-        && previous.occurred_at.is_some()
-        && counted.qty != 0
-        && counted.qty == -change_of(previous)
+    counted.already_counted
+        || counted.occurred_at.is_none()
+            && counted.seq == previous.seq + 1
+            && counted.at == previous.at
+            && previous.occurred_at.is_some()
+            && counted.qty != 0
+            && counted.qty == -change_of(previous)
 }
 
 /// Returns the change in physical stock that a movement records.
 fn change_of(movement: &Movement) -> i64 {
     match movement.kind.as_str() {
-        "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" => movement.qty,
+        "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" | "REVERSED" => movement.qty,
         "SOLD" | "CONFIRMED" | "TRANSFER_OUT" | "WRITTEN_OFF" => -movement.qty,
         _ => 0,
     }

@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Method, Uri};
 use holdfast_api::routes::HoldRoute;
-use holdfast_api::{ConfirmHold, Extend, NewHoldLines, NewSourcedHold, ReleaseHold};
+use holdfast_api::{Extend, HoldConfirmation, NewHoldLines, NewSourcedHold, ReleaseHold};
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
@@ -54,7 +54,7 @@ async fn show(
 }
 
 async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    on_hold(&app, (Method::POST, &hold, "confirm"), request, |_, body: ConfirmHold| body).await
+    on_hold(&app, (Method::POST, &hold, "confirm"), request, |_, body: HoldConfirmation| body).await
 }
 
 async fn release(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {

@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Method;
 use holdfast_api::routes::RowHoldRoute;
-use holdfast_api::{Confirm, Release, Reserve, path_segment};
+use holdfast_api::{LineConfirmation, Release, Reserve, path_segment};
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint};
@@ -40,7 +40,7 @@ async fn reserve(State(app): State<App>, Path(row): Row, request: Request) -> Ha
 }
 
 async fn confirm(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {
-    answer(&app, &row, "confirm", request, |_, body: Confirm| body).await
+    answer(&app, &row, "confirm", request, |_, body: LineConfirmation| body).await
 }
 
 async fn release(State(app): State<App>, Path(row): Row, request: Request) -> HandlerResult {

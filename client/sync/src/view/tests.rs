@@ -72,6 +72,9 @@ pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> F
         low_stock_at: None,
         signals: Vec::new(),
         incoming: None,
+        reverses_seq: None,
+        reversed_kind: None,
+        already_counted: false,
     };
     FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }

@@ -23,6 +23,10 @@ pub(super) fn describe_batch(document: &mut Document) {
                     "details",
                     "In a binary response, include the fields that model version 5 added.",
                 )
+                .query::<u32>(
+                    "modelVersion",
+                    "With `details`, the newest model version whose replies the client can decode. Defaults to 6.",
+                )
                 .takes::<BatchRequest>()
                 .takes_bytes(OCTET_STREAM)
                 .changes()
@@ -67,7 +71,7 @@ impl JsonSchema for BatchRequest {
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut schema = BatchBody::json_schema(generator);
         let about = "Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. \
-                     Only commands on rows, holds, orders and transfers may be in an atomic batch.";
+                     Only reversals and commands on rows, holds, orders and transfers may be in an atomic batch.";
         schema.ensure_object()["properties"]["atomic"] =
             json!({"type": "boolean", "default": false, "description": about});
         schema

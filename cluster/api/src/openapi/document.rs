@@ -169,6 +169,7 @@ impl Document {
         let schema = match name {
             "storeId" => read.subschema_for::<StoreId>(),
             "itemId" => read.subschema_for::<ItemId>(),
+            "seq" => read.subschema_for::<u64>(),
             "holdId" => read.subschema_for::<HoldId>(),
             "transferId" => read.subschema_for::<TransferId>(),
             "orderId" => read.subschema_for::<OrderId>(),

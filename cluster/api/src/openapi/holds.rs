@@ -5,8 +5,9 @@ use holdfast_model::{ItemId, Owner, Reference, StoreId};
 use super::{Document, RESERVE, SOURCE};
 use crate::routes::{BlockRoute, HoldRoute, Route, TransferRoute};
 use crate::{
-    Cancel, Close, ConfirmHold, EndBlock, ErrorCode as Code, Extend, Hold, HoldList, NewBlock, NewHoldLines,
-    NewShipment, NewSourcedHold, ReceiveTransfer, ReleaseHold, Transfer, TransferPage,
+    EndBlock, ErrorCode as Code, Extend, Hold, HoldConfirmation, HoldList, NewBlock, NewHoldLines,
+    NewShipment, NewSourcedHold, ReleaseHold, Transfer, TransferCancellation, TransferClosure, TransferPage,
+    TransferReceipt,
 };
 
 /// Error codes of confirming a hold.
@@ -21,6 +22,7 @@ pub(super) const CONFIRM: &[Code] = &[
     Code::HoldIsBlock,
     Code::ExceedsHold,
     Code::InsufficientStock,
+    Code::StockBlocked,
     Code::IdempotencyKeyRequired,
     Code::NoLines,
     Code::TooManyLines,
@@ -57,6 +59,7 @@ const END_BLOCK: &[Code] = &[
     Code::UnknownHold,
     Code::UnknownItem,
     Code::NotABlock,
+    Code::RecordChanged,
     Code::HoldReleased,
     Code::HoldConfirmed,
     Code::ExceedsHold,
@@ -100,7 +103,7 @@ pub fn describe_holds(document: &mut Document) {
                 .refuses(&[Code::UnknownHold, Code::LedgerRebuilding]),
             HoldRoute::Confirm => document
                 .operation(route, "confirmHold", "Confirm a hold as sold, fully or partially")
-                .may_take::<ConfirmHold>()
+                .may_take::<HoldConfirmation>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(CONFIRM),
@@ -120,6 +123,7 @@ pub fn describe_holds(document: &mut Document) {
                     Code::HoldExpired,
                     Code::HoldReleased,
                     Code::HoldConfirmed,
+                    Code::HoldIsBlock,
                     Code::TtlOutOfRange,
                 ]),
             HoldRoute::ReplaceLines => document
@@ -156,7 +160,8 @@ pub(super) fn describe_blocks(document: &mut Document) {
                 .may_take::<EndBlock>()
                 .changes()
                 .answers::<Hold>(200, "The block.")
-                .refuses(END_BLOCK),
+                .refuses(END_BLOCK)
+                .refuses(&[Code::BelowZero]),
         };
     }
 }
@@ -176,6 +181,7 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::ItemRetired,
                     Code::InsufficientStock,
                     Code::TransferExists,
+                    Code::UnknownHold, Code::NotABlock, Code::HoldReleased, Code::HoldConfirmed, Code::ExceedsHold,
                     Code::SameStore,
                     Code::QuantityOutOfRange,
                 ]),
@@ -206,7 +212,7 @@ pub(super) fn describe_transfers(document: &mut Document) {
                 .refuses(&[Code::UnknownTransfer, Code::LedgerRebuilding]),
             TransferRoute::Receive => document
                 .operation(route, "receiveTransfer", "Receive a transfer, fully or partially")
-                .may_take::<ReceiveTransfer>()
+                .may_take::<TransferReceipt>()
                 .changes()
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[
@@ -214,17 +220,19 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::UnknownItem,
                     Code::TransferConflict,
                     Code::OverReceipt,
+ Code::RecordChanged,
                     Code::IdempotencyKeyRequired,
                 ]),
             TransferRoute::Close => document
                 .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
-                .takes::<Close>()
+                .takes::<TransferClosure>()
                 .changes()
+.refuses(&[Code::RecordChanged])
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
             TransferRoute::Cancel => document
                 .operation(route, "cancelTransfer", "Cancel a transfer")
-                .may_take::<Cancel>()
+                .may_take::<TransferCancellation>()
                 .changes()
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),

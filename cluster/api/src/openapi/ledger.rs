@@ -1,11 +1,14 @@
-//! Describes the routes that read the ledger, in pages or as streams.
+//! Describes the routes that read the ledger, in pages or as streams, and that reverse its records.
 
 use holdfast_model::{ItemId, Reference, StoreId};
 use serde_json::json;
 
 use super::{Document, LEDGER};
-use crate::routes::{FeedRoute, MovementRoute, Route};
-use crate::{Cursor, EVENT_STREAM, ErrorCode as Code, FeedLine, MovementPage, NDJSON, SnapshotLine, header};
+use crate::routes::{FeedRoute, MovementRoute, ReversalRoute, Route};
+use crate::{
+    Cursor, EVENT_STREAM, ErrorCode as Code, FeedLine, MovementPage, NDJSON, NewReversal, Row, SnapshotLine,
+    header,
+};
 
 /// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
 pub fn describe_ledger(document: &mut Document) {
@@ -29,6 +32,26 @@ pub fn describe_ledger(document: &mut Document) {
                 .looks()
                 .answers::<MovementPage>(200, "A page of movements.")
                 .refuses(&[Code::UnknownItem])
+                .refuses(LEDGER),
+        };
+    }
+    for &route in ReversalRoute::ALL {
+        match route {
+            ReversalRoute::Reverse => document
+                .operation(
+                    route,
+                    "reverseMovement",
+                    "Reverse a movement, a fulfillment or a return that never happened",
+                )
+                .takes::<NewReversal>()
+                .changes()
+                .answers::<Row>(200, "The row of the last reversed movement.")
+                .refuses(&[
+                    Code::NotReversible,
+                    Code::AlreadyReversed,
+                    Code::QuantityOutOfRange,
+                    Code::ModelVersion,
+                ])
                 .refuses(LEDGER),
         };
     }

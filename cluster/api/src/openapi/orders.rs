@@ -63,7 +63,13 @@ pub fn describe_orders(document: &mut Document) {
                 .answers::<Order>(200, "The order.")
                 .refuses(RESERVE)
                 .refuses(SOURCE)
-                .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::TotalsChanged]),
+                .refuses(&[
+                    Code::UnknownOrder,
+                    Code::OrderConflict,
+                    Code::TotalsChanged,
+                    Code::RecordChanged,
+                    Code::OrderHistoryFull,
+                ]),
             OrderRoute::Pay => document
                 .operation(route, "payOrder", "Record the outcome of a payment")
                 .takes::<ReportPayment>()
@@ -84,6 +90,7 @@ pub fn describe_orders(document: &mut Document) {
                 .refuses(&[
                     Code::ExceedsOrder,
                     Code::RefundExists,
+                    Code::RecordChanged,
                     Code::RefundExceedsPayment,
                     Code::IdempotencyKeyRequired,
                 ]),
@@ -110,7 +117,12 @@ pub fn describe_orders(document: &mut Document) {
                 .changes()
                 .answers::<Order>(200, "The order.")
                 .refuses(RECORD_UNITS)
-                .refuses(&[Code::ExceedsOrder, Code::FulfillmentExists]),
+                .refuses(&[
+                    Code::ExceedsOrder,
+                    Code::FulfillmentExists,
+                    Code::StockBlocked,
+                    Code::RecordChanged,
+                ]),
             OrderRoute::Return => document
                 .operation(route, "returnOrder", "Take back units that left with an order")
                 .takes::<NewReturn>()

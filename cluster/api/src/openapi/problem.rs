@@ -22,6 +22,8 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
         ("state", string("The status of the hold, order, payment or transfer.")),
         ("currentVersion", integer("The row's version.")),
         ("orderId", string("The order that the hold belongs to.")),
+        ("holdId", string("The order's current hold.")),
+        ("openQty", integer("The open units of the order, block or transfer.")),
         ("groupId", string("The group that does not exist.")),
         ("storeId", string("The store that the caller has no access to.")),
         ("role", string("The role that the caller lacks.")),

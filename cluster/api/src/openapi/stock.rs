@@ -4,8 +4,8 @@ use super::answers::RowAt;
 use super::{Document, LEDGER, RESERVE};
 use crate::routes::{Route, RowHoldRoute, StockRoute};
 use crate::{
-    Adjust, Confirm, Count, ErrorCode as Code, Hold, NewSku, OrdersAtRisk, Receive, Release, Reserve, Retire,
-    Row, RowPage, RowPolicy, Sale,
+    Adjustment, Count, ErrorCode as Code, Hold, LineConfirmation, NewSku, OrdersAtRisk, Receive, Release,
+    Reserve, Retire, Row, RowPage, RowPolicy, Sale,
 };
 
 /// The error codes that a request can return when it reports a sale, receipt or count with an event id.
@@ -53,7 +53,7 @@ pub fn describe_stock(document: &mut Document) {
                 .refuses(&[Code::UnknownItem, Code::NotEmpty, Code::UnsupportedMediaType]),
             StockRoute::Adjust => document
                 .operation(route, "adjust", "Adjust the available quantity")
-                .takes::<Adjust>()
+                .takes::<Adjustment>()
                 .changes()
                 .answers::<Row>(200, "The row.")
                 .refuses(&[Code::UnknownItem, Code::BelowZero, Code::VersionConflict]),
@@ -118,7 +118,7 @@ pub fn describe_holds_of_a_row(document: &mut Document) {
                 .refuses(RESERVE),
             RowHoldRoute::Confirm => document
                 .operation(route, "confirm", "Confirm a hold on this row, fully or partially")
-                .takes::<Confirm>()
+                .takes::<LineConfirmation>()
                 .changes()
                 .answers::<Hold>(200, "The hold.")
                 .refuses(super::holds::CONFIRM),

@@ -27,8 +27,9 @@ pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
 pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
     ARCHIVE_VERSION, CountQuery, FULFILLMENT_VERSION, Fetched, History, HoldCursor, HoldFilter, Inventory,
-    MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, Page, PairAvailability, RowFilter, Scan,
-    Stats, TransferFilter, UNICODE_IDS_VERSION,
+    MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability,
+    ReversalQuery, RowFilter, RowHead, SHOP_FLOOR_VERSION, Scan, ScopeCheck, Stats, TransferFilter,
+    UNICODE_IDS_VERSION,
 };
 
 use self::commands::{Step, Success};
@@ -116,6 +117,7 @@ impl Inventory {
             replies.resize(rest.len(), refused(Refusal::StaleLookup));
             rest = &[];
         }
+        step.voided.extend(rest.iter().filter_map(|request| Some((request.command.voided_event()?, None))));
         while let Some((first, others)) = rest.split_first() {
             if let Command::Atomic { commands } = first.command {
                 let batch;
@@ -129,6 +131,7 @@ impl Inventory {
                     rest.split_at(rest.iter().take(PREFETCH_REQUESTS).take_while(is_plain).count());
                 self.prefetch_requests(next);
                 for request in next {
+                    step.note_scope(request);
                     if let Some(refusal) = self.version_refusal(&request.command) {
                         replies.push(refused(refusal));
                     } else if let Some(reply) = decide(self, &mut step, request) {
@@ -162,7 +165,7 @@ impl Inventory {
     #[inline]
     fn version_refusal(&self, command: &Command) -> Option<Refusal> {
         let current = self.clock.model_version;
-        if current >= ARCHIVE_VERSION {
+        if current >= MODEL_VERSION {
             return None;
         }
         if current < UNICODE_IDS_VERSION && command.has_unicode_id() {
@@ -220,21 +223,23 @@ impl Inventory {
         let command = &request.command;
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
         let key = event_key(store, event, event_fingerprint(command));
-        if let Some(record) = self.events.find(key.id).cloned().or_else(|| self.archived_event(step, key.id))
-        {
+        if let Some(record) = self.known_event(step, key.id) {
+            // A void has used up the id without knowing the event's content.
+            let key =
+                if record.outcome.is_voided() { Key { fingerprint: record.fingerprint, ..key } } else { key };
             return self.replay(&record, key, command, Refusal::EventExists);
         }
         if let Some(refusal) = self.event_refusal(event) {
             return refused(refusal);
         }
+        let first_record = step.records.len();
         let reply = self.perform_and_reply(step, request);
         // A refusal is not stored, so that the store can correct the event and send it again under the same id.
         if reply.result.is_ok()
-            && let Some(record) = self.record(key, &reply, command)
+            && let Some(outcome) = StoredOutcome::of(&reply, command, self)
         {
-            self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
-            self.events.push(record);
-            self.undo.push(|| Undo::EventAdded);
+            self.remember_event(key.id, key.fingerprint, outcome);
+            self.note_if_voided(step, key.id, first_record);
         }
         reply
     }

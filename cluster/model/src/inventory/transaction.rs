@@ -21,8 +21,7 @@ struct Checkpoint {
 }
 
 impl Command {
-    /// Whether the command may be part of an atomic batch. Commands on rows, holds, orders and transfers may. The others have no
-    /// undo records.
+    /// Whether the command may be part of an atomic batch. Reversals and commands on rows, holds, orders and transfers may.
     #[must_use]
     pub const fn can_be_atomic(&self) -> bool {
         match self.properties().target {
@@ -31,7 +30,8 @@ impl Command {
             | Target::Hold(_)
             | Target::NewTransfer { .. }
             | Target::Transfer(_)
-            | Target::Order(_) => true,
+            | Target::Order(_)
+            | Target::Movement(_) => true,
             Target::Store(_)
             | Target::Subscription(_)
             | Target::ApiKey(_)
@@ -57,14 +57,32 @@ impl Inventory {
             return vec![refused(refusal); batch.len() + 1];
         }
 
+        // Each command recognises its own retry. Only the marker's key can tell that the batch has gained or lost a command.
+        let key = marker.key.filter(|_| self.has_version_7());
+        let known =
+            key.and_then(|key| self.keys.find(key.id).cloned().or_else(|| self.archived_key(step, key.id)));
+        if known.as_ref().zip(key).is_some_and(|(known, key)| known.fingerprint != key.fingerprint) {
+            return std::iter::once(refused(Refusal::KeyReused))
+                .chain(batch.iter().map(|_| aborted()))
+                .collect();
+        }
+
         let checkpoint = self.begin(step);
         // The commands after a refused one still run, so that the response names every offending command.
         let mut replies = vec![aborted()];
-        replies.extend(batch.iter().map(|request| self.decide(step, request)));
+        for request in batch {
+            step.note_scope(request);
+            replies.push(
+                self.version_refusal(&request.command).map_or_else(|| self.decide(step, request), refused),
+            );
+        }
         let mutations = self.undo.end();
         if replies[1..].iter().all(|reply| reply.result.is_ok()) {
             step.mark_signals();
             replies[0] = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
+            if let Some(key) = key.filter(|_| known.is_none()) {
+                self.store_under_key(key, &replies[0], &marker.command);
+            }
             return replies;
         }
 
@@ -82,6 +100,7 @@ impl Inventory {
     /// Stores a refusal that the rollback removed from the key table. A delayed copy of the batch then fails as this one did.
     fn remember_refusal(&mut self, step: &Step, request: &Request, reply: &Reply) {
         if let Some(key) = request.key
+            && self.version_refusal(&request.command).is_none()
             && self.keys.find(key.id).is_none()
             && self.archived_key(step, key.id).is_none()
             && self.free_key_slots() > 0

@@ -185,7 +185,7 @@ fn line(key: &str, value: &str) -> Result<Line, Failure> {
     Ok(Line { store, item, qty: quantity(value)? })
 }
 
-fn row(text: &str) -> Result<RowKey, Failure> {
+pub fn row(text: &str) -> Result<RowKey, Failure> {
     let (store, item) = text.split_once('/').ok_or("a row is store/item")?;
     Ok(RowKey { store: StoreId::new(store)?, item: ItemId::new(item)? })
 }

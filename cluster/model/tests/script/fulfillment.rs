@@ -35,7 +35,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         "extend_order" | "fulfil" | "cancel_lines" | "refund_lines" | "return" => {
             Command::Order { order: args.order()?, action: order_action(name, args)? }
         }
-        _ => return Ok(None),
+        _ => return super::shop_floor::command(name, args),
     }))
 }
 

@@ -8,6 +8,7 @@ mod args;
 mod fulfillment;
 mod queries;
 mod requests;
+mod shop_floor;
 mod show;
 
 use std::error::Error;
@@ -120,8 +121,9 @@ impl Shop {
             "end" => {
                 let mut requests = self.begun.take().ok_or("no entry was begun")?;
                 if args.flag("atomic") {
+                    let key = args.take("key").map(|text| key(&text, requests.len() as u64));
                     let command = holdfast_model::Command::Atomic { commands: requests.len().try_into()? };
-                    requests.insert(0, Request { command, key: None, actor: None });
+                    requests.insert(0, Request { command, key, actor: None });
                 }
                 return self.take(requests);
             }

@@ -3,8 +3,8 @@
 use std::fmt::{Debug, Display};
 
 use holdfast_model::{
-    HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection, OrderStatus, RowFilter,
-    Scan, StoreId, TransferFilter, TransferStatus,
+    HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection, OrderStatus, OrderView,
+    Owed, RefundId, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
 };
 
 use super::args::{Args, Failure};
@@ -23,10 +23,18 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
                 .map(|row| format!("{} incoming {}", key.show(), row.detail.incoming))
                 .collect()
         }
+        "refund_keys" => refund_keys(&inventory.order(args.order()?).ok_or("no such order")?),
         "find_rows" | "find_holds" | "find_orders" | "find_transfers" => find(inventory, name, args)?,
         _ => return Err(format!("no such command: {name}").into()),
     };
     Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
+}
+
+/// The idempotency keys of an order's refunds. They are storage format: a change would pay refunds twice after an upgrade.
+fn refund_keys(order: &OrderView) -> Vec<String> {
+    let refunds = order.detail.iter().flat_map(|detail| &detail.refunds);
+    let key = |id: &RefundId| order.refund_key(&Owed::Refund(id.clone())).unwrap_or_else(|| id.to_string());
+    refunds.map(|refund| format!("refund {} has key {}", refund.id, key(&refund.id))).collect()
 }
 
 /// `availability ITEM... store=STORE...` or `availability ITEM... group=GROUP`.

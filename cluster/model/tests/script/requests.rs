@@ -1,14 +1,14 @@
 //! The words of a script as commands of the model.
 
 use holdfast_model::{
-    Command, ConfigChange, CountBasis, Direction, Event, Fact, FactKind, HoldId, LetterAction, LetterBody,
-    Line, Occurred, OrderAction, OrderId, Origin, PaymentOutcome, ReceiptKind, Request, RowKey, Seq, Setting,
-    Signal, Signals, SubscriptionAction, UtcMillis, fingerprint,
+    Command, ConfigChange, CountBasis, Direction, Event, Fact, FactKind, Fetched, HoldId, LetterAction,
+    LetterBody, Line, Occurred, OrderAction, OrderId, Origin, PaymentOutcome, ReceiptKind, Request, RowKey,
+    Seq, Setting, Signal, Signals, SubscriptionAction, UtcMillis, fingerprint,
 };
 use uuid::Uuid;
 
 use super::args::{self, Args, Failure, millis, number};
-use super::{Shop, fulfillment, key};
+use super::{Shop, fulfillment, key, shop_floor};
 
 /// What a script does not name: the hold of order 1 is 101, and the next one 201.
 const ORDER_HOLDS: u64 = 100;
@@ -23,10 +23,14 @@ impl Shop {
         // An id that the leader would generate does not count for the fingerprint.
         let generated = args.take("generated").map(|id| number(&id)).transpose()?;
         let Some(mut command) = self.command(name, generated.is_some(), args)? else { return Ok(None) };
-        if let Some(at) = args.parse("occurred")? {
+        if matches!(command, Command::RecordSale { .. } | Command::Receive { .. } | Command::Count { .. })
+            && let Some(at) = args.parse("occurred")?
+        {
             command = with_time(command, UtcMillis(at))?;
         }
+        command = command.with_options(shop_floor::options(args)?);
         let seen = fingerprint(&as_asked(&command));
+        shop_floor::add_guards(&mut command, args)?;
         self.look_up(&mut command)?;
         match (&mut command, generated) {
             (Command::Reserve { hold, .. } | Command::ReserveSourced { hold, .. }, Some(id)) => {
@@ -131,13 +135,16 @@ impl Shop {
         })
     }
 
-    /// Looks a late count up as the leader does, before the entry that it is in.
+    /// Performs the leader's ledger look-up for a late count, a reversal or a void, before the entry that it is in.
     fn look_up(&self, command: &mut Command) -> Result<(), Failure> {
         let offset = self.utc_offset_ms.or(self.live.utc_offset_ms()).unwrap_or_default();
+        let kept = || self.ledger.iter().filter(|record| record.seq() >= self.live.ledger_start());
+        let read = |seq| kept().find(|record| record.seq() == seq).cloned().ok_or("a record is not kept");
         if let Some(query) = self.live.count_query(command, self.stamp.to_utc(offset)) {
-            let kept = || self.ledger.iter().filter(|record| record.seq() >= self.live.ledger_start());
-            let read = |seq| kept().find(|record| record.seq() == seq).cloned().ok_or("a record is not kept");
             command.attach_lookup(query.run(read)?);
+        }
+        if let Some(query) = self.live.history(&Fetched::default()).reversal_query(command) {
+            command.attach_originals(query.run(read, |movement| self.live.row_head(movement))?);
         }
         Ok(())
     }
@@ -308,7 +315,7 @@ fn delta(args: &mut Args) -> Result<i64, Failure> {
     }
 }
 
-fn event(args: &mut Args) -> Result<Option<Event>, Failure> {
+pub(super) fn event(args: &mut Args) -> Result<Option<Event>, Failure> {
     let Some(id) = args.parse("event")? else { return Ok(None) };
     Ok(Some(Event { id, occurred_at: UtcMillis(args.parse("occurred")?.unwrap_or_default()) }))
 }

@@ -12,7 +12,8 @@ use holdfast_api::{
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{
-    Command, Effect, Outcome, Refusal, Reply, Seq, codec, encode_released_replies, encode_replies,
+    Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, codec, encode_released_replies,
+    encode_replies, encode_version_6_replies,
 };
 
 use super::calls::calls;
@@ -50,17 +51,21 @@ enum Encoding {
     /// The binary encoding that released clients read.
     Released,
     /// The binary encoding with the fields that model version 5 adds.
-    Detailed,
+    Version6,
+    /// The binary encoding with every field and variant of this release.
+    Current,
 }
 
 impl Encoding {
     fn of(parts: &Parts) -> Result<Self, Problem> {
         // Unlike a read, this route ignores unknown parameters, as it did before it had any.
-        let details =
-            parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix("details="));
-        let binary = match details {
+        let value =
+            |name| parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix(name));
+        let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
+        let binary = match value("details=") {
             None | Some("false") => Self::Released,
-            Some("true") => Self::Detailed,
+            Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Current,
+            Some("true") => Self::Version6,
             Some(other) => return Err(malformed(format!("details must be true or false, got {other:?}"))),
         };
         Ok(if is_octets(&parts.headers) { binary } else { Self::Json })
@@ -73,7 +78,9 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let encoding = Encoding::of(&buffered.parts)?;
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
-        Encoding::Released | Encoding::Detailed => without_marker(decode_compact(&buffered.body)?)?,
+        Encoding::Released | Encoding::Version6 | Encoding::Current => {
+            without_marker(decode_compact(&buffered.body)?)?
+        }
     };
     check_batchable(&commands, is_atomic)?;
     let created: Vec<bool> =
@@ -126,7 +133,7 @@ fn check_batchable(commands: &[BatchCommand], is_atomic: bool) -> Result<(), Pro
         }
         if is_atomic && !command.can_be_atomic() {
             return Err(malformed(format!(
-                "command {place} does not belong in an atomic batch, which takes only commands on rows, holds, orders and transfers"
+                "command {place} does not belong in an atomic batch, which takes only reversals and commands on rows, holds, orders and transfers"
             )));
         }
     }
@@ -140,16 +147,28 @@ fn submission_of(commands: Vec<BatchCommand>, is_atomic: bool, parts: &Parts) ->
     let mut submission = Submission::with_capacity(commands.len() + usize::from(is_atomic));
     if is_atomic {
         let commands = u32::try_from(commands.len()).map_err(|_| too_many_commands())?;
-        submission.push(Command::Atomic { commands }, "batch", None, caller);
+        submission.push(
+            Command::Atomic { commands },
+            "batch",
+            key_of_batch.as_ref().map(|key| key.at("atomic")),
+            caller,
+        );
     }
+    let mut own_keys = Vec::new();
     for (place, BatchCommand { command, idempotency_key }) in commands.into_iter().enumerate() {
         // A command without its own idempotency key gets one derived from the batch's key and its position. The marker has no
         // position, so a retry is recognized whether or not it is atomic.
         let key = match idempotency_key {
-            Some(own) => Some(KeyText::literal(own)?),
+            Some(own) => {
+                own_keys.push(submission.requests.len());
+                Some(KeyText::literal(own)?)
+            }
             None => key_of_batch.as_ref().map(|key| key.at(place)),
         };
         submission.push(command, "batch", key, caller);
+    }
+    if is_atomic && key_of_batch.is_some() {
+        submission.seal_marker(&own_keys);
     }
     Ok(submission)
 }
@@ -202,9 +221,11 @@ fn answer(
 ) -> Response {
     match (encoding, replies.split_first()) {
         (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
-        (Encoding::Detailed, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
+        (Encoding::Version6, _) => with_body(200, OCTET_STREAM, encode_version_6_replies(replies)),
+        (Encoding::Current, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
             Ok(_) => outcomes(ended, created, rest),
+            Err(Refusal::KeyReused) => problem(&Problem::from(&Refusal::KeyReused)),
             Err(_) => aborted(ended, rest),
         },
         (Encoding::Json, _) => outcomes(ended, created, &replies),
@@ -273,13 +294,20 @@ mod tests {
     }
 
     #[test]
-    fn the_marker_has_no_key_and_does_not_shift_the_derived_keys() {
+    fn the_marker_has_its_own_key_and_does_not_shift_the_derived_keys() {
         let request = Request::builder().header("idempotency-key", "k").body(()).unwrap();
         let (parts, ()) = request.into_parts();
         let [plain, atomic] = [false, true].map(|is_atomic| {
             submission_of(keyless(&[create(), create()]), is_atomic, &parts).unwrap().requests
         });
-        assert_eq!((&atomic[0].command, atomic[0].key), (&Command::Atomic { commands: 2 }, None));
+        let marker = atomic[0].key.unwrap();
+        assert_eq!(atomic[0].command, Command::Atomic { commands: 2 });
+        assert!(plain.iter().all(|request| request.key.unwrap().id != marker.id));
+        let longer = submission_of(keyless(&[create(), create(), create()]), true, &parts).unwrap().requests
+            [0]
+        .key
+        .unwrap();
+        assert!(longer.id == marker.id && longer.fingerprint != marker.fingerprint);
         assert!(plain.iter().all(|request| request.key.is_some()));
         assert_eq!(atomic[1..], plain);
     }

@@ -4,7 +4,7 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::HoldRoute;
 use holdfast_api::{
-    ConfirmHold, ErrorCode, Extend, Hold, HoldList, NewHoldLines, NewSourcedHold, Problem, ReleaseHold,
+    ErrorCode, Extend, Hold, HoldConfirmation, HoldList, NewHoldLines, NewSourcedHold, Problem, ReleaseHold,
     hold_kind_name, status_name,
 };
 use holdfast_http::query::id;
@@ -144,7 +144,7 @@ pub async fn on_hold<B: DeserializeOwned>(
 }
 
 async fn confirm(State(app): State<App>, Path(hold): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ConfirmHold, hold| Ok(body.into_command(hold));
+    let command = |body: HoldConfirmation, hold| Ok(body.into_command(hold));
     on_hold(&app, &hold, request, "holds/confirm", command).await
 }
 

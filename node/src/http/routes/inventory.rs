@@ -4,15 +4,15 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
-    Adjust, Confirm, Count, ErrorCode, NewSku, OrdersAtRisk, Problem, Receive, Release, Reserve, Retire, Row,
-    RowPage, RowPolicy, Sale,
+    Adjustment, Count, ErrorCode, LineConfirmation, NewSku, OrdersAtRisk, Problem, Receive, Release, Reserve,
+    Retire, Row, RowPage, RowPolicy, Sale,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, Line, OrderQuery, OrderSelection, Quantity,
-    RowFilter, Seq, StoreId,
+    Refusal, RowFilter, RowKey, Seq, StoreId,
 };
 
 use serde::de::DeserializeOwned;
@@ -163,51 +163,44 @@ pub async fn reserve_row(
 }
 
 async fn confirm(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let part = |body: &Confirm| (body.hold_id, body.qty);
-    let command =
-        |body: Confirm, lines| Command::Confirm { hold: body.hold_id, lines, reacquire: body.reacquire };
-    on_part(&app, &path, request, "confirm", part, command).await
+    let part = |body: &LineConfirmation| (body.hold_id, body.qty);
+    on_part(&app, &path, request, "confirm", part, LineConfirmation::into_command).await
 }
 
 async fn release(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let part = |body: &Release| (body.hold_id, body.qty);
-    let command = |body: Release, lines| Command::Release { hold: body.hold_id, lines, reason: body.reason };
+    let command = |body: Release, store, item| {
+        let lines = body.qty.map(|qty| vec![Line { store, item, qty }]);
+        Command::Release { hold: body.hold_id, lines, reason: body.reason }
+    };
     on_part(&app, &path, request, "release", part, command).await
 }
 
-/// Builds and executes a command that confirms or releases a hold's units on the stock row that the URL path names.
+/// Builds and executes a command that confirms or releases a hold's units on the stock row that the URL path names. Without a
+/// quantity, the command ends the whole hold, which must affect no other row.
 async fn on_part<B: DeserializeOwned>(
     app: &App,
     path: &RowPath,
     request: Request,
     route: &str,
     part: impl FnOnce(&B) -> (HoldId, Option<Quantity>),
-    command: impl FnOnce(B, Option<Vec<Line>>) -> Command,
+    command: impl FnOnce(B, StoreId, ItemId) -> Command,
 ) -> HandlerResult {
     let buffered = BufferedRequest::read(app, request, MAX_BODY_BYTES).await?;
     let (store, item) = names(path)?;
     let body: B = buffered.json()?;
     let (hold, qty) = part(&body);
-    let lines = lines_on(app, hold, qty, &store, &item).await?;
-    let request = keyed(command(body, lines), route, &buffered.parts)?;
+    if qty.is_none() {
+        check_whole_hold(app, hold, &store, &item).await?;
+    }
+    let only_row = qty.is_none().then(|| RowKey { store: store.clone(), item: item.clone() });
+    let mut request = keyed(command(body, store, item), route, &buffered.parts)?;
+    request.only_row = only_row;
     Ok(execute(app, &buffered, request, false).await)
 }
 
-/// Selects the hold lines for a confirm or release that was sent to one row's URL. With `qty`, returns that many units of the
-/// row. Without it, returns `None`, meaning the whole hold, and fails if that would affect other rows.
-///
-/// The check catches a client's mistake and is not atomic with the command. If the hold's lines are replaced concurrently, the command
-/// applies to the new lines. A client that shares a hold with other writers passes `qty`, which the state machine checks.
-async fn lines_on(
-    app: &App,
-    hold: HoldId,
-    qty: Option<Quantity>,
-    store: &StoreId,
-    item: &ItemId,
-) -> Result<Option<Vec<Line>>, Problem> {
-    if let Some(qty) = qty {
-        return Ok(Some(vec![Line { store: store.clone(), item: item.clone(), qty }]));
-    }
+/// Fails if ending a whole hold would affect other rows. The hold's lines can be replaced after this check, so `apply` repeats it.
+async fn check_whole_hold(app: &App, hold: HoldId, store: &StoreId, item: &ItemId) -> Result<(), Problem> {
     let replica = app.replica();
     let check = |hold: HoldView| check_only_row(&hold, store, item);
     let may_be_stale = match replica.read(|inventory| inventory.hold(hold)).map(check) {
@@ -222,7 +215,7 @@ async fn lines_on(
         barrier.map_err(|error| of_read_error(&error))?;
         Box::pin(read_history(app, |history| history.hold(hold))).await?.map(check).transpose()?;
     }
-    Ok(None)
+    Ok(())
 }
 
 /// Checks that ending the whole hold affects only this row. Lines that were sold or released earlier are history. Expired units
@@ -234,16 +227,13 @@ fn check_only_row(view: &HoldView, store: &StoreId, item: &ItemId) -> Result<(),
         return Err(Problem::new(ErrorCode::UnknownHold, format!("{hold} has no line on {store}/{item}")));
     }
     if lines.iter().any(|line| is_elsewhere(line) && (line.reserved > 0 || line.expired > 0)) {
-        return Err(Problem::new(
-            ErrorCode::ExceedsHold,
-            format!("{hold} has lines on other rows: give a qty, or use /holds/{hold}/confirm or /release"),
-        ));
+        return Err(Problem::from(&Refusal::HoldOnOtherRows { hold }));
     }
     Ok(())
 }
 
 async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Adjust, store, item| Ok(body.into_command(store, item));
+    let command = |body: Adjustment, store, item| Ok(body.into_command(store, item));
     on_row(&app, names(&path), request, "adjust", false, command).await
 }
 

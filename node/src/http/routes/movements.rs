@@ -1,10 +1,11 @@
-//! Handlers that read the ledger: all records, a row's history, and a row as of an earlier sequence.
+//! Handlers that read the ledger: all records, a row's history, and a row as of an earlier sequence. Also the
+//! handler that reverses a record.
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, Request, State};
 use axum::http::Uri;
-use holdfast_api::routes::MovementRoute;
-use holdfast_api::{ErrorCode, Movement, MovementPage, Problem, Record};
-use holdfast_http::response::{HandlerResult, json};
+use holdfast_api::routes::{MovementRoute, ReversalRoute};
+use holdfast_api::{ErrorCode, Movement, MovementPage, NewReversal, Problem, Record};
+use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{ItemId, Reference, RowView, Seq, StoreId};
 
@@ -15,16 +16,28 @@ use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
+use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
 
-/// The routes that list ledger records and a stock row's history.
+/// The routes that list ledger records and a stock row's history, and that reverse a record.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         MovementRoute::List => endpoint(movements),
         MovementRoute::History => endpoint(history),
     })
+    .merge(Routes::of(|ReversalRoute::Reverse| endpoint(reverse)))
+}
+
+async fn reverse(State(app): State<App>, Path(seq): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let number = seq.parse().ok().filter(|&number: &u64| number > 0);
+    let number =
+        number.ok_or_else(|| malformed(format!("seq must be a whole number from 1, got {seq:?}")))?;
+    let body: NewReversal = buffered.json()?;
+    let request = keyed(body.into_command(number), "movements/reverse", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
 }
 
 async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {

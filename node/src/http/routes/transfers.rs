@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    Cancel, Close, ErrorCode, NewShipment, Problem, ReceiveTransfer, Transfer, TransferPage,
-    transfer_status_name,
+    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferClosure, TransferPage,
+    TransferReceipt, transfer_status_name,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -141,16 +141,13 @@ async fn on_transfer<B: DeserializeOwned>(
 }
 
 async fn receive(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: ReceiveTransfer, transfer| Command::ReceiveTransfer { transfer, qty: body.qty };
-    on_transfer(&app, &transfer, request, "transfers/receive", command).await
+    on_transfer(&app, &transfer, request, "transfers/receive", TransferReceipt::into_command).await
 }
 
 async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Close, transfer| Command::CloseTransfer { transfer, reason: body.reason };
-    on_transfer(&app, &transfer, request, "transfers/close", command).await
+    on_transfer(&app, &transfer, request, "transfers/close", TransferClosure::into_command).await
 }
 
 async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Cancel, transfer| Command::CancelTransfer { transfer, reason: body.reason };
-    on_transfer(&app, &transfer, request, "transfers/cancel", command).await
+    on_transfer(&app, &transfer, request, "transfers/cancel", TransferCancellation::into_command).await
 }

@@ -118,6 +118,8 @@ fn effect(movement: &Movement) -> (i64, i64) {
         Kind::Reserved | Kind::Blocked => (-qty, qty),
         Kind::Released | Kind::Expired => (qty, -qty),
         Kind::Confirmed | Kind::WrittenOff => (0, -qty),
+        Kind::Reversed if movement.reversal().is_some_and(|it| it.reopened.is_some()) => (0, qty),
+        Kind::Reversed => (qty, 0),
         Kind::Committed
         | Kind::Expected
         | Kind::Extended

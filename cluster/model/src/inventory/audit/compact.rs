@@ -118,8 +118,10 @@ impl RowChecksums {
         let is_new = self.status == RowStatus::Absent || movement.kind == MovementKind::Created;
         let mut replayed = if is_new { ReplayedRow::absent((0, 0)) } else { self.row_before(movement)? };
         self.status.restore(&mut replayed);
+        replayed.assume_original(movement);
+        let assumed = add_totals(0, &replayed.row, first);
         replayed.apply(movement, first, next_number)?;
-        // `replayed` started without totals or a policy, so it now has only those of this movement.
+        // `replayed` started without a policy and with only the assumed totals, so the rest are those of this movement.
         let ReplayedRow { row, extra, .. } = &replayed;
         *self = Self {
             last_seq: U56::try_from(row.last_seq).map_err(|error| error.to_string())?,
@@ -131,7 +133,11 @@ impl RowChecksums {
             } else {
                 self.policy
             },
-            totals: add_totals(if is_new { 0 } else { self.totals }, row, first),
+            totals: add_totals(
+                if is_new { 0 } else { i64::from(self.totals) - i64::from(assumed) },
+                row,
+                first,
+            ),
         };
         Ok(())
     }
@@ -232,13 +238,13 @@ fn policy_checksum(row: &Row) -> u32 {
 }
 
 /// Adds a row's lifetime totals to the linear checksum `sum`, and its creation number unless the ledger is trimmed.
-fn add_totals(sum: u32, row: &Row, first: Seq) -> u32 {
+fn add_totals(sum: i64, row: &Row, first: Seq) -> u32 {
     let number = if first == Seq(1) { row.number.get() } else { 0 };
     let unsigned =
         [row.opening, row.received, row.sold, row.transferred_in, row.transferred_out].map(U56::get);
     let terms = unsigned.into_iter().chain([number]).map(u64::cast_signed).chain([row.adjusted, row.counted]);
     let weighted: i64 = terms.zip(WEIGHTS).map(|(term, weight)| term % PRIME * weight).sum();
-    u32::try_from((i64::from(sum) + weighted).rem_euclid(PRIME)).expect("the modulus fits 32 bits")
+    u32::try_from((sum + weighted).rem_euclid(PRIME)).expect("the modulus fits 32 bits")
 }
 
 impl Frozen {

@@ -77,7 +77,7 @@ impl OpenWork {
 
     fn replay_movement(&mut self, movement: &Movement, slot: u32) -> Result<(), String> {
         self.replay_hold(movement, slot)?;
-        if let (MovementKind::Committed, Cause::Hold { order: Some(order), .. }) =
+        if let (MovementKind::Committed | MovementKind::Reversed, Cause::Hold { order: Some(order), .. }) =
             (movement.kind, &movement.cause)
         {
             self.committed.insert(*order);
@@ -100,6 +100,15 @@ impl OpenWork {
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled => !is_placed && may_be_committed,
             OrderEventKind::LinesRefunded | OrderEventKind::Returned => !is_placed,
+            OrderEventKind::Reversed => match event.detail.as_ref().map(|detail| &detail.part) {
+                Some(OrderPart::Fulfillment(_)) => event.status == OrderStatus::Paid && may_be_committed,
+                Some(OrderPart::Return(_)) => !is_placed,
+                Some(OrderPart::Refund(_)) | None => false,
+            },
+            OrderEventKind::CancelledAfterExpiry => {
+                let is_open = self.placed.contains(&event.order) || self.committed.contains(&event.order);
+                event.status == OrderStatus::Cancelled && !is_open
+            }
             // An expired order can still be paid.
             OrderEventKind::Paid => event.status == OrderStatus::Paid,
             OrderEventKind::Cancelled => {
@@ -149,7 +158,9 @@ impl OpenWork {
                 | OrderEventKind::Cancelled
                 | OrderEventKind::Expired
                 | OrderEventKind::Fulfilled
-                | OrderEventKind::Returned,
+                | OrderEventKind::Returned
+                | OrderEventKind::Reversed
+                | OrderEventKind::CancelledAfterExpiry,
                 None,
             ) => true,
             _ => false,
@@ -192,6 +203,17 @@ impl OpenWork {
                 }
                 open.and_then(|open| open.checked_sub(qty))
                     .ok_or("it ends more units than the hold reserves")?
+            }
+            (MovementKind::Reversed, open) => {
+                let Some(reopened) = movement.reversal().and_then(|reversal| reversal.reopened) else {
+                    return Ok(());
+                };
+                if (open.is_some() || !self.is_trimmed())
+                    && open.unwrap_or(0).checked_add(qty) != Some(reopened)
+                {
+                    return Err("it reopens a different quantity than it reverses".to_owned());
+                }
+                reopened
             }
             _ => return Err("the hold reserves more than it was granted".to_owned()),
         };

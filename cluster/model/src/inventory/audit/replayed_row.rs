@@ -47,10 +47,21 @@ impl ReplayedRow {
             }
             *self = Self::before(self.names(), movement).ok_or("its quantity is invalid")?;
         }
+        if !self.whole {
+            self.assume_original(movement);
+        }
         let was_retired = self.row.retired;
         self.follow(movement)?;
         self.row.removed = movement.kind == MovementKind::Retired && was_retired;
         Ok(())
+    }
+
+    /// Gives a row whose totals are unknown the total that a reversal lowers, so that the reversal can be applied.
+    pub fn assume_original(&mut self, movement: &Movement) {
+        let total = movement.reversal().and_then(|reversal| total_of(&mut self.row, reversal.kind));
+        if let (Some(total), Ok(qty)) = (total, movement.qty.unsigned_abs().try_into()) {
+            *total = qty;
+        }
     }
 
     /// The interned numbers of the row's store and item.
@@ -73,6 +84,11 @@ impl ReplayedRow {
             MovementKind::Committed => extra.committed = extra.committed.checked_sub(qty)?,
             MovementKind::Blocked => extra.blocked = extra.blocked.checked_sub(qty)?,
             MovementKind::WrittenOff => extra.blocked = extra.blocked.checked_add(qty)?,
+            MovementKind::Reversed => match reopened_kind(movement) {
+                Some(MovementKind::Confirmed) => extra.committed = extra.committed.checked_sub(qty)?,
+                Some(_) => extra.blocked = extra.blocked.checked_sub(qty)?,
+                None => {}
+            },
             _ => {}
         }
         Some(Self { row, extra, whole: false, maybe_gone: false })
@@ -131,10 +147,31 @@ pub(super) fn extra_changes(movement: &Movement) -> impl Iterator<Item = (i128, 
         MovementKind::WrittenOff => &[(0, -1)],
         MovementKind::Confirmed => &[(0, 0), (-1, 0)],
         MovementKind::Released => &[(0, 0), (-1, 0), (0, -1)],
+        MovementKind::Reversed => match reopened_kind(movement) {
+            Some(MovementKind::Confirmed) => &[(1, 0)],
+            Some(_) => &[(0, 1)],
+            None => &[(0, 0)],
+        },
         _ => &[(0, 0)],
     };
     let qty = i128::from(movement.qty);
     signs.iter().map(move |(committed, blocked)| (committed * qty, blocked * qty))
+}
+
+/// For a reversal whose units are reserved again, the kind of its original.
+fn reopened_kind(movement: &Movement) -> Option<MovementKind> {
+    movement.reversal().filter(|reversal| reversal.reopened.is_some()).map(|reversal| reversal.kind)
+}
+
+/// The unsigned total that a movement of goods raises.
+fn total_of(row: &mut Row, kind: MovementKind) -> Option<&mut U56> {
+    match kind {
+        MovementKind::Confirmed | MovementKind::Sold => Some(&mut row.sold),
+        MovementKind::Received => Some(&mut row.received),
+        MovementKind::TransferOut => Some(&mut row.transferred_out),
+        MovementKind::TransferIn => Some(&mut row.transferred_in),
+        _ => None,
+    }
 }
 
 pub(super) fn may_change_low_stock_level(movement: &Movement) -> bool {
@@ -147,6 +184,13 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
     let possible = match movement.kind {
         MovementKind::Adjusted | MovementKind::Counted | MovementKind::Expected => true,
         MovementKind::Policy | MovementKind::Retired | MovementKind::Reactivated => qty == 0,
+        MovementKind::Reversed => match (movement.reversal()?.kind, reopened_kind(movement)) {
+            (MovementKind::Confirmed | MovementKind::WrittenOff, _)
+            | (MovementKind::Sold | MovementKind::TransferOut, None) => qty > 0,
+            (MovementKind::Received | MovementKind::TransferIn, None) => qty < 0,
+            (MovementKind::Adjusted, None) => qty != 0,
+            _ => false,
+        },
         _ => qty >= 0,
     };
     if !possible {
@@ -158,6 +202,8 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
         | MovementKind::Adjusted
         | MovementKind::Counted
         | MovementKind::TransferIn => (qty, 0),
+        MovementKind::Reversed if reopened_kind(movement).is_some() => (0, qty),
+        MovementKind::Reversed => (qty, 0),
         MovementKind::Sold | MovementKind::TransferOut => (-qty, 0),
         MovementKind::Reserved | MovementKind::Blocked => (-qty, qty),
         MovementKind::Confirmed | MovementKind::WrittenOff => (0, -qty),
@@ -184,10 +230,15 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
     };
     match movement.kind {
         MovementKind::Created => add(&mut row.opening),
-        MovementKind::Confirmed | MovementKind::Sold => add(&mut row.sold),
-        MovementKind::Received => add(&mut row.received),
-        MovementKind::TransferOut => add(&mut row.transferred_out),
-        MovementKind::TransferIn => add(&mut row.transferred_in),
+        MovementKind::Confirmed
+        | MovementKind::Sold
+        | MovementKind::Received
+        | MovementKind::TransferOut
+        | MovementKind::TransferIn => add(total_of(row, movement.kind)?),
+        MovementKind::Reversed => match total_of(row, movement.reversal()?.kind) {
+            Some(total) => total.get().checked_sub(qty)?.try_into().ok().map(|lowered| *total = lowered),
+            None => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),
+        },
         MovementKind::Adjusted => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),
         MovementKind::WrittenOff => row.adjusted.checked_sub(signed).map(|sum| row.adjusted = sum),
         MovementKind::Counted => row.counted.checked_add(signed).map(|sum| row.counted = sum),

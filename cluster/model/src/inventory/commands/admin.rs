@@ -3,7 +3,7 @@
 
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
-use crate::inventory::state::{Inventory, MODEL_VERSION, TIMED_FACTS_VERSION};
+use crate::inventory::state::{Inventory, MODEL_VERSION, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
 use crate::inventory::tables::undo::Undo;
 use crate::{
     Cause, Config, ConfigChange, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting,
@@ -170,6 +170,10 @@ impl Inventory {
             return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
         }
         self.clock.model_version = to;
+        if current < SHOP_FLOOR_VERSION && self.has_version_7() {
+            self.pin_letter_times();
+            self.pin_api_key_times();
+        }
         let outcome = Outcome::ModelVersion(to);
         Ok(if to == current { Success::replayed(outcome, Seq(0)) } else { Success::applied(outcome) })
     }

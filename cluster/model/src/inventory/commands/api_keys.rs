@@ -23,6 +23,15 @@ impl Inventory {
         }
     }
 
+    /// Stores the UTC time of each key from before model version 7, so that it stops shifting.
+    pub(super) fn pin_api_key_times(&mut self) {
+        for old in self.api_keys.frozen() {
+            let key = ApiKey { at_utc: Some(old.at.to_utc(self.clock.utc().1)), ..old.clone() };
+            self.sums.registry = self.sums.registry.wrapping_sub(old.digest()).wrapping_add(key.digest());
+            self.api_keys.insert(key);
+        }
+    }
+
     fn create_api_key(
         &mut self,
         name: &Actor,
@@ -46,7 +55,8 @@ impl Inventory {
             return Err(Refusal::ApiKeysFull { limit: MAX_API_KEYS });
         }
         let stores = stores.map(<[StoreId]>::to_vec);
-        let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now };
+        let at_utc = self.has_version_7().then(|| self.clock.utc().0);
+        let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now, at_utc };
         // Two keys with the same secret would make the caller's identity ambiguous.
         if !self.api_keys.can_insert(&key) {
             return Err(Refusal::ApiKeyExists { name: name.clone() });

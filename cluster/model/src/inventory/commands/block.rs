@@ -1,8 +1,8 @@
 //! Blocked stock: holds that keep damaged, quarantined or recalled units off sale until they are released or written off.
 //!
-//! Called by [`Inventory::perform`], and by `returns` for units that come back unsellable.
+//! Called by [`Inventory::perform`], and by `returns` and `transfer` for units that arrive unsellable.
 
-use super::hold::part_lines;
+use super::hold::{LinePart, part_lines};
 use super::lines::{MergedLine, merge};
 use super::reserve::hash_of;
 use super::step::{Attribution, Step};
@@ -12,7 +12,9 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{BlockReason, EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::undo::Undo;
-use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Reason, Refusal};
+use crate::{
+    Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine,
+};
 
 impl Inventory {
     pub(super) fn block(
@@ -23,10 +25,11 @@ impl Inventory {
         lines: &[Line],
         reason: &Reason,
     ) -> Decision {
-        let content = hash_of(&(lines, reason, by.reference));
+        let hash = |lines: &[Line]| hash_of(&(lines, reason, by.reference));
         if let Some(ix) = self.find_and_expire_hold(step, id) {
-            return self.replay_hold(ix, self.holds.get(ix).content == content);
+            return self.replay_hold(ix, self.has_content(self.holds.get(ix).content, lines, hash));
         }
+        let content = self.content(lines, hash);
         let merged = merge(lines)?;
         self.check_hold_limits(merged.len(), None)?;
         let units = self.units_on_rows(&merged)?;
@@ -123,11 +126,25 @@ impl Inventory {
             return self.replay_or_exceed(ix, merged.as_deref());
         }
         self.check_open(ix)?;
+        self.check_conditions(step, ix, lines)?;
         if write_off {
             self.write_off(step, by, ix, merged.as_deref())
         } else {
             self.release_parts(step, by, ix, merged.as_deref(), end)
         }
+    }
+
+    fn check_on_hand(&self, parts: &[LinePart]) -> Result<(), Refusal> {
+        let short_line = |part: &LinePart| {
+            let available = self.rows.get(part.row).on_hand();
+            (available < signed(part.qty)).then(|| ShortLine {
+                row: self.row_key(part.row),
+                requested: part.qty,
+                available,
+            })
+        };
+        let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::WriteOffBelowZero { lines, omitted: 0 }) }
     }
 
     /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
@@ -139,6 +156,9 @@ impl Inventory {
         lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
+        if self.has_version_7() && !step.is_fact() {
+            self.check_on_hand(&parts)?;
+        }
         for part in &parts {
             self.check_overflow(
                 part.row,

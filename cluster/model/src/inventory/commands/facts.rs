@@ -15,11 +15,8 @@ use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::{
     Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
-    Quantity, Reason, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
+    Quantity, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
 };
-
-/// The reason text of the correction that cancels a sale or receipt which the row's latest stock count already includes.
-const ALREADY_COUNTED: &str = "the previous movement occurred before the latest count, which includes it";
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
 enum Placement {
@@ -56,7 +53,11 @@ impl Inventory {
                 _ => Err(self.needs_newer_model()),
             };
         }
-        let ix = self.known_row(name)?;
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let takes_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return))
+            && self.has_version_7()
+            && self.items.find(fact.item.as_str()).is_some();
+        let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         match fact.kind {
             FactKind::Sale(qty) => self.book_change(step, by, ix, &fact, qty, None)?,
@@ -79,16 +80,14 @@ impl Inventory {
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
     ) -> Result<(), Refusal> {
-        let (row, qty, clock) = (self.rows.get(ix), qty.get(), self.clock.utc());
+        let (row, qty) = (self.rows.get(ix), qty.get());
         let (kind, delta, total) = match receipt_kind {
             None => (MovementKind::Sold, -signed(qty), row.sold.get() + qty),
             Some(_) => (MovementKind::Received, signed(qty), row.received.get() + qty),
         };
         self.check_overflow(ix, delta, total)?;
         let occurred_at = self.stated_time(fact);
-        let is_counted = occurred_at.is_some_and(|time| {
-            self.timeline.of_row(ix).latest_count.is_some_and(|count| time <= count.utc(clock))
-        });
+        let is_counted = occurred_at.is_some_and(|time| self.is_counted(ix, time));
         #[cfg(feature = "planted-bugs")]
         let is_counted = is_counted
             && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
@@ -105,8 +104,7 @@ impl Inventory {
             self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
         }
         if is_counted {
-            let reason = Reason::new(ALREADY_COUNTED).ok();
-            self.book_correction(step, Attribution { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
+            self.cancel_counted(step, by, ix, delta);
         }
         Ok(())
     }
@@ -132,7 +130,15 @@ impl Inventory {
             CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
             CountLookup::Past(past) => {
                 let occurred_at = fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)));
-                (self.place_count(ix, &past)?, occurred_at)
+                let time = match past.time {
+                    CountTime::Stated(at) if self.has_version_7() => CountTime::Placed {
+                        at,
+                        through: as_of_seq.unwrap_or(past.read_at),
+                        is_named: as_of_seq.is_some(),
+                    },
+                    time => time,
+                };
+                (self.place_count(ix, &PastCount { time, ..past })?, occurred_at)
             }
         };
         let row = self.rows.get(ix);
@@ -164,7 +170,7 @@ impl Inventory {
         let history = match past.time {
             _ if past.row_number == Some(row.number.get()) => past.history,
             // The row was created after the look-up, so all its movements are newer than the look-up.
-            CountTime::Stated(_) => RowHistory::SeenByCount(0),
+            CountTime::Stated(_) | CountTime::Placed { .. } => RowHistory::SeenByCount(0),
             CountTime::Committed { .. } => RowHistory::CreatedLater,
         };
         let latest = self.timeline.of_row(ix).latest_count;
@@ -189,7 +195,7 @@ impl Inventory {
         Ok(Placement::Latest { time: past.time, changed_after })
     }
 
-    fn book_correction(
+    pub(super) fn book_correction(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,

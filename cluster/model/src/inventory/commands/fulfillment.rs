@@ -3,6 +3,7 @@
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled. Called by `order`.
 
 use super::lines::{MergedLine, merge};
+use super::refunds::{refund_amount, unclaimed};
 use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
@@ -12,7 +13,7 @@ use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::signed;
 use crate::{
     Amount, Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES, MovementKind,
-    OrderEventDetail, OrderEventKind, OrderId, OrderPart, OrderStatus, Payment, PaymentState, Quantity,
+    OrderEventDetail, OrderEventKind, OrderId, OrderPart, OrderStatus, Owed, Payment, PaymentState, Quantity,
     Refund, RefundId, Refusal, RowKey, Seq,
 };
 
@@ -22,11 +23,14 @@ pub struct Cancellation<'a> {
     pub refund: Option<&'a RefundId>,
     pub lines: Option<&'a [Line]>,
     pub amount: Option<Amount>,
+    /// The id of the request's idempotency key.
+    pub key: Option<u128>,
 }
 
 impl Cancellation<'_> {
-    fn content(self) -> u64 {
-        hash_of(&(self.lines, self.amount))
+    /// The hash of the request with its lines in the given order.
+    fn hash(self, lines: &[Line]) -> u64 {
+        hash_of(&(self.lines.map(|_| lines), self.amount))
     }
 }
 
@@ -60,15 +64,18 @@ impl Inventory {
         lines: Option<&[Line]>,
     ) -> Decision {
         let ix = self.known_order(step, order)?;
-        let (content, part) = (hash_of(&lines), OrderPart::Fulfillment(id.clone()));
+        let (sent, part) = (lines.unwrap_or_default(), OrderPart::Fulfillment(id.clone()));
+        let hash = |sorted: &[Line]| hash_of(&lines.map(|_| sorted));
         let earlier = self.orders.get(ix).fulfillments();
         if let Some(known) = earlier.iter().find(|known| known.id == *id) {
-            return replay_part(ix, part, (known.content == content).then_some(known.seq));
+            return replay_part(ix, part, self.has_content(known.content, sent, hash).then_some(known.seq));
         }
         self.check_awaits_fulfillment(ix)?;
-        let merged = lines.map(merge).transpose()?;
-        let lines =
-            self.open_units(ix, merged.as_deref(), earlier.iter().map(|known| known.lines.len()).sum())?;
+        self.check_conditions(step, self.hold_of(ix), lines)?;
+        let (merged, content) = (lines.map(merge).transpose()?, self.content(sent, hash));
+        // A reversed fulfillment keeps its place in the list.
+        let recorded = earlier.iter().map(|known| known.lines.len().max(1)).sum();
+        let lines = self.open_units(ix, merged.as_deref(), recorded)?;
         self.sell_parts(step, by, self.hold_of(ix), merged.as_deref())?;
         let seq = self.clock.last_seq.next();
         let fulfillment = Fulfillment { id: id.clone(), lines: lines.clone(), seq, content };
@@ -88,17 +95,47 @@ impl Inventory {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
         if let Some(known) = order.refunds().iter().find(|known| Some(&known.id) == request.refund) {
-            return replay_part(
-                ix,
-                OrderPart::Refund(known.id.clone()),
-                (known.content == request.content()).then_some(known.seq),
-            );
+            let is_same = self
+                .has_content(known.content, request.lines.unwrap_or_default(), |lines| request.hash(lines));
+            return replay_part(ix, OrderPart::Refund(known.id.clone()), is_same.then_some(known.seq));
         }
         if request.lines.is_none() && !order.awaits_fulfillment() {
+            let names_refund = request.refund.is_some() || request.amount.is_some();
+            if self.has_version_7() && names_refund {
+                return self.cancel_without_refund(step, by, ix, request);
+            }
             return self.cancel_order(step, by, id);
         }
         self.check_awaits_fulfillment(ix)?;
         self.cancel_committed(step, by, ix, request)
+    }
+
+    /// Handles a request with a refund id or an amount for an order that has no committed units. An unpaid order is cancelled and owes
+    /// nothing. An ended order accepts only a retry, because a success would tell the caller that a refund is on its way.
+    fn cancel_without_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: Cancellation<'_>,
+    ) -> Decision {
+        let (order, content) = (self.orders.get(ix), hash_of(&(request.refund, request.amount)));
+        if matches!(order.status, OrderStatus::Placed | OrderStatus::Expired) {
+            let success = self.cancel_order(step, by, order.id)?;
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().cancellation = Some(content);
+            });
+            return Ok(success);
+        }
+        let ended_with_refund = order.refunds().last().is_some_and(|last| {
+            request.refund.is_none() && last.seq.0 == order.status_seq && last.content == request.hash(&[])
+        });
+        if ended_with_refund
+            || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(content))
+        {
+            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
+        }
+        Err(Refusal::OrderConflict { order: order.id, state: order.status })
     }
 
     /// Releases open units of an order that awaits fulfillment, and records the refund for them.
@@ -110,6 +147,7 @@ impl Inventory {
         request: Cancellation<'_>,
     ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
+        self.check_conditions(step, hold, request.lines)?;
         let merged = request.lines.map(merge).transpose()?;
         let lines = self.open_units(
             ix,
@@ -118,18 +156,29 @@ impl Inventory {
         )?;
         let paid = accepted_payment(order);
         check_amount(order, paid.amount, request.amount)?;
-        let is_whole = order.recorded_lines() == 0
-            && merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
-        let amount = request.amount.or(paid.amount.filter(|_| is_whole));
-        let (id, payment) =
-            (request.refund.cloned().unwrap_or_else(|| derived_refund_id(order)), paid.id.clone());
+        let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
+        let amount = if self.has_version_7() {
+            let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
+            refund_amount(order, paid.amount, request.amount, takes_all && is_unfulfilled)?
+        } else {
+            request.amount.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0))
+        };
+        let id = match request.refund {
+            Some(id) => id.clone(),
+            None if self.has_version_7() => self.generated_refund_id(order, request, &lines),
+            None => numbered_refund_id(order),
+        };
+        let payment = paid.id.clone();
+        let content = self.content(request.lines.unwrap_or_default(), |lines| request.hash(lines));
+        if self.has_version_7() && request.refund.is_some() {
+            self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
+        }
 
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
         // A cancelled order emits `Cancelled` first, as an unpaid one does, and then the event with the refund.
         let is_cancelled = self.holds.get(hold).status() == HoldStatus::Released;
         let seq = Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled));
-        let refund =
-            Refund { id, payment, lines, amount, seq, refunded_seq: None, content: request.content() };
+        let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
         self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
         self.end_if_settled(ix, seq);
         if is_cancelled {
@@ -240,16 +289,15 @@ fn accepted_payment(order: &Order) -> &Payment {
 /// Refuses a refund that the payment does not cover. Nothing can be checked unless both amounts are known.
 fn check_amount(order: &Order, paid: Option<Amount>, refund: Option<Amount>) -> Result<(), Refusal> {
     let (Some(paid), Some(refund)) = (paid, refund) else { return Ok(()) };
-    let claimed: u64 = order.refunds().iter().filter_map(|known| known.amount).map(Amount::minor_units).sum();
-    let remaining = paid.minor_units().saturating_sub(claimed);
-    if refund.currency() == paid.currency() && refund.minor_units() <= remaining {
+    let remaining = unclaimed(order, paid);
+    if refund.currency() == paid.currency() && refund <= remaining {
         return Ok(());
     }
-    Err(Refusal::RefundExceedsPayment { remaining: Amount::new(remaining, paid.currency()).unwrap_or(paid) })
+    Err(Refusal::RefundExceedsPayment { remaining })
 }
 
-/// An unused refund id that contains the order's UUID, and so is unique at the payment provider too.
-fn derived_refund_id(order: &Order) -> RefundId {
+/// An unused refund id under model versions 5 and 6. Its number can repeat after a restore.
+fn numbered_refund_id(order: &Order) -> RefundId {
     let numbers = order.refunds().len() + 1..;
     let mut ids = numbers.filter_map(|number| RefundId::new(format!("R-{}-{number}", order.id.uuid())).ok());
     ids.find(|id| order.refunds().iter().all(|known| known.id != *id)).expect("the numbers do not end")

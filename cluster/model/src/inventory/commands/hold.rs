@@ -43,7 +43,9 @@ impl Inventory {
         self.check_is_cart(ix)?;
         match self.holds.get(ix).ended_by {
             None => self.sell_parts(step, by, ix, merged.as_deref()),
-            Some(EndedBy::Expiry) if reacquire => self.reacquire(step, by, ix, merged.as_deref()),
+            Some(EndedBy::Expiry) if reacquire || step.is_fact() => {
+                self.reacquire(step, by, ix, merged.as_deref())
+            }
             Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: id }),
             Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: id }),
             Some(EndedBy::Confirm) => self.replay_or_exceed(ix, merged.as_deref()),
@@ -81,6 +83,9 @@ impl Inventory {
         let found = self.find_and_expire_hold(step, id);
         self.check_ttl(ttl_ms)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
+        if self.has_version_7() && self.holds.get(ix).kind == HoldKind::Block {
+            return Err(Refusal::HoldIsBlock { hold: id });
+        }
         self.check_open(ix)?;
         self.postpone(step, by, ix, ttl_ms);
         Ok(Success::applied(OutcomeRef::Hold(ix)))
@@ -200,6 +205,9 @@ impl Inventory {
         self.prefetch_rows(parts.iter().map(|part| part.row));
         self.check_sold_total(&parts)?;
         let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
+        if self.has_version_7() && !step.is_fact() && !step.options.force {
+            self.check_not_blocked(&parts, kind)?;
+        }
         for part in &parts {
             self.sell(step, by, part, cause.clone(), kind);
         }
@@ -272,10 +280,14 @@ impl Inventory {
     ) -> Result<Vec<LinePart>, Refusal> {
         let parts = self.parts(ix, lines, HoldLine::expired)?;
         self.check_rows_exist(&parts)?;
-        self.check_not_retired(&parts)?;
-        let short = self.short_parts(&parts);
-        if !short.is_empty() {
-            return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
+        if step.is_fact() {
+            parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
+        } else {
+            self.check_not_retired(&parts)?;
+            let short = self.short_parts(&parts);
+            if !short.is_empty() {
+                return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
+            }
         }
         self.check_sold_total(&parts)?;
         if let Some(part) = parts.iter().find(|part| !self.reserved_total_fits(part.row, part.qty)) {
@@ -333,6 +345,23 @@ impl Inventory {
                 hold.ended_at = now;
             }
         });
+    }
+
+    /// Refuses to sell units that only blocked stock could supply. A sale within the backorder limit takes no goods yet, whereas a
+    /// fulfillment always does.
+    fn check_not_blocked(&self, parts: &[LinePart], held_as: HoldKind) -> Result<(), Refusal> {
+        let short_line = |part: &LinePart| {
+            let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
+            let backorders = if held_as == HoldKind::Committed { 0 } else { row.backorder_limit.get() };
+            let available = row.on_hand() - signed(blocked) + signed(backorders);
+            (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
+                row: self.row_key(part.row),
+                requested: part.qty,
+                available: available.max(0),
+            })
+        };
+        let lines: Vec<ShortLine> = parts.iter().filter_map(short_line).collect();
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::StockBlocked { lines, omitted: 0 }) }
     }
 
     fn check_sold_total(&self, parts: &[LinePart]) -> Result<(), Refusal> {

@@ -1,27 +1,34 @@
 //! The rules of every command, one file per family. `apply` calls [`Inventory::perform`] for each request that is not a duplicate,
 //! and `expiry` at the start of each entry.
 //!
-//! `step`, `success` and `lines` hold what the families share.
+//! `step`, `success`, `lines`, `content` and `dating` hold what the families share.
 
 mod admin;
 mod api_keys;
 mod archive;
 mod block;
 mod cart;
+mod content;
+mod dating;
 mod expiry;
 mod facts;
 mod fulfillment;
 mod groups;
+mod guards;
 mod hold;
 mod lines;
 mod order;
 mod order_lines;
+mod refunds;
 mod registry;
+mod reopening;
 mod reserve;
 mod returns;
+mod reversal;
 mod sourcing;
 mod step;
 mod stock;
+mod store_events;
 mod success;
 mod transfer;
 
@@ -38,8 +45,22 @@ impl Inventory {
     /// Routes a request to its command's handler. The caller has already deduplicated it.
     pub(super) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
         let by = Attribution { actor: request.actor.as_ref(), ..Attribution::default() };
-        let has_key = request.key.is_some();
-        match &request.command {
+        self.dispatch(step, by, &request.command, request.key.map(|key| key.id))
+    }
+
+    /// `key` is the id of the request's idempotency key.
+    fn dispatch(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        command: &Command,
+        key: Option<u128>,
+    ) -> Decision {
+        let has_key = key.is_some();
+        match command {
+            Command::Qualified(qualified) => self.perform_qualified(step, by, qualified, key),
+            Command::Reverse(request) => self.reverse(step, by, request),
+            Command::StoreEvent(event) => self.apply_store_event(step, by, event),
             Command::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
             Command::CreateSku { store, item, opening } => {
                 self.create_sku(step, by, RowName { store, item }, *opening)
@@ -65,7 +86,7 @@ impl Inventory {
             Command::Count { .. }
             | Command::RecordSale { .. }
             | Command::Receive { .. }
-            | Command::Fact(_) => self.report_fact(step, by, &request.command),
+            | Command::Fact(_) => self.report_fact(step, by, command),
             Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference } => {
                 let by = Attribution { reason: reason.as_ref(), reference: reference.as_ref(), ..by };
                 let route = transfer::Route { item, from, to };
@@ -80,7 +101,7 @@ impl Inventory {
             Command::CancelTransfer { transfer, reason } => {
                 self.cancel_transfer(step, Attribution { reason: reason.as_ref(), ..by }, *transfer)
             }
-            Command::Order { order, action } => self.act_on_order(step, by, *order, action, has_key),
+            Command::Order { order, action } => self.act_on_order(step, by, *order, action, key),
             Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version } => {
                 let policy = PolicyChange {
                     safety_stock: *safety_stock,

@@ -11,12 +11,13 @@ use super::reserve::{HoldRequest, content_hash, hash_of};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::holds::EndedBy;
+use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::undo::Undo;
 use crate::{
-    Amount, Checkout, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail, OrderEventKind,
-    OrderId, OrderStatus, Payment, PaymentId, PaymentOutcome, PaymentState, Record, Reference, Refusal, Seq,
+    Amount, Checkout, ClusterTime, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail,
+    OrderEventKind, OrderId, OrderStatus, Payment, PaymentId, PaymentOutcome, PaymentState, Record,
+    Reference, Refusal, Seq, SourcedLine,
 };
 
 /// The fields of [`OrderAction::Place`].
@@ -48,7 +49,7 @@ impl Inventory {
         by: Attribution<'_>,
         id: OrderId,
         action: &OrderAction,
-        has_key: bool,
+        key: Option<u128>,
     ) -> Decision {
         match action {
             OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
@@ -81,12 +82,12 @@ impl Inventory {
             OrderAction::Fulfil { fulfillment, lines } => {
                 self.fulfil(step, by, id, fulfillment, lines.as_deref())
             }
-            OrderAction::CancelLines { refund: None, lines: Some(_), .. } if !has_key => {
+            OrderAction::CancelLines { refund: None, lines: Some(_), .. } if key.is_none() => {
                 Err(Refusal::KeyRequired)
             }
             OrderAction::CancelLines { refund, lines, amount, reason } => {
                 let request =
-                    Cancellation { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount };
+                    Cancellation { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount, key };
                 self.cancel_lines(step, Attribution { reason: reason.as_ref(), ..by }, id, request)
             }
             OrderAction::RefundLines { refund } => self.refund_lines(step, by, id, refund),
@@ -109,25 +110,27 @@ impl Inventory {
     ) -> Decision {
         let PlaceOrderArgs { ask, reference } = placing;
         let merged = merge(ask.lines);
+        let hash = |merged: &[MergedLine<'_>]| order_content(content_hash(ask, merged), *reference);
         if let Some(ix) = self.find_and_expire_order(step, id) {
-            let content = merged.ok().map(|merged| order_content(content_hash(ask, &merged), *reference));
-            return self.replay_order(ix, content);
+            let known = self.orders.get(ix).content;
+            return self.replay_order(ix, merged.is_ok_and(|merged| self.has_content(known, &merged, hash)));
         }
         self.check_new_hold(step, ask.hold)?;
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        let (content, goods) = (content_hash(ask, &merged), goods_content(ask, &merged));
+        let (content, goods) =
+            (self.content(&merged, hash), self.content(&merged, |merged| goods_content(ask, merged)));
         let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, false)?;
         self.make_hold(step, by, ask, (goods, self.deadline_of(ask.ttl_ms)), &claims);
         let by = Attribution { reference: *reference, ..by };
-        Ok(self.add_order(step, by, (id, order_content(content, *reference)), ask.hold, None))
+        Ok(self.add_order(step, by, (id, content), ask.hold, None))
     }
 
     /// Handles a reused order id: the same content is a retry, and different content is refused.
-    fn replay_order(&self, ix: u32, content: Option<u64>) -> Decision {
+    fn replay_order(&self, ix: u32, same_content: bool) -> Decision {
         let known = self.orders.get(ix);
-        if content == Some(known.content) {
+        if same_content {
             Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq)))
         } else {
             Err(Refusal::OrderExists { order: known.id, state: known.status })
@@ -143,14 +146,17 @@ impl Inventory {
     ) -> Decision {
         let Checkout { goods, fulfillment, ttl_ms, owner, reference } = checkout;
         // The id of a new hold may be generated, so it differs between retries.
-        let wanted = match goods {
-            Goods::Lines { lines, .. } => Ok(lines),
-            Goods::Cart(cart) => Err(cart),
+        let (lines, cart) = match goods {
+            Goods::Lines { lines, .. } => (&lines[..], None),
+            Goods::Cart(cart) => (&[][..], Some(cart)),
         };
-        let content = hash_of(&(wanted, fulfillment, ttl_ms, owner, reference));
+        let hash = |lines: &[SourcedLine]| {
+            hash_of(&(cart.map_or(Ok(lines), Err), fulfillment, ttl_ms, owner, reference))
+        };
         if let Some(ix) = self.find_and_expire_order(step, id) {
-            return self.replay_order(ix, Some(content));
+            return self.replay_order(ix, self.has_content(self.orders.get(ix).content, lines, hash));
         }
+        let content = self.content(lines, hash);
         self.check_hold_limits(0, *ttl_ms)?;
         let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = *goods;
         let ask = HoldRequest {
@@ -169,7 +175,8 @@ impl Inventory {
                 self.check_hold_limits(merged.len(), None)?;
                 let mut claims = self.claims(merged, None)?;
                 self.grant(step, &mut claims, false)?;
-                self.make_hold(step, by, &ask, (hash_of(&(id, lines)), self.deadline_of(*ttl_ms)), &claims);
+                let goods = self.content(lines, |lines| hash_of(&(id, lines)));
+                self.make_hold(step, by, &ask, (goods, self.deadline_of(*ttl_ms)), &claims);
             }
             Goods::Cart(_) => self.adopt_cart(step, by, &ask)?,
         }
@@ -197,11 +204,24 @@ impl Inventory {
         if self.holds.get(ix).lines.iter().any(|line| line.confirmed > 0) {
             return Err(Refusal::HoldConfirmed { hold: ask.hold });
         }
+        let (has_version_7, old_deadline) = (self.has_version_7(), self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {
+            // On an order, released units mean cancelled ones.
+            if has_version_7 {
+                let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
+                let without_released = |line: HoldLine| HoldLine {
+                    requested: line.requested - line.released,
+                    granted: line.granted - line.released,
+                    released: 0,
+                    ..line
+                };
+                hold.lines = kept.map(without_released).collect();
+            }
             hold.order = ask.order;
             hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
         });
-        if let Some(deadline) = self.deadline_of(ask.ttl_ms) {
+        let may_set = |new: &ClusterTime| !has_version_7 || old_deadline.is_none_or(|old| old < *new);
+        if let Some(deadline) = self.deadline_of(ask.ttl_ms).filter(may_set) {
             self.set_deadline(step, by, ix, deadline);
         }
         Ok(())
@@ -236,6 +256,7 @@ impl Inventory {
             made_seq: seq.0,
             status_seq: seq.0,
             ended_at: None,
+            extension: None,
         };
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
@@ -316,6 +337,9 @@ impl Inventory {
             });
             self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
         } else {
+            if self.has_version_7() {
+                self.claim_payment_key(step, ix, paying.payment);
+            }
             let payment = paying.in_state(PaymentState::RefundDue);
             self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
         }
@@ -341,6 +365,7 @@ impl Inventory {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
         match order.status {
+            OrderStatus::Expired if self.has_version_7() => return self.cancel_expired(step, by, ix),
             OrderStatus::Cancelled | OrderStatus::Expired => {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
@@ -355,9 +380,22 @@ impl Inventory {
             }
             OrderStatus::Paid | OrderStatus::Placed | OrderStatus::Fulfilled => self.check_placed(ix)?,
         }
+        self.check_conditions(step, self.hold_of(ix), None)?;
         self.release_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
         self.set_status(ix, OrderStatus::Cancelled);
         self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Cancels an expired order, so that a late payment can no longer buy it. Its stock is free already.
+    fn cancel_expired(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+        self.check_conditions(step, self.hold_of(ix), None)?;
+        self.change_hold(self.hold_of(ix), |hold| {
+            hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
+            hold.ended_by = Some(EndedBy::Release);
+        });
+        self.set_status(ix, OrderStatus::Cancelled);
+        self.emit_order_event(step, by, ix, OrderEventKind::CancelledAfterExpiry, None);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 

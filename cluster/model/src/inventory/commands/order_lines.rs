@@ -10,10 +10,28 @@ use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
-use crate::{ChangedTotal, HoldId, ItemId, Line, OrderEventKind, OrderId, Reason, Refusal, Seq, SourcedLine};
+use crate::inventory::tables::orders::Replacement;
+use crate::{
+    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, OrderId, Reason, Refusal, Seq,
+    SourcedLine,
+};
 
 /// The reason on the movements that release an order's replaced lines.
 const LINES_REPLACED: &str = "the order's lines were replaced";
+
+/// The id of a replacement hold, and the content hashes of its request: the one to store, and the one of its lines as they were sent.
+#[derive(Clone, Copy)]
+struct ReplaceRequest {
+    hold: HoldId,
+    content: u64,
+    as_sent: u64,
+}
+
+impl ReplaceRequest {
+    const fn matches(self, known: u64) -> bool {
+        known == self.content || known == self.as_sent
+    }
+}
 
 impl Inventory {
     pub(super) fn replace_lines(
@@ -28,15 +46,13 @@ impl Inventory {
         let merged = merge(lines)?;
         let ask =
             HoldRequest { hold, lines, ttl_ms: None, allow_partial: false, owner: None, order: Some(id) };
-        let content = goods_content(&ask, &merged);
-        if let Some(retry) = self.check_replaceable(
-            ix,
-            (hold, content),
-            lines.iter().map(|line| (&line.item, line.qty.get())),
-        )? {
+        let hash = |merged: &[MergedLine<'_>]| goods_content(&ask, merged);
+        let request = ReplaceRequest { hold, content: self.content(&merged, hash), as_sent: hash(&merged) };
+        let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
+        if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
             return Ok(retry);
         }
-        self.swap_hold(step, by, ix, (hold, content), merged)
+        self.replace_and_record(step, by, ix, request, merged)
     }
 
     pub(super) fn replace_sourced(
@@ -48,41 +64,69 @@ impl Inventory {
         lines: &[SourcedLine],
     ) -> Decision {
         let ix = self.known_order(step, id)?;
-        let content = hash_of(&(id, lines));
-        if let Some(retry) = self.check_replaceable(
-            ix,
-            (hold, content),
-            lines.iter().map(|line| (&line.item, line.qty.get())),
-        )? {
+        let hash = |lines: &[SourcedLine]| hash_of(&(id, lines));
+        let request = ReplaceRequest { hold, content: self.content(lines, hash), as_sent: hash(lines) };
+        let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
+        if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
             return Ok(retry);
         }
         let bound = self.source(lines, Some(self.hold_of(ix)), false)?;
-        self.swap_hold(step, by, ix, (hold, content), merge(&bound)?)
+        self.replace_and_record(step, by, ix, request, merge(&bound)?)
     }
 
     /// Refuses a replacement that the order's status does not allow. Returns a result if the request is a retry.
     fn check_replaceable<'a>(
         &self,
+        step: &Step,
         ix: u32,
-        (hold, content): (HoldId, u64),
+        request: ReplaceRequest,
         requested: impl Iterator<Item = (&'a ItemId, u64)>,
     ) -> Result<Option<Success>, Refusal> {
         let order = self.orders.get(ix);
+        let is_request = |known: &&Replacement| known.hold == request.hold && request.matches(known.content);
+        if let Some(known) = order.replacements().iter().find(is_request) {
+            return Ok(Some(Success::replayed(OutcomeRef::Order(ix), known.seq)));
+        }
         let retry_of = |slot: u32| {
             let known = self.holds.get(slot);
-            let is_same = known.order == Some(order.id) && known.content == content;
+            let is_same = known.order == Some(order.id) && request.matches(known.content);
             is_same.then(|| Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq).next()))
         };
         // This is a retry if the order has, or once had, these lines under this hold id.
-        if let Some(retry) = self.holds.find(hold).and_then(retry_of) {
+        if let Some(retry) = self.holds.find(request.hold).and_then(retry_of) {
             return Ok(Some(retry));
         }
-        if order.awaits_fulfillment() {
-            self.check_totals(ix, requested)?;
-            return Ok(None);
+        if !order.awaits_fulfillment() {
+            self.check_placed(ix)?;
         }
-        self.check_placed(ix)?;
-        Ok(retry_of(self.hold_of(ix)))
+        self.check_conditions(step, self.hold_of(ix), None)?;
+        if order.replacements().len() as u64 >= MAX_RECORDED_LINES {
+            return Err(Refusal::OrderHistoryFull);
+        }
+        if order.awaits_fulfillment() {
+            return self.check_totals(ix, requested).map(|()| None);
+        }
+        // Before model version 7, equal lines were taken for a retry, although a group may now bind them to other stores.
+        Ok(retry_of(self.hold_of(ix)).filter(|_| !self.has_version_7()))
+    }
+
+    fn replace_and_record(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: ReplaceRequest,
+        merged: LineVec<MergedLine<'_>>,
+    ) -> Decision {
+        let success = self.swap_hold(step, by, ix, request, merged)?;
+        if self.has_version_7() {
+            let seq = success.repeats.unwrap_or(self.clock.last_seq);
+            let replacement = Replacement { hold: request.hold, content: request.content, seq };
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().replacements.push(replacement);
+            });
+        }
+        Ok(success)
     }
 
     /// Refuses lines whose total of any item differs from the order's open units.
@@ -120,13 +164,15 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        (hold, content): (HoldId, u64),
+        request: ReplaceRequest,
         merged: LineVec<MergedLine<'_>>,
     ) -> Decision {
+        let ReplaceRequest { hold, content, .. } = request;
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
         let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
-        // The content hashes of a cart and of sourced lines do not tell which rows they reserve. Other orders keep the older rule.
-        if order.detail.is_some() && self.reserves_exactly(old, &merged) {
+        // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
+        let may_keep = order.detail.is_some() || (self.has_version_7() && request.matches(had.content));
+        if may_keep && self.reserves_exactly(old, &merged) {
             return Ok(Success::replayed(
                 OutcomeRef::Order(ix),
                 Seq(had.made_seq.max(order.made_seq - 1)).next(),

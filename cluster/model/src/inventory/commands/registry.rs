@@ -93,6 +93,7 @@ impl Inventory {
                     body: body.clone(),
                     at: self.clock.now,
                     number: 0,
+                    at_utc: self.has_version_7().then(|| self.clock.utc().0),
                 };
                 match found {
                     Some(ix) => self.keep_again(ix, &letter),
@@ -150,6 +151,16 @@ impl Inventory {
             known.reason = again.reason.clone();
         });
         Ok(Success::applied(outcome))
+    }
+
+    /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.
+    pub(super) fn pin_letter_times(&mut self) {
+        let (_, offset_ms) = self.clock.utc();
+        let slots: Vec<u32> =
+            self.letters.after(None, 0).filter_map(|letter| self.letters.find(letter.id.uuid())).collect();
+        for ix in slots {
+            self.change_letter(ix, |letter| letter.at_utc = Some(letter.at.to_utc(offset_ms)));
+        }
     }
 
     fn change_letter(&mut self, ix: u32, change: impl FnOnce(&mut DeadLetter)) {

@@ -72,7 +72,7 @@ impl Inventory {
         }
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        let content = content_hash(ask, &merged);
+        let content = self.content(&merged, |merged| content_hash(ask, merged));
         self.reserve_merged(step, by, ask, merged, content)
     }
 
@@ -84,10 +84,11 @@ impl Inventory {
         ask: &HoldRequest<'_>,
         lines: &[SourcedLine],
     ) -> Decision {
-        let content = hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner));
+        let hash = |lines: &[SourcedLine]| hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner));
         if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
-            return self.replay_hold(ix, self.holds.get(ix).content == content);
+            return self.replay_hold(ix, self.has_content(self.holds.get(ix).content, lines, hash));
         }
+        let content = self.content(lines, hash);
         let bound = self.source(lines, None, ask.allow_partial)?;
         let merged = merge(&bound)?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
@@ -114,7 +115,7 @@ impl Inventory {
     }
 
     fn has_same_content(&self, ix: u32, ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> bool {
-        self.holds.get(ix).content == content_hash(ask, merged)
+        self.has_content(self.holds.get(ix).content, merged, |merged| content_hash(ask, merged))
     }
 
     /// Handles a reused hold id: the same content is a retry, and different content is refused.

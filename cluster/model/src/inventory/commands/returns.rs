@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::fulfillment::replay_part;
 use super::lines::{MergedLine, merge};
 use super::reserve::hash_of;
-use super::step::{Attribution, Step};
+use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
@@ -28,9 +28,10 @@ impl Inventory {
         let ReturnRequest { id, lines, to, block, .. } = request;
         let ix = self.known_order(step, order)?;
         // The id of the block may be generated, so it differs between retries.
-        let (content, part) = (hash_of(&(lines, to, block.is_some())), OrderPart::Return(id.clone()));
+        let hash = |lines: &[Line]| hash_of(&(lines, to, block.is_some()));
+        let (content, part) = (self.content(lines, hash), OrderPart::Return(id.clone()));
         if let Some(known) = self.orders.get(ix).returns().iter().find(|known| known.id == *id) {
-            return replay_part(ix, part, (known.content == content).then_some(known.seq));
+            return replay_part(ix, part, self.has_content(known.content, lines, hash).then_some(known.seq));
         }
         let merged = merge(lines)?;
         self.check_returnable(ix, &merged)?;
@@ -38,8 +39,13 @@ impl Inventory {
             .iter()
             .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
             .collect();
-        let units = self.units_on_rows(&merge(&arriving)?)?;
-        for &(row, qty) in &units {
+        let arriving = merge(&arriving)?;
+        let has_row =
+            |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
+        // From model version 7 on, a store without a row for the item gets one.
+        let stocked: Vec<_> =
+            arriving.iter().filter(|merged| !self.has_version_7() || has_row(merged)).copied().collect();
+        for (row, qty) in self.units_on_rows(&stocked)? {
             self.check_overflow(row, signed(qty), self.rows.get(row).received.get() + qty)?;
             if block.is_some() {
                 self.check_blockable(row, qty)?;
@@ -49,6 +55,13 @@ impl Inventory {
             self.check_new_hold(step, block)?;
         }
 
+        let on_row = |merged: &MergedLine<'_>| {
+            (
+                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item }),
+                merged.qty,
+            )
+        };
+        let units: Vec<(u32, u64)> = arriving.iter().map(on_row).collect();
         self.book_return(step, by, order, &units);
         if let Some(block) = *block {
             let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
@@ -70,25 +83,36 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
-    fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let earlier = || self.orders.get(ix).returns().iter().flat_map(|known| &known.lines);
+    /// For each row of order `ix`, the units that have left it with the order and not come back.
+    pub(super) fn returnable(&self, ix: u32) -> Vec<(u32, u64)> {
         let mut returned: BTreeMap<Option<u32>, u64> = BTreeMap::new();
-        for line in earlier() {
+        for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
             *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
         }
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
             returned.clear();
         }
-        let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| {
-            line.confirmed.saturating_sub(*returned.get(&Some(line.row)).unwrap_or(&0))
-        });
+        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
+        lines
+            .map(|line| {
+                (line.row, line.confirmed.saturating_sub(*returned.get(&Some(line.row)).unwrap_or(&0)))
+            })
+            .collect()
+    }
+
+    /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
+    fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let returnable: BTreeMap<u32, u64> = self.returnable(ix).into_iter().collect();
+        let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
         outstanding.map_err(|refusal| match refusal {
             Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },
             other => other,
         })?;
-        if (earlier().count() + lines.len()) as u64 > MAX_RECORDED_LINES {
+        // A reversed return keeps its place in the list.
+        let recorded: usize =
+            self.orders.get(ix).returns().iter().map(|known| known.lines.len().max(1)).sum();
+        if (recorded + lines.len()) as u64 > MAX_RECORDED_LINES {
             Err(Refusal::OrderHistoryFull)
         } else {
             Ok(())

@@ -4,17 +4,21 @@
 //! [`Inventory::book`] also appends the movement to the entry's output.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use crate::inventory::dedup::{DedupRecord, StoredOutcome};
 use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
+use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
+use crate::qualified::Scope;
 use crate::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Cause, ItemId, Movement, MovementDetail, MovementKind, Reason, Record,
-    Reference, RowKey, Seq, StoreId,
+    Actor, ArchiveId, ArchivedRecord, Cause, Command, CommandOptions, ItemId, Movement, MovementDetail,
+    MovementKind, Original, Reason, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -26,6 +30,12 @@ pub struct Step {
     pub(in crate::inventory) found: BTreeMap<ArchiveId, ArchivedRecord>,
     /// The movements of the current command that took their row across a threshold.
     pub(in crate::inventory) crossings: Vec<Crossing>,
+    /// The options of the current command.
+    pub(in crate::inventory) options: CommandOptions,
+    /// The latest list of stores in the entry, and the caller that it restricts.
+    pub(in crate::inventory) scope: Option<(Option<Actor>, Arc<[StoreId]>)>,
+    /// The events that the entry voids, each with its movements once the entry has booked it.
+    pub(in crate::inventory) voided: BTreeMap<u128, Option<Vec<Original>>>,
 }
 
 /// A movement that changed its row's stock level.
@@ -38,6 +48,32 @@ pub(in crate::inventory) struct Crossing {
 }
 
 impl Step {
+    /// Takes note of a request's list of stores. Later requests can refer to it, even if this one is a retry.
+    #[inline]
+    pub fn note_scope(&mut self, request: &Request) {
+        if let Command::Qualified(qualified) = &request.command
+            && let Some(Scope::Stores(stores)) = &qualified.scope
+        {
+            self.scope = Some((request.actor.clone(), Arc::clone(stores)));
+        }
+    }
+
+    /// The stores of a restricted caller. It has none if the latest list is another caller's.
+    pub(super) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
+        self.scope.as_ref().filter(|(owner, _)| owner.as_ref() == actor).map_or(&[], |(_, stores)| stores)
+    }
+
+    /// Whether the current command reports what has already happened, and so is not refused for lack of stock.
+    pub(super) const fn is_fact(&self) -> bool {
+        self.options.occurred_at.is_some()
+    }
+
+    /// Refuses the current command if its caller expected another number of open units.
+    pub(super) fn check_open_qty(&self, open: u64) -> Result<(), Refusal> {
+        let is_expected = self.options.if_open_qty.is_none_or(|expected| expected == open);
+        if is_expected { Ok(()) } else { Err(Refusal::OpenQtyChanged { open }) }
+    }
+
     /// Ends a command by putting its signals on its movements. Only the net change of each row counts, so a command that releases
     /// units and reserves them again signals nothing.
     #[inline]
@@ -75,8 +111,12 @@ impl Step {
 
     /// Changes the detail of the movement that was just booked.
     pub(super) fn annotate(&mut self, change: impl FnOnce(&mut MovementDetail)) {
+        self.change_last_movement(|movement| change(movement.detail.get_or_insert_default()));
+    }
+
+    pub(super) fn change_last_movement(&mut self, change: impl FnOnce(&mut Movement)) {
         if let Some(Record::Movement(movement)) = self.records.last_mut() {
-            change(movement.detail.get_or_insert_default());
+            change(movement);
         }
     }
 }
@@ -181,6 +221,19 @@ impl Inventory {
             reference: by.reference.cloned(),
             detail,
         }));
+    }
+
+    /// A record of the table of store events, whether it is in memory or archived.
+    pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        self.events.find(id).cloned().or_else(|| self.archived_event(step, id))
+    }
+
+    /// Adds a record with a new id to the table of store events, and updates the digest.
+    pub(crate) fn remember_event(&mut self, id: u128, fingerprint: u64, outcome: StoredOutcome) {
+        let record = DedupRecord { id, fingerprint, at: self.clock.now, outcome };
+        self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
+        self.events.push(record);
+        self.undo.push(|| Undo::EventAdded);
     }
 
     /// Adds a hold, updates the digest and returns the hold's slot.

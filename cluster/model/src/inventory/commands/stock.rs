@@ -3,6 +3,7 @@
 //! Those versions apply facts in arrival order, which is wrong for late ones. They must not change: old log entries and backups
 //! replay under them. `facts` has the current rules and calls these for the older versions.
 
+use super::lines::MergedLine;
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
@@ -25,6 +26,22 @@ impl Inventory {
         if opening > MAX_TOTAL {
             return Err(out_of_range(name.key()));
         }
+        Ok(Success::applied(OutcomeRef::Row(self.create_row(step, by, name, opening))))
+    }
+
+    /// Finds a row, or creates an empty one for goods that have turned up in a store without it.
+    pub(super) fn row_or_create(&mut self, step: &mut Step, by: Attribution<'_>, name: RowName<'_>) -> u32 {
+        self.find_row(name.store, name.item).unwrap_or_else(|| self.create_row(step, by, name, 0))
+    }
+
+    /// Refuses the lines of items that no store has ever had.
+    pub(super) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let unknown = lines.iter().filter(|merged| self.items.find(merged.line.item.as_str()).is_none());
+        let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
+    }
+
+    fn create_row(&mut self, step: &mut Step, by: Attribution<'_>, name: RowName<'_>, opening: u64) -> u32 {
         let (store, item) = (self.stores.intern(name.store), self.items.intern(name.item));
         let hash = spread(store, self.items.hash(item));
         self.undo.push(|| match self.rows.find(hash, |old| (old.store, old.item) == (store, item)) {
@@ -33,7 +50,7 @@ impl Inventory {
         });
         let ix = self.rows.create(hash, (store, item), opening);
         self.book(step, by, ix, (MovementKind::Created, signed(opening), Cause::Row), |_| {});
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        ix
     }
 
     pub(super) fn adjust(
@@ -50,7 +67,7 @@ impl Inventory {
         let ix = self.known_row(name)?;
         self.check_version(ix, expected_version)?;
         let fits = |row: &Row| delta > 0 || row.available.saturating_add(delta) >= 0;
-        if !fits(self.rows.get(ix)) {
+        if !step.is_fact() && !fits(self.rows.get(ix)) {
             let available = self.rows.get(ix).available.saturating_add_unsigned(self.due_on(ix));
             if available.saturating_add(delta) < 0 {
                 return Err(Refusal::BelowZero { available, delta });

@@ -1,17 +1,19 @@
 //! Commands on transfers between stores and on expected deliveries from suppliers: ship, receive, close and cancel. Called by
 //! [`Inventory::perform`].
 
-use xxhash_rust::xxh3::Xxh3;
+use xxhash_rust::xxh3::{Xxh3, xxh3_128};
 
+use super::lines::MergedLine;
 use super::reserve::hash_of;
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
+use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    Cause, ItemId, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal, Seq, ShortLine, StoreId,
-    TransferDetail, TransferId, TransferStatus, UtcMillis,
+    BlockedGoods, Cause, HoldId, HoldKind, ItemId, Line, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal,
+    Seq, ShortLine, StoreId, TransferId, TransferStatus, UtcMillis, codec,
 };
 
 /// The item, source store and destination store of a transfer.
@@ -42,11 +44,11 @@ impl Inventory {
         qty: Quantity,
         at_once: bool,
     ) -> Decision {
-        let content = content_hash(route, qty, at_once);
+        let content = with_block(content_hash(route, qty, at_once), step);
         if let Some(ix) = self.transfers.find(id) {
             return self.replay_transfer(ix, content);
         }
-        let ix = self.send(step, by, (id, content), route, qty.get(), at_once)?;
+        let ix = self.send(step, by, (id, content), route, qty, at_once)?;
         if !at_once {
             self.annotate_incoming(step, ix);
         }
@@ -62,13 +64,13 @@ impl Inventory {
         shipment: Shipment<'_>,
     ) -> Decision {
         let Shipment { item, from, to, qty, expected_at } = shipment;
-        let content = hash_of(&(item, from, to, qty, expected_at));
+        let content = with_block(hash_of(&(item, from, to, qty, expected_at)), step);
         if let Some(ix) = self.transfers.find(id) {
             return self.replay_transfer(ix, content);
         }
         let (ix, is_delivery, supplier) = match from {
             Origin::Store(from) => {
-                (self.send(step, by, (id, content), Route { item, from, to }, qty.get(), false)?, false, None)
+                (self.send(step, by, (id, content), Route { item, from, to }, qty, false)?, false, None)
             }
             Origin::Supplier(name) => (
                 self.announce(step, by, (id, content), RowName { store: to, item }, qty.get())?,
@@ -77,7 +79,8 @@ impl Inventory {
             ),
         };
         self.change_transfer(ix, |transfer| {
-            transfer.detail = Some(Box::new(TransferDetail { is_delivery, supplier, expected_at }));
+            let detail = transfer.detail.get_or_insert_default();
+            (detail.is_delivery, detail.supplier, detail.expected_at) = (is_delivery, supplier, expected_at);
         });
         self.annotate_incoming(step, ix);
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
@@ -102,9 +105,9 @@ impl Inventory {
 
     /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
     /// shipping books nothing on the destination row.
-    fn annotate_incoming(&self, step: &mut Step, ix: u32) {
-        if self.clock.model_version >= FULFILLMENT_VERSION {
-            let transfer = self.transfers.get(ix);
+    pub(super) fn annotate_incoming(&self, step: &mut Step, ix: u32) {
+        let transfer = self.transfers.get(ix);
+        if self.clock.model_version >= FULFILLMENT_VERSION && transfer.blocked().is_none() {
             step.annotate(|detail| {
                 detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store));
             });
@@ -118,28 +121,104 @@ impl Inventory {
         by: Attribution<'_>,
         (id, content): (TransferId, u64),
         route: Route<'_>,
-        qty: u64,
+        qty: Quantity,
         at_once: bool,
     ) -> Result<u32, Refusal> {
-        let (from, to) = self.rows_of_route(route)?;
-        self.check_sendable(step, from, qty)?;
+        let (from, to) = self.rows_of_route(route, step.is_fact())?;
+        let line = Line { store: route.from.clone(), item: route.item.clone(), qty };
+        let (units, qty) = ([MergedLine { line: &line, qty: qty.get() }], qty.get());
+        let block =
+            step.options.from_block.map(|block| self.shipped_block(step, block, from, &units)).transpose()?;
+        if block.is_none() && !step.is_fact() {
+            self.check_sendable(step, from, qty)?;
+        }
         self.check_overflow(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
         if at_once {
             self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+            block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
         self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)), |row| {
             row.available -= signed(qty);
             row.transferred_out += qty;
         });
+        let shipped_seq = self.clock.last_seq;
+        // The block lets go after the units have left, so that no movement shows them as available.
+        let mut blocked = match block {
+            Some((ix, goods)) => {
+                self.release_parts(step, by, ix, Some(&units), EndedBy::Release).map(|_| Some(goods))?
+            }
+            None => None,
+        };
         if at_once {
+            if let Some(goods) = &mut blocked {
+                goods.arrived_in = Some(self.block_units(step, by, (id, goods), (to, qty)));
+            }
             self.arrive(step, by, to, qty, id);
         }
-        let mut transfer = Transfer::shipped((id, content), (from, to), qty, self.clock.last_seq);
+        let made_seq = if at_once { self.clock.last_seq } else { shipped_seq };
+        let mut transfer = Transfer::shipped((id, content), (from, to), qty, made_seq);
+        if let Some(goods) = blocked {
+            transfer.detail.get_or_insert_default().blocked = Some(Box::new(goods));
+        }
         if at_once {
             (transfer.status, transfer.received, transfer.ended_at) =
                 (TransferStatus::Received, qty, Some(self.clock.now));
         }
         Ok(self.add_transfer(transfer))
+    }
+
+    /// Checks that a block has the units that a transfer takes from `row`. Returns the block's slot and the transfer's goods.
+    fn shipped_block(
+        &self,
+        step: &Step,
+        id: HoldId,
+        row: u32,
+        units: &[MergedLine<'_>; 1],
+    ) -> Result<(u32, BlockedGoods), Refusal> {
+        let ix = self.holds.find(id).ok_or(Refusal::UnknownHold { hold: id })?;
+        let hold = self.holds.get(ix);
+        let reason = self.block_reason(hold).filter(|_| hold.kind == HoldKind::Block);
+        let reason = reason.cloned().ok_or(Refusal::NotABlock { hold: id })?;
+        self.check_open(ix)?;
+        self.parts(ix, Some(units), |line| line.reserved)?;
+        // More can be blocked than there is.
+        let (on_hand, requested) = (self.rows.get(row).on_hand(), units[0].qty);
+        if !step.is_fact() && on_hand < signed(requested) {
+            let line = ShortLine { row: self.row_key(row), requested, available: on_hand.max(0) };
+            return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
+        }
+        Ok((ix, BlockedGoods { from: id, reason, arrived_in: None }))
+    }
+
+    /// If the goods of transfer `ix` travel blocked, puts those that arrive on a row into a new block. Called before their arrival is
+    /// booked, no movement shows them as available.
+    pub(super) fn block_arrival(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, units: (u32, u64)) {
+        let transfer = self.transfers.get(ix);
+        let Some(mut goods) = transfer.blocked().cloned() else { return };
+        goods.arrived_in = Some(self.block_units(step, by, (transfer.id, &goods), units));
+        self.change_transfer(ix, |transfer| {
+            transfer.detail.get_or_insert_default().blocked = Some(Box::new(goods));
+        });
+    }
+
+    fn block_units(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (transfer, goods): (TransferId, &BlockedGoods),
+        units: (u32, u64),
+    ) -> HoldId {
+        let arrival = self.clock.last_seq.next().next();
+        let mut ids = (0..).map(|attempt| arrival_block(transfer, arrival, attempt));
+        let id = ids.find(|&id| self.holds.find(id).is_none()).expect("the attempts do not end");
+        self.make_block(step, by, (id, 0), &[units], &goods.reason);
+        id
+    }
+
+    /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
+    fn check_arrival(&self, ix: u32, row: u32, qty: u64) -> Result<(), Refusal> {
+        self.check_overflow(row, signed(qty), self.rows.get(row).transferred_in.get() + qty)?;
+        self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
     }
 
     /// Handles a reused transfer id: the same content is a retry, and different content is refused.
@@ -175,6 +254,7 @@ impl Inventory {
             (TransferStatus::Shipped, _) | (TransferStatus::Received, Some(_)) => {}
         }
         let (to, remaining) = (transfer.to, transfer.in_transit());
+        step.check_open_qty(remaining)?;
         let qty = qty.map_or(remaining, Quantity::get);
         if qty > remaining {
             return Err(Refusal::OverReceipt { transfer: id, remaining });
@@ -186,7 +266,8 @@ impl Inventory {
                 row.received += qty;
             });
         } else {
-            self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+            self.check_arrival(ix, to, qty)?;
+            self.block_arrival(step, by, ix, (to, qty));
             self.arrive(step, by, to, qty, id);
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
@@ -206,11 +287,13 @@ impl Inventory {
             TransferStatus::Shipped => {}
         }
         let (to, rest) = (transfer.to, transfer.in_transit());
+        step.check_open_qty(rest)?;
         if transfer.is_delivery() {
             // The goods never entered the chain, so none are lost.
             self.book(step, by, to, (MovementKind::Expected, -signed(rest), cause_of(id)), |_| {});
-            return Ok(self
-                .advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall = rest));
+            return Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+                transfer.shortfall += rest;
+            }));
         }
         let item = self.rows.get(to).item;
         if self.transfers.sums(item).shortfall + rest > MAX_TOTAL {
@@ -218,7 +301,7 @@ impl Inventory {
         }
         self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)), |_| {});
         self.change_sums(item, |sums| sums.shortfall += rest);
-        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall = rest))
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
 
     pub(super) fn cancel_transfer(
@@ -232,20 +315,23 @@ impl Inventory {
         match transfer.status {
             TransferStatus::Cancelled => return Ok(self.replay_ended_transfer(ix)),
             TransferStatus::Received => return Err(conflict(transfer)),
-            TransferStatus::Shipped if transfer.received > 0 => return Err(conflict(transfer)),
+            TransferStatus::Shipped if transfer.in_transit() < transfer.qty => {
+                return Err(conflict(transfer));
+            }
             TransferStatus::Shipped => {}
         }
         let (from, qty) = (transfer.from, transfer.qty);
         if transfer.is_delivery() {
             self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
         } else {
-            self.check_overflow(from, signed(qty), self.rows.get(from).transferred_in.get() + qty)?;
+            self.check_arrival(ix, from, qty)?;
+            self.block_arrival(step, by, ix, (from, qty));
             self.arrive(step, by, from, qty, id);
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
 
-    fn rows_of_route(&self, route: Route<'_>) -> Result<(u32, u32), Refusal> {
+    fn rows_of_route(&self, route: Route<'_>, is_fact: bool) -> Result<(u32, u32), Refusal> {
         if route.from == route.to {
             return Err(Refusal::SameStore);
         }
@@ -254,7 +340,7 @@ impl Inventory {
             let missing = names.iter().filter(|name| self.find_row(name.store, name.item).is_none());
             return Err(Refusal::UnknownItem { rows: missing.map(|name| name.key()).collect(), omitted: 0 });
         };
-        if self.rows.get(to).retired {
+        if self.rows.get(to).retired && !is_fact {
             return Err(Refusal::ItemRetired { rows: vec![self.row_key(to)], omitted: 0 });
         }
         Ok((from, to))
@@ -282,7 +368,7 @@ impl Inventory {
     }
 
     /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
-    fn advance_transfer(
+    pub(super) fn advance_transfer(
         &mut self,
         step: &mut Step,
         ix: u32,
@@ -319,6 +405,17 @@ fn conflict(transfer: &Transfer) -> Refusal {
 
 fn cause_of(id: TransferId) -> Cause {
     Cause::Transfer { transfer: id }
+}
+
+/// The id of the block for the goods that arrive with movement `seq`. A reversal derives it again.
+pub(super) fn arrival_block(transfer: TransferId, seq: Seq, attempt: u64) -> HoldId {
+    let hash = xxh3_128(&codec::encode(&(transfer, seq, attempt)));
+    HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid())
+}
+
+/// Adds the block that the current command ships from, if any, to its content hash.
+fn with_block(content: u64, step: &Step) -> u64 {
+    step.options.from_block.map_or(content, |block| hash_of(&(content, block)))
 }
 
 /// The content hash of a transfer request, which distinguishes a retry from a reuse of the id.

@@ -17,6 +17,12 @@ pub trait StateReader {
     /// The current row, or an empty row with this key if it has been removed.
     fn row_or_blank(&self, key: RowKey) -> RowView;
 
+    /// The slot of a row, which is the same on every member and outlives the row.
+    fn slot_of(&self, row: &RowKey) -> Option<u32>;
+
+    /// The row in a slot.
+    fn row_in(&self, slot: u32) -> Option<RowKey>;
+
     /// The rows of a hold in the order of its lines. Empty if the hold is unknown.
     fn rows_of_hold(&self, hold: HoldId) -> Vec<RowKey>;
 

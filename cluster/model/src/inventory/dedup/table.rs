@@ -153,6 +153,9 @@ impl DedupTable {
 /// The hash that distinguishes a retried store event from a reuse of its id. It covers the command in the encoding that earlier
 /// releases used, and excludes the leader's ledger look-up, which differs between retries.
 pub fn event_fingerprint(command: &Command) -> u64 {
+    if let Command::StoreEvent(event) = command {
+        return fingerprint(&crate::StoreEvent { lookup: None, ..(**event).clone() }.into_command());
+    }
     match command.fact() {
         Some(fact) => fingerprint(&fact.reported().into_command()),
         None => fingerprint(command),

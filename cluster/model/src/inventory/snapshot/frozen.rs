@@ -18,16 +18,16 @@ use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
-use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::{
-    ArchiveBounds, ArchivedRecord, Config, Digest, GroupView, HoldId, HoldKind, HoldView, Incoming, ItemId,
-    OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq, Signals, StoreId, SubscriptionId,
-    TransferDetail, TransferId, UtcMillis, codec,
+    Actor, ArchiveBounds, ArchivedRecord, BlockedGoods, Config, DeadLetterId, Digest, GroupView, HoldId,
+    HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq,
+    Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -103,6 +103,11 @@ pub(super) enum Chunk {
     /// The settings and counters of model version 6. The records of the archive tail follow it.
     Archive(Retention, ArchiveMarks),
     ArchiveTail(Vec<ArchivedRecord>),
+    /// This and the following variants have the fields of model version 7.
+    OrderExtensions(Vec<(OrderId, OrderExtension)>),
+    BlockedTransfers(Vec<(TransferId, BlockedGoods)>),
+    LetterTimes(Vec<(DeadLetterId, UtcMillis)>),
+    ApiKeyTimes(Vec<(Actor, UtcMillis)>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -195,7 +200,20 @@ impl Frozen {
                     .then_some(Chunk::Archive(self.config.retention, self.archive)),
             )
             .chain(batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail))
+            .chain(self.version_7_chunks())
             .map(|chunk| codec::encode(&chunk))
+    }
+
+    fn version_7_chunks(&self) -> impl Iterator<Item = Chunk> + Send + '_ {
+        let orders = self.orders().filter_map(|order| Some((order.id, order.extension.as_deref()?.clone())));
+        let transfers =
+            self.transfers().filter_map(|transfer| Some((transfer.id, transfer.blocked()?.clone())));
+        let letters = self.letters().filter_map(|letter| Some((letter.id, letter.at_utc?)));
+        let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
+        batches(orders, encoded_bytes, Chunk::OrderExtensions)
+            .chain(batches(transfers, encoded_bytes, Chunk::BlockedTransfers))
+            .chain(batches(letters, size_of_val, Chunk::LetterTimes))
+            .chain(batches(keys, encoded_bytes, Chunk::ApiKeyTimes))
     }
 
     /// The chunks of model version 5. A state that uses none of its features has none.
@@ -228,7 +246,7 @@ impl Frozen {
     fn lookups(&self) -> &Lookups {
         self.lookups.get_or_init(|| {
             let mut lookups = Lookups::default();
-            for transfer in self.transfers().filter(|transfer| transfer.ended_at.is_none()) {
+            for transfer in self.transfers().filter(|transfer| transfer.is_incoming()) {
                 let to = self.stores.text(self.rows.get(transfer.to).store).clone();
                 lookups.incoming.entry(transfer.to).or_default().push(transfer.incoming(to));
             }

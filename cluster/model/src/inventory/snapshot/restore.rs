@@ -172,6 +172,31 @@ impl Restorer {
                 tail.push(record);
                 Ok(())
             }),
+            Chunk::OrderExtensions(extensions) => extensions.into_iter().try_for_each(|(id, extension)| {
+                let orders = &mut self.inventory.orders;
+                let ix = orders.find(id).ok_or_else(|| invalid("an order's extension"))?;
+                orders.change(ix, |order| order.extension = Some(Box::new(extension)));
+                Ok(())
+            }),
+            Chunk::BlockedTransfers(goods) => goods.into_iter().try_for_each(|(id, blocked)| {
+                let transfers = &mut self.inventory.transfers;
+                let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's block"))?;
+                transfers.change(ix, |transfer| {
+                    transfer.detail.get_or_insert_default().blocked = Some(Box::new(blocked));
+                });
+                Ok(())
+            }),
+            Chunk::LetterTimes(times) => times.into_iter().try_for_each(|(id, at_utc)| {
+                let letters = &mut self.inventory.letters;
+                let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's time"))?;
+                letters.get_mut(ix).at_utc = Some(at_utc);
+                Ok(())
+            }),
+            Chunk::ApiKeyTimes(times) => times.into_iter().try_for_each(|(name, at_utc)| {
+                let key =
+                    self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;
+                self.load_api_key(ApiKey { at_utc: Some(at_utc), ..key })
+            }),
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
                 check(
                     Arc::make_mut(&mut self.inventory.groups).insert(group, stores.into()).is_none(),

@@ -2,8 +2,8 @@
 //! it must write there.
 
 use super::Inventory;
-use crate::key::event_key;
-use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Request, Seq};
+use crate::key::{event_key, payment_refund_id, reversal_id};
+use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, OrderStatus, Request, Seq};
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
 const DEDUP_ACCOUNTED_BYTES: u64 = 80;
@@ -59,7 +59,10 @@ impl Inventory {
         });
         let event =
             request.command.event().map(|(store, event)| ArchiveId::Event(event_key(store, event, 0).id));
-        for id in request.command.named_records().chain([key, shown, event].into_iter().flatten()) {
+        let markers = self.markers_of(&request.command).map(ArchiveId::Event);
+        for id in
+            request.command.named_records().chain([key, shown, event].into_iter().flatten()).chain(markers)
+        {
             let is_settled = self.archive.is_newer_than_all(id)
                 || self.is_in_tables(id)
                 || self.archive.find(id).is_some_and(|record| record.position > covered);
@@ -67,6 +70,27 @@ impl Inventory {
                 ids.push(id);
             }
         }
+    }
+
+    /// The records in the table of store events that a command consults besides its own event.
+    fn markers_of(&self, command: &Command) -> impl Iterator<Item = u128> {
+        let payment = match command.plain() {
+            // Most payments buy an open order, and must not wait for the archive.
+            Command::Order {
+                order,
+                action: OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. },
+            } if self.has_version_7()
+                && self
+                    .orders
+                    .find(*order)
+                    .is_none_or(|ix| self.orders.get(ix).status != OrderStatus::Placed) =>
+            {
+                Some(payment_refund_id(payment))
+            }
+            _ => None,
+        };
+        let reversals = command.originals().iter().map(|original| reversal_id(original.seq));
+        reversals.chain(command.voided_event()).chain(payment)
     }
 
     /// Whether a record is open or recent, so that its archived versions do not matter.

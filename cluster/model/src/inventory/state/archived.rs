@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
-use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
-    Seq, TransferDetail, codec,
+    ArchiveId, ArchivedRecord, BlockedGoods, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason,
+    ReferenceKey, Seq, TransferDetail, codec,
 };
 
 /// A hold with the fields that its own encoding omits.
@@ -51,6 +51,8 @@ enum Encoded {
     Transfer(Transfer, Option<Box<TransferDetail>>),
     Key(DedupRecord),
     Event(DedupRecord),
+    ExtendedOrder(Order, Option<Box<OrderDetail>>, StoredHold, Box<OrderExtension>),
+    BlockedTransfer(Transfer, Box<TransferDetail>, Box<BlockedGoods>),
 }
 
 impl Body {
@@ -73,11 +75,17 @@ impl Body {
             Self::Order(mut order, stored) => {
                 reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
                 let detail = order.detail.take();
-                Encoded::Order(order, detail, stored)
+                match order.extension.take() {
+                    None => Encoded::Order(order, detail, stored),
+                    Some(extension) => Encoded::ExtendedOrder(order, detail, stored, extension),
+                }
             }
             Self::Transfer(mut transfer) => {
-                let detail = transfer.detail.take();
-                Encoded::Transfer(transfer, detail)
+                let mut detail = transfer.detail.take();
+                match (detail.as_mut().and_then(|detail| detail.blocked.take()), detail) {
+                    (Some(blocked), Some(detail)) => Encoded::BlockedTransfer(transfer, detail, blocked),
+                    (_, detail) => Encoded::Transfer(transfer, detail),
+                }
             }
             Self::Key(record) => Encoded::Key(record),
             Self::Event(record) => Encoded::Event(record),
@@ -95,22 +103,29 @@ impl Body {
             };
             hold.ended_by.is_some() && hold.lines.iter().all(is_valid)
         };
+        let ended_order = |order: Order, stored: StoredHold| {
+            let is_its_hold = (stored.hold.id, stored.hold.order) == (order.hold, Some(order.id))
+                && stored.hold.is_retained_by_order();
+            let is_open = order.status == OrderStatus::Placed || order.awaits_fulfillment();
+            (is_ended(&stored) && is_its_hold && order.ended_at.is_some() && !is_open)
+                .then_some(Self::Order(order, stored))
+        };
+        let ended_transfer = |transfer: Transfer| {
+            let is_valid = transfer.is_consistent() && is_row(transfer.from) && is_row(transfer.to);
+            (is_valid && transfer.ended_at.is_some()).then_some(Self::Transfer(transfer))
+        };
         let body = match codec::decode(&record.body).ok()? {
             Encoded::Hold(stored) => {
                 (is_ended(&stored) && !stored.hold.is_retained_by_order()).then_some(Self::Hold(stored))
             }
-            Encoded::Order(order, detail, stored) => {
-                let is_its_hold = (stored.hold.id, stored.hold.order) == (order.hold, Some(order.id))
-                    && stored.hold.is_retained_by_order();
-                let order = Order { detail, ..order };
-                let is_open = order.status == OrderStatus::Placed || order.awaits_fulfillment();
-                (is_ended(&stored) && is_its_hold && order.ended_at.is_some() && !is_open)
-                    .then_some(Self::Order(order, stored))
+            Encoded::Order(order, detail, stored) => ended_order(Order { detail, ..order }, stored),
+            Encoded::ExtendedOrder(order, detail, stored, extension) => {
+                ended_order(Order { detail, extension: Some(extension), ..order }, stored)
             }
-            Encoded::Transfer(transfer, detail) => {
-                let is_valid = transfer.is_consistent() && is_row(transfer.from) && is_row(transfer.to);
-                (is_valid && transfer.ended_at.is_some())
-                    .then_some(Self::Transfer(Transfer { detail, ..transfer }))
+            Encoded::Transfer(transfer, detail) => ended_transfer(Transfer { detail, ..transfer }),
+            Encoded::BlockedTransfer(transfer, mut detail, blocked) => {
+                detail.blocked = Some(blocked);
+                ended_transfer(Transfer { detail: Some(detail), ..transfer })
             }
             Encoded::Key(record) => Some(Self::Key(record)),
             Encoded::Event(record) => Some(Self::Event(record)),

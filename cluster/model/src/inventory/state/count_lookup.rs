@@ -4,11 +4,13 @@
 //! [`Inventory::count_query`] copies what it needs from the state in constant time. [`CountQuery::run`] then walks the row's
 //! movements backwards through a reader that the caller supplies, so it holds no lock and does no I/O of its own.
 
+use std::collections::BTreeMap;
+
 use super::{Inventory, TIMED_FACTS_VERSION};
 use crate::inventory::tables::timeline::RowTimes;
 use crate::{
-    Cause, ClusterTime, Command, CountLookup, CountTime, FactKind, MovementKind, PastCount, Record,
-    RowHistory, Seq, UtcMillis,
+    ClusterTime, Command, CountLookup, CountTime, FactKind, MovementKind, PastCount, Record, RowHistory, Seq,
+    UtcMillis,
 };
 
 /// The maximum number of a row's movements that the leader reads from the ledger to place one past stock count in the row's
@@ -132,6 +134,8 @@ impl CountQuery {
         // Changes without a stated time are ordered by sequence: once one precedes the count, so do all older ones.
         let mut unstated_are_after = true;
         let mut newest_stated = row.times.newest_stated;
+        // The reversal of a change without a stated time is on the same side of the count as that change, which is yet to be read.
+        let mut reversals = BTreeMap::new();
         loop {
             if self.as_of_seq.is_some_and(|seq| next <= seq) {
                 unstated_are_after = false;
@@ -168,44 +172,25 @@ impl CountQuery {
             if self.as_of_seq.is_none() && movement.at_utc <= time {
                 unstated_are_after = false;
             }
-            let is_after = match &movement.cause {
-                Cause::Fact(cause) if cause.occurred_at.is_some() => {
-                    newest_stated = cause.newest_before;
-                    cause.occurred_at > Some(time)
+            let stated = movement.fact().filter(|fact| fact.occurred_at.is_some());
+            let reversed = reversals.remove(&movement.seq).unwrap_or_default();
+            let is_after = match (stated, movement.reversal()) {
+                (Some(fact), _) => {
+                    newest_stated = fact.newest_before;
+                    fact.occurred_at > Some(time)
                 }
-                _ => unstated_are_after,
+                (None, Some(reversal)) => {
+                    reversals.insert(reversal.of, movement.goods_moved());
+                    false
+                }
+                (None, None) => unstated_are_after,
             };
             if is_after {
-                seen -= i128::from(change_of(movement.kind, movement.qty));
+                seen -= i128::from(movement.goods_moved()) + i128::from(reversed);
             }
             next = movement.prev_seq;
         }
         let too_large = RowHistory::OutOfReach { oldest: next.next() };
         Ok(i64::try_from(seen).map_or(too_large, RowHistory::SeenByCount))
-    }
-}
-
-/// The change in physical stock that a movement represents, in units. It is 0 for opening stock and count corrections, which only
-/// change the records.
-const fn change_of(kind: MovementKind, qty: i64) -> i64 {
-    match kind {
-        MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => qty,
-        MovementKind::Sold
-        | MovementKind::Confirmed
-        | MovementKind::TransferOut
-        | MovementKind::WrittenOff => qty.saturating_neg(),
-        MovementKind::Created
-        | MovementKind::Counted
-        | MovementKind::Reserved
-        | MovementKind::Released
-        | MovementKind::Expired
-        | MovementKind::Extended
-        | MovementKind::Shortfall
-        | MovementKind::Policy
-        | MovementKind::Retired
-        | MovementKind::Reactivated
-        | MovementKind::Committed
-        | MovementKind::Blocked
-        | MovementKind::Expected => 0,
     }
 }

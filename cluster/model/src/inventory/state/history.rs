@@ -118,6 +118,15 @@ impl History<'_> {
             || matches!(self.archived(ArchiveId::Key(key.id)), Some(Body::Key(record)) if self.now().since(record.at) <= self.config.key_window_ms)
     }
 
+    /// The first and the last ledger record of a store event, if it is known. Both are 0 if it wrote none.
+    pub(super) fn event_records(&self, id: u128) -> Option<(Seq, Seq)> {
+        if let Some(record) = self.events.find(id) {
+            return Some(record.outcome.records());
+        }
+        let Body::Event(record) = self.archived(ArchiveId::Event(id))? else { return None };
+        Some(record.outcome.records())
+    }
+
     fn view_of_hold(&self, StoredHold { hold, block_reason, .. }: StoredHold) -> HoldView {
         holds::view(&hold, block_reason, &self.clock, |row| self.row_key(row))
     }

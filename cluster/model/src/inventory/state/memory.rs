@@ -72,7 +72,7 @@ impl Inventory {
                     order.payments.len() + order.recorded_lines() + self.lines_of(order.hold)
                 });
                 let payments = usize::from(matches!(
-                    command,
+                    command.plain(),
                     Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. }
                 ));
                 let made = made.entry(order.uuid()).or_default();
@@ -86,6 +86,7 @@ impl Inventory {
             | Target::Subscription(_)
             | Target::ApiKey(_)
             | Target::Cluster
+            | Target::Movement(_)
             | Target::Batch => 0,
         }
     }

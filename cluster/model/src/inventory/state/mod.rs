@@ -11,6 +11,8 @@ mod lists;
 mod memory;
 mod prefetch;
 mod read;
+mod reversal_lookup;
+mod scope;
 mod usage;
 
 pub use archived::{Body, StoredHold};
@@ -20,6 +22,8 @@ pub use history::{Fetched, History};
 pub use lists::{HoldCursor, HoldFilter, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter};
 pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
+pub use reversal_lookup::{ReversalQuery, RowHead};
+pub use scope::{OutOfScope, ScopeCheck};
 
 use super::dedup::DedupTable;
 use super::tables::api_keys::ApiKeys;
@@ -42,8 +46,12 @@ use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 /// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
 /// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
 /// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
-/// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them.
-pub const MODEL_VERSION: u32 = 6;
+/// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them. Version 7
+/// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`.
+pub const MODEL_VERSION: u32 = 7;
+
+/// The first model version with command options, reversals, and store events that name a document.
+pub const SHOP_FLOOR_VERSION: u32 = 7;
 
 /// The first model version that moves old records to the archive. Its dedup tables are never full.
 pub const ARCHIVE_VERSION: u32 = 6;
@@ -124,6 +132,12 @@ impl Inventory {
             groups: Groups::default(),
             undo: UndoLog::default(),
         }
+    }
+
+    /// Whether the rules of [`SHOP_FLOOR_VERSION`] are in force.
+    #[inline]
+    pub(super) const fn has_version_7(&self) -> bool {
+        self.clock.model_version >= SHOP_FLOOR_VERSION
     }
 
     pub(super) fn row_names(&self, ix: u32) -> RowNames {

@@ -29,7 +29,7 @@ impl Inventory {
         // A single request gains nothing from prefetching; it would only be looked up twice.
         let is_on_hold = |request: &&Request| {
             matches!(
-                request.command,
+                request.command.plain(),
                 Command::Reserve { .. } | Command::Confirm { .. } | Command::Release { .. }
             )
         };
@@ -41,7 +41,7 @@ impl Inventory {
             if let Some(key) = &request.key {
                 black_box(self.keys.glance(key.id));
             }
-            match &request.command {
+            match request.command.plain() {
                 Command::Reserve { hold, lines, .. } => {
                     slots.hold = self.holds.glance(*hold);
                     if let ([line], None) = (&lines[..], slots.hold) {

@@ -248,7 +248,7 @@ impl Inventory {
             reason: letter.reason.clone(),
             body: letter.body.clone(),
             at: letter.at,
-            at_utc: letter.at.to_utc(self.clock.utc_offset_ms.unwrap_or_default()),
+            at_utc: letter.at_utc.unwrap_or_else(|| letter.at.to_utc(self.clock.utc().1)),
         }
     }
 
@@ -276,7 +276,7 @@ impl Inventory {
             roles: key.roles,
             stores: key.stores.clone(),
             at: key.at,
-            at_utc: key.at.to_utc(self.clock.utc_offset_ms.unwrap_or_default()),
+            at_utc: key.at_utc.unwrap_or_else(|| key.at.to_utc(self.clock.utc().1)),
         }
     }
 
@@ -386,6 +386,14 @@ impl StateReader for Inventory {
             Some(ix) => self.row_view(ix),
             None => rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0),
         }
+    }
+
+    fn slot_of(&self, row: &RowKey) -> Option<u32> {
+        self.row_slot(&row.store, &row.item)
+    }
+
+    fn row_in(&self, slot: u32) -> Option<RowKey> {
+        (u64::from(slot) < self.rows.slot_count()).then(|| self.row_key(slot))
     }
 
     fn rows_of_hold(&self, hold: HoldId) -> Vec<RowKey> {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::digest::{self, DigestKind};
-use crate::{Actor, ClusterTime, Roles, SecretHash, StoreId, codec};
+use crate::{Actor, ClusterTime, Roles, SecretHash, StoreId, UtcMillis, codec};
 
 /// A stored API key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,12 +16,17 @@ pub struct ApiKey {
     pub roles: Roles,
     pub stores: Option<Vec<StoreId>>,
     pub at: ClusterTime,
+    /// `at` in UTC, from model version 7 on. Cluster time stands still during downtime, so a later offset would shift it. A snapshot
+    /// stores this apart from the key, whose encoding predates it.
+    #[serde(skip)]
+    pub at_utc: Option<UtcMillis>,
 }
 
 impl ApiKey {
     /// The key's contribution to the digest.
     pub fn digest(&self) -> u128 {
         digest::hash(DigestKind::ApiKey, &codec::encode(self))
+            .wrapping_add(digest::creation_time(&self.name, self.at_utc))
     }
 
     /// The key's approximate size in a snapshot, in bytes.

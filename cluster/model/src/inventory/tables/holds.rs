@@ -123,6 +123,11 @@ impl Hold {
         self.lines.iter().map(|line| (line.row, line.reserved)).filter(|&(_, qty)| qty > 0)
     }
 
+    /// The quantity that the hold still reserves on a row.
+    pub fn reserved_on(&self, row: u32) -> u64 {
+        self.lines.iter().find(|line| line.row == row).map_or(0, |line| line.reserved)
+    }
+
     /// An ended hold is `Confirmed` if any unit was sold. Otherwise its status follows the action that ended it.
     pub fn status(&self) -> HoldStatus {
         let sold = self.lines.iter().any(|line| line.confirmed > 0);

@@ -15,7 +15,7 @@ use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
 use crate::{
     ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderStatus, Payment, PaymentId,
-    PaymentState, Reference, Refund, Return, Seq, codec,
+    PaymentState, Reference, Refund, RefundKey, Return, Seq, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -46,6 +46,28 @@ pub struct Order {
     /// `None` for an immediate order without returns. A snapshot stores this apart from the order, whose encoding predates it.
     #[serde(skip)]
     pub detail: Option<Box<OrderDetail>>,
+    /// Stored apart in the same way.
+    #[serde(skip)]
+    pub extension: Option<Box<OrderExtension>>,
+}
+
+/// The fields that an order gains in model version 7.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderExtension {
+    /// Every request that replaced the order's lines. A replaced hold cannot identify a retry: retention may drop it while the order
+    /// is open, and a request that changes nothing creates none.
+    pub replacements: Vec<Replacement>,
+    pub refund_keys: Vec<RefundKey>,
+    /// The hash of a request that cancelled the order before payment, if it had a refund id or an amount. No refund records it.
+    pub cancellation: Option<u64>,
+}
+
+/// A request that replaced an order's lines, and the sequence number of its reply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Replacement {
+    pub hold: HoldId,
+    pub content: u64,
+    pub seq: Seq,
 }
 
 impl Identified for Order {
@@ -78,13 +100,18 @@ impl Order {
     /// Builds the public view of the order from that of its hold.
     pub fn view(&self, hold: crate::HoldView) -> crate::OrderView {
         let payments = self.payments.iter().map(|known| known.payment.clone()).collect();
+        let mut detail = self.detail.clone();
+        if let Some(extension) = self.extension.as_ref().filter(|extension| !extension.refund_keys.is_empty())
+        {
+            detail.get_or_insert_default().refund_keys.clone_from(&extension.refund_keys);
+        }
         crate::OrderView {
             order: self.id,
             status: self.status,
             reference: self.reference.clone(),
             hold,
             payments,
-            detail: self.detail.clone(),
+            detail,
         }
     }
 
@@ -118,6 +145,10 @@ impl Order {
         self.detail.as_ref().map_or(&[], |detail| &detail.returns)
     }
 
+    pub fn replacements(&self) -> &[Replacement] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.replacements)
+    }
+
     /// The number of lines in the order's fulfillments, refunds and returns.
     pub fn recorded_lines(&self) -> usize {
         let fulfilled = self.fulfillments().iter().map(|part| part.lines.len());
@@ -134,7 +165,11 @@ impl Order {
     fn accounted_bytes(&self) -> u64 {
         let parts =
             self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
-        (384 + 256 * parts + 48 * self.recorded_lines()) as u64
+        let extension = self
+            .extension
+            .as_ref()
+            .map_or(0, |it| 64 + 32 * it.replacements.len() + 96 * it.refund_keys.len());
+        (384 + 256 * parts + 48 * self.recorded_lines() + extension) as u64
     }
 
     /// The order's contribution to the digest: one hash for the order and one for each payment.
@@ -150,6 +185,9 @@ impl Order {
             .hash(DigestKind::Order);
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
         let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
+        let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
+        let head =
+            head.wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::OrderExtension, &bytes)));
         (0_u64..).zip(&self.payments).fold(head, |sum, (place, OrderPayment { payment, seq })| {
             let (amount, currency) = payment
                 .amount
@@ -331,6 +369,7 @@ mod tests {
             status_seq: made_seq,
             ended_at: ended_at.map(ClusterTime),
             detail: None,
+            extension: None,
         }
     }
 

@@ -13,7 +13,7 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
     ClusterTime, DeadLetterId, Description, Direction, LetterBody, LetterStatus, Reason, Secret, Signals,
-    StoreId, SubscriptionId, WebhookUrl, codec,
+    StoreId, SubscriptionId, UtcMillis, WebhookUrl, codec,
 };
 
 /// The number of secrets that are valid at once: the current one, and the previous one that receivers may still use.
@@ -50,6 +50,9 @@ pub struct DeadLetter {
     /// When the letter was first stored.
     pub at: ClusterTime,
     pub number: u64,
+    /// `at` in UTC, as for an API key.
+    #[serde(skip)]
+    pub at_utc: Option<UtcMillis>,
 }
 
 impl DeadLetter {
@@ -117,6 +120,11 @@ impl Identified for DeadLetter {
 
 impl RegistryRecord for DeadLetter {
     const KIND: DigestKind = DigestKind::DeadLetter;
+
+    fn digest(&self) -> u128 {
+        digest::hash(Self::KIND, &codec::encode(self))
+            .wrapping_add(digest::creation_time(&self.id, self.at_utc))
+    }
 
     fn store(&self) -> &StoreId {
         &self.store
@@ -224,6 +232,7 @@ mod tests {
             reason: Reason::new("r").unwrap(),
             body: LetterBody::default(),
             at: ClusterTime(0),
+            at_utc: None,
             number,
         }
     }

@@ -17,7 +17,7 @@ use super::digest::{self, DigestKind};
 use super::rows::RowNames;
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;
-use crate::{CountTime, Seq, UtcMillis, codec};
+use crate::{CountTime, Original, Seq, UtcMillis, codec};
 
 /// The number of recent sales and receipts with a store-reported time that the timeline keeps: more than three full batches, in 1
 /// MiB. If a stock count's ledger look-up is older than this window, the leader repeats the look-up.
@@ -51,6 +51,7 @@ const _: () = assert!(size_of::<(u32, RowTimes)>() == 64);
 pub struct StatedChange {
     seq: Seq,
     occurred_at: UtcMillis,
+    /// 0 for a barrier. See [`Timeline::push_barrier`].
     delta: i64,
     /// The number of the previous `StatedChange` on the same row, or 0 if there is none.
     previous: u64,
@@ -95,7 +96,7 @@ fn replace(sum: &mut u128, old: u128, new: u128) {
 }
 
 /// The error for a stock count whose ledger look-up is too old: sales or receipts committed since then have already been evicted
-/// from the timeline's window.
+/// from the timeline's window, or one of them is a barrier.
 pub struct BeyondWindow;
 
 #[derive(Clone, Default)]
@@ -161,8 +162,14 @@ impl Timeline {
         self.window.push_back(change);
         let last_stated = self.horizon.evicted_changes + self.window.len() as u64;
         replace(sum, 0, change.digest(last_stated));
-        let newest_stated = times.newest_stated.max(Some(occurred_at));
+        let newest_stated = times.newest_stated.max(Some(occurred_at).filter(|_| delta != 0));
         self.set_row(sum, row, RowTimes { newest_stated, last_stated, ..times });
+    }
+
+    /// Records that movement `seq` reversed a change without a stated time. Only the ledger can tell on which side of a late count
+    /// that change falls, so an earlier look-up on the row must be repeated.
+    pub fn push_barrier(&mut self, sum: &mut u128, row: (u32, RowNames), seq: Seq) {
+        self.push_change(sum, row, seq, UtcMillis(0), 0);
     }
 
     /// The net quantity of the row's sales and receipts that were committed after sequence number `read_at` and whose
@@ -172,6 +179,9 @@ impl Timeline {
         while let Some(change) = self.change(number) {
             if change.seq <= read_at {
                 return Ok(sum);
+            }
+            if change.delta == 0 {
+                return Err(BeyondWindow);
             }
             if change.occurred_at <= time {
                 sum += i128::from(change.delta);
@@ -289,7 +299,7 @@ impl CountTime {
     /// The count's UTC time as it was recorded, without any correction for a wall clock that was ahead.
     pub(crate) const fn recorded_utc(self) -> UtcMillis {
         match self {
-            Self::Stated(time) | Self::Committed { at_utc: time, .. } => time,
+            Self::Stated(time) | Self::Committed { at_utc: time, .. } | Self::Placed { at: time, .. } => time,
         }
     }
 
@@ -300,7 +310,20 @@ impl CountTime {
     pub(crate) fn utc(self, (now, offset_ms): (UtcMillis, i64)) -> UtcMillis {
         match self {
             Self::Committed { at, at_utc, .. } if at_utc > now => at.to_utc(offset_ms),
-            Self::Committed { .. } | Self::Stated(_) => self.recorded_utc(),
+            Self::Committed { .. } | Self::Stated(_) | Self::Placed { .. } => self.recorded_utc(),
+        }
+    }
+
+    /// Whether the counted quantity includes a movement.
+    pub(crate) fn includes(self, original: &Original, clock: (UtcMillis, i64)) -> bool {
+        match (self, original.occurred_at) {
+            (Self::Committed { seq, .. }, _) if original.seq <= seq => true,
+            (_, Some(time)) => time <= self.utc(clock),
+            (Self::Committed { .. }, None) => false,
+            (Self::Placed { at, through, is_named }, None) => {
+                original.seq <= through && (is_named || original.committed_at <= at)
+            }
+            (Self::Stated(at), None) => original.committed_at <= at,
         }
     }
 

@@ -13,7 +13,8 @@ use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::{
-    ClusterTime, Incoming, Seq, StoreId, TransferDetail, TransferId, TransferStatus, UtcMillis, codec,
+    BlockedGoods, ClusterTime, Incoming, Seq, StoreId, TransferDetail, TransferId, TransferStatus, UtcMillis,
+    codec,
 };
 
 /// A stored transfer.
@@ -76,6 +77,15 @@ impl Transfer {
         self.detail.as_ref().is_some_and(|detail| detail.is_delivery)
     }
 
+    pub fn blocked(&self) -> Option<&BlockedGoods> {
+        self.detail.as_ref()?.blocked.as_deref()
+    }
+
+    /// Whether the transfer has units in transit that will be sellable when they arrive.
+    pub fn is_incoming(&self) -> bool {
+        self.ended_at.is_none() && self.blocked().is_none()
+    }
+
     pub fn expected_at(&self) -> Option<UtcMillis> {
         self.detail.as_ref()?.expected_at
     }
@@ -100,6 +110,7 @@ impl Transfer {
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
+        let blocked = self.blocked().map(|blocked| codec::encode(&(self.id, blocked)));
         let numbers = [
             self.content,
             self.status as u64,
@@ -119,6 +130,7 @@ impl Transfer {
             .optional(self.ended_at.map(|at| at.0))
             .hash(DigestKind::Transfer)
             .wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::TransferDetail, &bytes)))
+            .wrapping_add(blocked.map_or(0, |bytes| digest::hash(DigestKind::BlockedGoods, &bytes)))
     }
 }
 
@@ -158,7 +170,7 @@ pub struct Transfers {
     /// All transfers, and those with goods in transit, in creation order.
     all: BTreeSet<(u64, u32)>,
     open: BTreeSet<(u64, u32)>,
-    /// The transfers with goods in transit, by the slot of their destination row.
+    /// The transfers with incoming goods, by the slot of their destination row.
     arriving: BTreeMap<u32, Arrivals>,
     /// The quantity in transit to or from each row, by row slot. It is a `u128` because many stores can send to one row, so the sum
     /// can exceed `MAX_TOTAL`.
@@ -206,9 +218,11 @@ impl Transfers {
         }
         let qty = u128::from(transfer.in_transit());
         self.open.insert((transfer.made_seq, ix));
-        let arrivals = self.arriving.entry(transfer.to).or_default();
-        arrivals.qty += qty;
-        arrivals.slots.insert(ix);
+        if transfer.is_incoming() {
+            let arrivals = self.arriving.entry(transfer.to).or_default();
+            arrivals.qty += qty;
+            arrivals.slots.insert(ix);
+        }
         for row in transfer.rows() {
             *self.under_way.entry(row).or_default() += qty;
         }
@@ -222,7 +236,7 @@ impl Transfers {
         }
         let qty = u128::from(transfer.in_transit());
         self.open.remove(&(transfer.made_seq, ix));
-        if let Some(arrivals) = self.arriving.get_mut(&transfer.to) {
+        if let Some(arrivals) = self.arriving.get_mut(&transfer.to).filter(|_| transfer.is_incoming()) {
             arrivals.qty -= qty;
             arrivals.slots.remove(&ix);
             if arrivals.slots.is_empty() {

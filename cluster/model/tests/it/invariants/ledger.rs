@@ -139,6 +139,8 @@ fn effect(movement: &Movement) -> (i128, i128) {
         MovementKind::Reserved | MovementKind::Blocked => (-qty, qty),
         MovementKind::Released | MovementKind::Expired => (qty, -qty),
         MovementKind::Confirmed | MovementKind::WrittenOff => (0, -qty),
+        MovementKind::Reversed if movement.reversal().is_some_and(|it| it.reopened.is_some()) => (0, qty),
+        MovementKind::Reversed => (qty, 0),
         MovementKind::Extended
         | MovementKind::Shortfall
         | MovementKind::Policy

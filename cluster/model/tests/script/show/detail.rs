@@ -1,11 +1,11 @@
-//! Formats the types that model version 5 adds. A field that has its default value is omitted.
+//! Formats the types that model versions 5 and 7 add. A field that has its default value is omitted.
 
 use holdfast_model::{
-    GroupView, HoldDetail, HoldKind, Line, MovementDetail, OrderDetail, OrderEventDetail, OrderPart,
-    PairAvailability, RowDetail, Signal, Signals,
+    BlockedGoods, Booked, GroupView, HoldDetail, HoldKind, Line, MovementDetail, OrderDetail,
+    OrderEventDetail, OrderPart, PairAvailability, Reversal, RowDetail, Signal, Signals,
 };
 
-use super::{Show, if_some, joined, unless_zero};
+use super::{Show, if_some, joined, show_kind, unless_zero};
 
 impl Show for [Line] {
     fn show(&self) -> String {
@@ -124,5 +124,27 @@ impl Show for PairAvailability {
             [format!("sellable {}, on hand {}", self.sellable, self.on_hand), joined(incoming, ", ")],
             ", ",
         )
+    }
+}
+
+impl Show for Booked {
+    fn show(&self) -> String {
+        joined(
+            ["booked".to_owned(), if_some("with conflict", self.conflict.map(|it| format!("{it:?}")))],
+            " ",
+        )
+    }
+}
+
+impl Show for Reversal {
+    fn show(&self) -> String {
+        format!("of {} {}", self.of.show(), show_kind(self.kind))
+    }
+}
+
+/// The model derives the id of an arrival's block, so the id is not shown.
+impl Show for BlockedGoods {
+    fn show(&self) -> String {
+        format!("from block {}", self.from.uuid().as_u128())
     }
 }

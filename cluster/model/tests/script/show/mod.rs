@@ -147,6 +147,7 @@ impl Show for Outcome {
             Self::ApiKeyRevoked(name) => format!("key {name} revoked"),
             Self::Group(group) => group.show(),
             Self::GroupDeleted(group) => format!("deleted group {group}"),
+            Self::Booked(booked) => booked.show(),
         }
     }
 }
@@ -297,6 +298,8 @@ impl Show for TransferView {
         let supplier = self.detail.supplier.as_ref().map(ToString::to_string).unwrap_or_default();
         let expected = if_some("expected", self.detail.expected_at.map(|at| at.0));
         let route = joined([from.to_owned(), supplier, format!("to {to}"), expected], " ");
+        let route =
+            joined([route, self.detail.blocked.as_ref().map(|it| it.show()).unwrap_or_default()], " ");
         format!("{} {status} {qty} {item} {route}: {}", self.transfer.show(), joined(parts, ", "))
     }
 }
@@ -356,7 +359,7 @@ impl Show for OrderEvent {
             OrderEventKind::LinesReplaced => "ORDER_LINES_REPLACED",
             OrderEventKind::Paid => "ORDER_PAID",
             OrderEventKind::PaymentFailed => "ORDER_PAYMENT_FAILED",
-            OrderEventKind::Cancelled => "ORDER_CANCELLED",
+            OrderEventKind::Cancelled | OrderEventKind::CancelledAfterExpiry => "ORDER_CANCELLED",
             OrderEventKind::Expired => "ORDER_EXPIRED",
             OrderEventKind::RefundDue => "ORDER_REFUND_DUE",
             OrderEventKind::Refunded => "ORDER_REFUNDED",
@@ -364,6 +367,7 @@ impl Show for OrderEvent {
             OrderEventKind::LinesCancelled => "ORDER_LINES_CANCELLED",
             OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
             OrderEventKind::Returned => "ORDER_RETURNED",
+            OrderEventKind::Reversed => "ORDER_REVERSED",
         };
         let utc = self.at_utc.0.wrapping_sub_unsigned(self.at.0);
         let status = show_order_status(self.status);
@@ -403,7 +407,8 @@ impl Show for Movement {
         ];
         let at = format!("at {}", time(self.at.0));
         let detail = self.detail.as_ref().map(|detail| detail.show()).unwrap_or_default();
-        joined([start, after, at, utc, self.cause.show(), joined(who, " "), detail], " ")
+        let reversal = self.reversal().map(|reversal| reversal.show()).unwrap_or_default();
+        joined([start, after, at, utc, self.cause.show(), reversal, joined(who, " "), detail], " ")
     }
 }
 
@@ -429,6 +434,7 @@ fn show_kind(kind: MovementKind) -> &'static str {
         MovementKind::Blocked => "BLOCKED",
         MovementKind::WrittenOff => "WRITTEN_OFF",
         MovementKind::Expected => "EXPECTED",
+        MovementKind::Reversed => "REVERSED",
     }
 }
 

@@ -167,6 +167,24 @@ fn show_about_fulfillment(refusal: &Refusal) -> String {
             format!("refund exceeds payment: remaining {}", remaining.show())
         }
         Refusal::BatchAborted => "batch aborted".to_owned(),
+        other => show_about_shop_floor(other),
+    }
+}
+
+/// The refusals of model version 7.
+fn show_about_shop_floor(refusal: &Refusal) -> String {
+    match refusal {
+        Refusal::OutOfScope { store: Some(store) } => format!("out of scope: {store}"),
+        Refusal::HoldOnOtherRows { hold } => format!("{} has other rows", hold.show()),
+        Refusal::StockBlocked { lines, omitted } => format!("stock blocked {}", named(lines, *omitted)),
+        Refusal::WriteOffBelowZero { lines, omitted } => format!("below zero {}", named(lines, *omitted)),
+        Refusal::HoldChanged { hold } => format!("hold changed: now {}", hold.show()),
+        Refusal::OpenQtyChanged { open } => format!("open quantity changed: now {open}"),
+        Refusal::RefundsMixed { remaining, needs_amount } => {
+            format!("refunds mixed: remaining {}, needs amount {needs_amount}", remaining.show())
+        }
+        Refusal::NotReversible { cause } => format!("not reversible: {cause:?}"),
+        Refusal::AlreadyReversed => "already reversed".to_owned(),
         other => format!("{other:?}"),
     }
 }

@@ -22,6 +22,9 @@ pub(super) const NOTES: [&str; 2] = [GAP, START];
 /// The most blocks that one step deletes or skips. A concurrent trim waits for the step, which takes a few milliseconds.
 const BLOCKS_PER_STEP: usize = 1000;
 
+/// Blocks with their first sequence numbers, and the record that is missing after them, if one is.
+type ContiguousBlocks = (Vec<(Seq, Bytes)>, Option<Seq>);
+
 /// The ranges of records that a block log does not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct MissingRanges {
@@ -224,25 +227,55 @@ impl BlockLog {
     /// requested record is not stored here, the result starts at the next one that is. Does blocking I/O.
     ///
     /// # Errors
-    /// Fails if the database cannot be read.
+    /// Fails if the database cannot be read, or lacks a block that no gap accounts for.
     pub fn blocks(&self, after: Seq, upto: Seq, max_bytes: usize) -> Result<Vec<(Seq, Bytes)>, LedgerError> {
-        let MissingRanges { start, gap } = *self.missing.lock();
-        let first_asked = after.next().max(start);
-        let (begin, end) = match gap {
+        if let (blocks, None) = self.contiguous_blocks(after, upto, max_bytes)? {
+            return Ok(blocks);
+        }
+        // A repair or a trim has dropped blocks since the missing ranges were read. Neither can do so during this second read.
+        let _turn = self.changing.lock();
+        match self.contiguous_blocks(after, upto, max_bytes)? {
+            (blocks, None) => Ok(blocks),
+            (_, Some(missing)) => Err(damaged(format!("record {missing} is missing"))),
+        }
+    }
+
+    /// Like [`Self::blocks`], but stops at the first record that it would skip, and returns that too.
+    fn contiguous_blocks(
+        &self,
+        after: Seq,
+        upto: Seq,
+        max_bytes: usize,
+    ) -> Result<ContiguousBlocks, LedgerError> {
+        let ranges = *self.missing.lock();
+        let first_asked = after.next().max(ranges.start);
+        let (begin, end) = match ranges.gap {
             Some((missing, _)) if first_asked <= missing => (first_asked, missing.min(upto)),
             Some((_, missing)) => (first_asked.max(missing.next()), upto),
             None => (first_asked, upto),
         };
-        let (mut found, mut size) = (Vec::new(), 0);
+        let (mut found, mut size, mut expected) = (Vec::new(), 0, begin);
         for entry in self.from(begin)? {
             let (first, bytes) = entry?;
-            if first > end || (size + bytes.len() > max_bytes && !found.is_empty()) {
+            if expected > end || (size + bytes.len() > max_bytes && !found.is_empty()) {
                 break;
             }
-            size += bytes.len();
+            // A log can begin after its start, if it was restored without its oldest records.
+            let begins_later = || {
+                let is_oldest =
+                    found.is_empty() && self.store.first().is_ok_and(|oldest| oldest == Some(first));
+                is_oldest && *self.missing.lock() == ranges
+            };
+            if first > expected && !begins_later() {
+                return Ok((found, Some(expected)));
+            }
+            if first > end {
+                break;
+            }
+            (size, expected) = (size + bytes.len(), self.last_of(&bytes)?.next());
             found.push((first, bytes));
         }
-        Ok(found)
+        Ok((found, None))
     }
 
     /// Moves the start of the log to `before`. Earlier records become unavailable and are no longer fetched, but their

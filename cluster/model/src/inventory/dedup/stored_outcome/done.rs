@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::named_rows::rows_named;
-use super::parts::{Id, Int};
+use super::parts::{Id, Int, RowSlot};
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Command, GroupView, Outcome, RowView, Seq};
+use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq};
 
 /// The compact form in which the dedup table stores a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +27,9 @@ pub enum Done {
     ApiKeyRevoked,
     Group,
     GroupDeleted,
+    Booked { first: Int, seq: Int, conflict: Option<Conflict> },
+    Reversed { row: RowSlot, seq: Int },
+    Voided,
 }
 
 /// A row's balances immediately after the command.
@@ -63,6 +66,9 @@ impl Done {
             Outcome::ApiKeyRevoked(_) => Self::ApiKeyRevoked,
             Outcome::Group(_) => Self::Group,
             Outcome::GroupDeleted(_) => Self::GroupDeleted,
+            Outcome::Booked(Booked { first_seq, conflict }) => {
+                Self::Booked { first: Int::unsigned(first_seq.0), seq, conflict: *conflict }
+            }
         }
     }
 
@@ -90,6 +96,14 @@ impl Done {
                 let Command::DeleteGroup { group } = command else { return None };
                 (Outcome::GroupDeleted(group.clone()), Seq(0))
             }
+            Self::Booked { first, seq, conflict } => {
+                (Outcome::Booked(Booked { first_seq: first.seq(), conflict: *conflict }), seq.seq())
+            }
+            Self::Reversed { row, seq } => (Outcome::Row(state.row_or_blank(row.find(state)?)), seq.seq()),
+            Self::Voided => match rows_named(command, state).into_iter().next() {
+                Some(row) => (Outcome::Row(state.row_or_blank(row)), Seq(0)),
+                None => (Outcome::Booked(Booked::default()), Seq(0)),
+            },
             Self::Configured => (Outcome::Configured(state.config().clone()), Seq(0)),
             Self::Trimmed { start } => (Outcome::Trimmed(start.seq()), Seq(0)),
             Self::ModelVersion { version } => (Outcome::ModelVersion(version.version()), Seq(0)),
@@ -110,7 +124,7 @@ impl RowNumbers {
         }
     }
 
-    fn seq(&self) -> Seq {
+    pub fn seq(&self) -> Seq {
         if self.moved { self.last_seq.seq() } else { Seq(0) }
     }
 

@@ -13,9 +13,10 @@ use serde::{Deserialize, Serialize};
 
 use self::done::Done;
 use self::named_rows::rows_named;
+use self::parts::{Int, RowSlot};
 use self::refused::Refused;
 use super::state_reader::StateReader;
-use crate::{ArchiveId, Command, Reply, Seq};
+use crate::{ArchiveId, Command, Outcome, Reply, Seq};
 
 const _: () = assert!(size_of::<StoredOutcome>() <= 32);
 
@@ -33,11 +34,40 @@ impl StoredOutcome {
     /// Packs the reply to `command` for the dedup table. Returns `None` for refusals that are not stored, such as a full dedup
     /// table or a misused idempotency key.
     pub fn of(reply: &Reply, command: &Command, state: &impl StateReader) -> Option<Self> {
-        match &reply.result {
-            Ok(outcome) => Some(Self(Ok(Done::of(outcome, reply.seq)))),
-            Err(refusal) => {
-                Refused::of(refusal, command, &rows_named(command, state)).map(|refused| Self(Err(refused)))
+        let outcome = match (&reply.result, command.plain()) {
+            (Ok(Outcome::Row(row)), Command::Reverse(_)) => {
+                Ok(Done::Reversed { row: RowSlot::of(&row.row, state)?, seq: Int::unsigned(reply.seq.0) })
             }
+            (Ok(outcome), _) => Ok(Done::of(outcome, reply.seq)),
+            (Err(refusal), plain) => Err(match Refused::by_slot(refusal, command, state) {
+                Some(refused) => refused,
+                None => Refused::of(refusal, plain, &rows_named(plain, state))?,
+            }),
+        };
+        Some(Self(outcome))
+    }
+
+    /// The outcome of an event that was voided before it arrived.
+    pub const fn voided() -> Self {
+        Self(Ok(Done::Voided))
+    }
+
+    pub const fn is_voided(&self) -> bool {
+        matches!(self.0, Ok(Done::Voided))
+    }
+
+    /// An outcome that only tells the last ledger record of its command.
+    pub fn wrote(seq: Seq) -> Self {
+        let seq = Int::unsigned(seq.0);
+        Self(Ok(Done::Booked { first: seq, seq, conflict: None }))
+    }
+
+    /// The first and the last ledger record of a store event, or 0 for both. For an event on one row, both are its last record.
+    pub fn records(&self) -> (Seq, Seq) {
+        match &self.0 {
+            Ok(Done::Row(row)) => (row.seq(), row.seq()),
+            Ok(Done::Booked { first, seq, .. }) => (first.seq(), seq.seq()),
+            _ => (Seq(0), Seq(0)),
         }
     }
 
@@ -53,6 +83,7 @@ impl StoredOutcome {
 
     /// Rebuilds the reply for a retry of `command`. Returns `None` if the stored outcome cannot belong to that command.
     pub fn reply(&self, command: &Command, state: &impl StateReader) -> Option<Reply> {
+        let command = command.plain();
         let (result, seq) = match &self.0 {
             Ok(done) => {
                 let (outcome, seq) = done.outcome(command, state)?;

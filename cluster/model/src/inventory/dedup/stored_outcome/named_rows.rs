@@ -35,6 +35,7 @@ pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
         | Target::Subscription(_)
         | Target::ApiKey(_)
         | Target::Cluster
+        | Target::Movement(_)
         | Target::Batch => Vec::new(),
     }
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::named_rows::requested;
+use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
     Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SourcedLine, SubscriptionId, TransferId,
     UnsourcedLine,
@@ -93,6 +94,47 @@ impl RowPosition {
 
     pub fn find(self, named: &[RowKey]) -> Option<RowKey> {
         named.get(usize::from(u16::from_le_bytes(self.0))).cloned()
+    }
+}
+
+/// A row's slot, for a row that the command does not name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowSlot([u8; 4]);
+
+impl RowSlot {
+    pub fn of(row: &RowKey, state: &impl StateReader) -> Option<Self> {
+        state.slot_of(row).map(|slot| Self(slot.to_le_bytes()))
+    }
+
+    pub fn find(self, state: &impl StateReader) -> Option<RowKey> {
+        state.row_in(u32::from_le_bytes(self.0))
+    }
+}
+
+/// The first line that a refusal lists, whether or not the command names it, and the number of lines omitted after it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FirstLine {
+    row: RowSlot,
+    requested: Int,
+    available: Int,
+    pub rest: Rest,
+}
+
+impl FirstLine {
+    pub fn of(lines: &[ShortLine], state: &impl StateReader) -> Option<Self> {
+        let line = lines.first()?;
+        let (requested, available) = (Int::unsigned(line.requested), Int::signed(line.available));
+        Some(Self {
+            row: RowSlot::of(&line.row, state)?,
+            requested,
+            available,
+            rest: Rest::of(lines.len(), 1),
+        })
+    }
+
+    pub fn find(&self, state: &impl StateReader) -> Option<Vec<ShortLine>> {
+        let (requested, available) = (self.requested.count(), self.available.get());
+        Some(vec![ShortLine { row: self.row.find(state)?, requested, available }])
     }
 }
 

@@ -2,12 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::named_rows::rows_named;
-use super::parts::{Id, Int, Lines, Rest, RowPosition, Rows};
+use super::named_rows::{requested, rows_named};
+use super::parts::{FirstLine, Id, Int, Lines, Rest, RowPosition, Rows};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
-    Amount, Command, Currency, GroupId, HoldStatus, OrderAction, OrderPart, OrderStatus, PaymentId,
-    PaymentState, Refusal, RowKey, Setting, ShortLine, Source, TransferStatus,
+    Amount, Command, Currency, GroupId, HoldStatus, Irreversible, OrderAction, OrderPart, OrderStatus,
+    PaymentId, PaymentState, Refusal, RowKey, Setting, ShortLine, Source, TransferStatus,
 };
 
 /// The compact form in which the dedup table stores a refusal.
@@ -175,9 +175,32 @@ pub enum Refused {
         currency: Currency,
     },
     OrderHistoryFull,
+    StockBlocked(FirstLine),
+    WriteOffBelowZero(FirstLine),
+    /// `ExceedsHold` for a transfer from a block.
+    ExceedsBlock(Id, Int),
+    HoldChanged(Id),
+    OpenQtyChanged(Int),
+    RefundsMixed(Int, Currency, bool),
+    NotReversible(Irreversible),
+    AlreadyReversed,
 }
 
 impl Refused {
+    /// Packs the refusals whose rows or hold a command's released form need not name. `None` for the others.
+    pub fn by_slot(refusal: &Refusal, command: &Command, state: &impl StateReader) -> Option<Self> {
+        match refusal {
+            Refusal::StockBlocked { lines, .. } => FirstLine::of(lines, state).map(Self::StockBlocked),
+            Refusal::WriteOffBelowZero { lines, .. } => {
+                FirstLine::of(lines, state).map(Self::WriteOffBelowZero)
+            }
+            Refusal::ExceedsHold { hold, lines, .. } if command.hold().is_none() => {
+                Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
+            }
+            _ => None,
+        }
+    }
+
     pub fn of(refusal: &Refusal, command: &Command, named: &[RowKey]) -> Option<Self> {
         Some(match refusal {
             Refusal::UnknownItem { rows, .. } => Self::UnknownItem(Rows::of(rows, named)),
@@ -298,7 +321,20 @@ impl Refused {
                 currency: remaining.currency(),
             },
             Refusal::OrderHistoryFull => Self::OrderHistoryFull,
+            Refusal::HoldChanged { hold } => Self::HoldChanged(Id::of(hold.uuid())),
+            Refusal::OpenQtyChanged { open } => Self::OpenQtyChanged(Int::unsigned(*open)),
+            Refusal::RefundsMixed { remaining, needs_amount } => Self::RefundsMixed(
+                Int::unsigned(remaining.minor_units()),
+                remaining.currency(),
+                *needs_amount,
+            ),
+            Refusal::NotReversible { cause } => Self::NotReversible(*cause),
+            Refusal::AlreadyReversed => Self::AlreadyReversed,
             Refusal::GroupsFull
+            | Refusal::OutOfScope { .. }
+            | Refusal::HoldOnOtherRows { .. }
+            | Refusal::StockBlocked { .. }
+            | Refusal::WriteOffBelowZero { .. }
             | Refusal::BatchAborted
             | Refusal::KeyRequired
             | Refusal::KeyReused
@@ -392,6 +428,25 @@ impl Refused {
                 Refusal::RefundExceedsPayment { remaining: Amount::new(remaining.count(), *currency).ok()? }
             }
             Self::OrderHistoryFull => Refusal::OrderHistoryFull,
+            Self::StockBlocked(line) => {
+                Refusal::StockBlocked { lines: line.find(state)?, omitted: line.rest.omitted() }
+            }
+            Self::WriteOffBelowZero(line) => {
+                Refusal::WriteOffBelowZero { lines: line.find(state)?, omitted: line.rest.omitted() }
+            }
+            Self::ExceedsBlock(hold, available) => {
+                let row = row()?;
+                let line = ShortLine { requested: requested(command, &row), row, available: available.get() };
+                Refusal::ExceedsHold { hold: hold.hold(), lines: vec![line], omitted: 0 }
+            }
+            Self::HoldChanged(hold) => Refusal::HoldChanged { hold: hold.hold() },
+            Self::OpenQtyChanged(open) => Refusal::OpenQtyChanged { open: open.count() },
+            Self::RefundsMixed(remaining, currency, needs_amount) => Refusal::RefundsMixed {
+                remaining: Amount::new(remaining.count(), *currency).ok()?,
+                needs_amount: *needs_amount,
+            },
+            Self::NotReversible(cause) => Refusal::NotReversible { cause: *cause },
+            Self::AlreadyReversed => Refusal::AlreadyReversed,
             Self::TooManyLines { got, limit } => {
                 Refusal::TooManyLines { got: got.count(), limit: limit.count() }
             }

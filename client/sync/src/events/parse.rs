@@ -1,0 +1,200 @@
+//! Converts one store event from JSON into its command. `events` calls it.
+
+use holdfast_api::time::Timestamp;
+use holdfast_api::{Count, Receive, Sale, openapi};
+use holdfast_http::json::decode;
+use holdfast_sdk::model::{
+    self, Command, Event, EventId, HoldId, ItemId, OrderId, Quantity, Reason, Reference, StoreEventKind,
+    StoreId, TransferId,
+};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+
+/// The most lines of a fulfillment that are read. The cluster's `maxHoldLines` is usually lower.
+const MAX_LINES: usize = 10_000;
+
+/// Each type of event, with the members that it may have besides those of every event.
+const TYPES: [(&str, &[&str]); 7] = [
+    ("SALE", &["itemId", "qty"]),
+    ("RECEIPT", &["itemId", "qty", "transferId"]),
+    ("RETURN", &["itemId", "qty", "orderId"]),
+    ("COUNT", &["itemId", "counted", "asOfSeq"]),
+    ("FULFILLMENT", &["orderId", "lines"]),
+    ("WASTE", &["itemId", "qty", "blockId"]),
+    ("VOID", &["voidsEventId"]),
+];
+
+/// An event reported by a store.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct StoreEvent {
+    event_id: EventId,
+    #[schemars(schema_with = "openapi::utc")]
+    occurred_at: String,
+    #[serde(rename = "type")]
+    #[schemars(extend("enum" = TYPES.map(|(name, _)| name)))]
+    kind: String,
+    /// The item. Every type but `FULFILLMENT` and `VOID` needs it.
+    item_id: Option<ItemId>,
+    qty: Option<Quantity>,
+    #[schemars(range(max = openapi::MAX_TOTAL))]
+    counted: Option<u64>,
+    as_of_seq: Option<u64>,
+    reason: Option<Reason>,
+    reference: Option<Reference>,
+    /// The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with.
+    order_id: Option<OrderId>,
+    /// The units that left in a `FULFILLMENT`.
+    #[serde(default, deserialize_with = "some_lines")]
+    lines: Option<Vec<EventLine>>,
+    /// The transfer or expected delivery that a `RECEIPT` settles.
+    transfer_id: Option<TransferId>,
+    /// The block that has the units of a `WASTE`.
+    block_id: Option<HoldId>,
+    /// The event that a `VOID` takes back. It need not have arrived yet.
+    voids_event_id: Option<EventId>,
+}
+
+/// Units of one item that the store handed over.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct EventLine {
+    /// If given, it must be the reporting store.
+    store_id: Option<StoreId>,
+    item_id: ItemId,
+    qty: Quantity,
+}
+
+fn some_lines<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<EventLine>>, D::Error> {
+    #[derive(Deserialize)]
+    struct Lines(#[serde(deserialize_with = "model::codec::at_most::<MAX_LINES, _, _>")] Vec<EventLine>);
+    Ok(Option::<Lines>::deserialize(deserializer)?.map(|lines| lines.0))
+}
+
+/// Returns the event's text if it is a JSON object. Without this check, serde would also accept an array of field values.
+pub fn object(event: &RawValue) -> Option<&str> {
+    Some(event.get()).filter(|text| text.starts_with('{'))
+}
+
+/// Converts an event into a command. An event that names no document becomes a command that every model version has.
+///
+/// # Errors
+/// Returns a description of what is wrong with the event.
+pub fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
+    let text = object(event).ok_or("an event must be a JSON object")?;
+    let event: StoreEvent =
+        decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
+    event.check_members()?;
+    match event.document_kind(store)? {
+        Some(kind) => {
+            let occurred_at = event.occurred_at.parse::<Timestamp>()?.get();
+            let mut reported =
+                model::StoreEvent::new(store.clone(), Event { id: event.event_id, occurred_at }, kind);
+            (reported.reason, reported.reference) = (event.reason, event.reference);
+            Ok(reported.into_command())
+        }
+        None => event.into_row_command(store.clone()),
+    }
+}
+
+impl StoreEvent {
+    /// Refuses an unknown type, and a member that belongs to other types.
+    fn check_members(&self) -> Result<(), String> {
+        let kind = self.kind.as_str();
+        let Some((_, allowed)) = TYPES.iter().find(|(name, _)| *name == kind) else {
+            return Err(format!(
+                "type must be one of {}, got {kind:?}",
+                TYPES.map(|(name, _)| name).join(", ")
+            ));
+        };
+        let members = [
+            ("itemId", self.item_id.is_some()),
+            ("qty", self.qty.is_some()),
+            ("counted", self.counted.is_some()),
+            ("asOfSeq", self.as_of_seq.is_some()),
+            ("orderId", self.order_id.is_some()),
+            ("lines", self.lines.is_some()),
+            ("transferId", self.transfer_id.is_some()),
+            ("blockId", self.block_id.is_some()),
+            ("voidsEventId", self.voids_event_id.is_some()),
+        ];
+        let Some((member, _)) = members.iter().find(|(member, is_set)| *is_set && !allowed.contains(member))
+        else {
+            return Ok(());
+        };
+        let owners: Vec<&str> =
+            TYPES.iter().filter(|(_, allowed)| allowed.contains(member)).map(|(name, _)| *name).collect();
+        Err(format!(
+            "{member} belongs to a {}, not to a {kind}, which has {}",
+            owners.join(" or "),
+            allowed.join(", ")
+        ))
+    }
+
+    fn required<T: Clone>(&self, value: Option<&T>, member: &str) -> Result<T, String> {
+        value.cloned().ok_or_else(|| format!("a {} needs {member}", self.kind))
+    }
+
+    fn units(&self) -> Result<(ItemId, Quantity), String> {
+        Ok((self.required(self.item_id.as_ref(), "itemId")?, self.required(self.qty.as_ref(), "qty")?))
+    }
+
+    /// The kind of an event that needs model version 7, or `None` for one that concerns only a row.
+    fn document_kind(&self, store: &StoreId) -> Result<Option<StoreEventKind>, String> {
+        Ok(Some(match (self.kind.as_str(), self.order_id, self.transfer_id) {
+            ("FULFILLMENT", order, _) => StoreEventKind::Fulfillment {
+                order: self.required(order.as_ref(), "orderId")?,
+                items: self.items(store)?,
+            },
+            ("RECEIPT", _, Some(transfer)) => {
+                self.units().map(|(item, qty)| StoreEventKind::Receipt { transfer, item, qty })?
+            }
+            ("RETURN", Some(order), _) => {
+                self.units().map(|(item, qty)| StoreEventKind::Return { order, item, qty })?
+            }
+            ("WASTE", ..) => {
+                self.units().map(|(item, qty)| StoreEventKind::Waste { block: self.block_id, item, qty })?
+            }
+            ("VOID", ..) => match self.required(self.voids_event_id.as_ref(), "voidsEventId")? {
+                event if event == self.event_id => {
+                    return Err("a VOID needs an eventId of its own".to_owned());
+                }
+                event => StoreEventKind::Void { event },
+            },
+            _ => return Ok(None),
+        }))
+    }
+
+    /// The lines of a fulfillment, sorted so that a retry may list them in another order.
+    fn items(&self, store: &StoreId) -> Result<Vec<(ItemId, Quantity)>, String> {
+        let lines = self.lines.as_deref().filter(|lines| !lines.is_empty());
+        let lines = lines.ok_or("a FULFILLMENT needs lines with the units that left")?;
+        if let Some(other) =
+            lines.iter().filter_map(|line| line.store_id.as_ref()).find(|named| *named != store)
+        {
+            return Err(format!("{store} cannot report a line of store {other}"));
+        }
+        let mut items: Vec<_> = lines.iter().map(|line| (line.item_id.clone(), line.qty)).collect();
+        items.sort_unstable();
+        Ok(items)
+    }
+
+    fn into_row_command(self, store: StoreId) -> Result<Command, String> {
+        let item = self.required(self.item_id.as_ref(), "itemId")?;
+        let (qty, counted) =
+            (self.required(self.qty.as_ref(), "qty"), self.required(self.counted.as_ref(), "counted"));
+        let Self { event_id, occurred_at, kind, as_of_seq, reason, reference, .. } = self;
+        let (event_id, occurred_at) = (Some(event_id), Some(occurred_at));
+        match kind.as_str() {
+            "SALE" => Sale { qty: qty?, reason, reference, event_id, occurred_at }.into_command(store, item),
+            "COUNT" => Count { counted: counted?, as_of_seq, reason, reference, event_id, occurred_at }
+                .into_command(store, item),
+            _ => {
+                let kind = if kind == "RETURN" { kind } else { "DELIVERY".to_owned() };
+                Receive { qty: qty?, kind, reason, reference, event_id, occurred_at }
+                    .into_command(store, item)
+            }
+        }
+    }
+}

@@ -1,0 +1,290 @@
+//! What a reversal does to the hold, order or transfer on which its original was booked. Called by `reversal`.
+
+use super::lines::MergedLine;
+use super::reversal::Planned;
+use super::step::{Attribution, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::{EndedBy, HoldLine};
+use crate::inventory::tables::orders::Order;
+use crate::reversal::Document;
+use crate::{
+    Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
+    OrderPart, OrderStatus, Original, Quantity, Return, RowKey, TransferStatus,
+};
+
+/// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
+/// replayed success would lose a real hand-over that reuses the id.
+const REVERSED_CONTENT: u64 = 0;
+
+/// The record that a reversal changes, by its slot. A `part` is a position in the order's fulfillments or returns.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reopening {
+    /// The original had no document, or retention has dropped it.
+    Nothing,
+    /// The sold units count as released.
+    Cart(u32),
+    /// The units are blocked again.
+    Block(u32),
+    /// The units are committed again.
+    Fulfillment { order: u32, part: usize },
+    /// The units can be returned again.
+    Return { order: u32, part: usize },
+    /// The units are in transit again.
+    Arrival(u32),
+    /// The transfer is cancelled.
+    Shipment(u32),
+}
+
+impl Reopening {
+    pub const fn reserves(self) -> bool {
+        matches!(self, Self::Block(_) | Self::Fulfillment { .. })
+    }
+}
+
+/// An order, and the units that were taken out of one of its fulfillments or returns.
+type ChangedPart = (u32, OrderEventDetail);
+
+impl Inventory {
+    /// Finds the record that the reversal of `original`, a movement of `row`, changes.
+    pub(super) fn reopening(&self, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+        let qty = original.delta.unsigned_abs();
+        let found = match original.document {
+            None => None,
+            Some(Document::Hold(hold)) => self.holds.find(hold).and_then(|ix| {
+                let hold = self.holds.get(ix);
+                let has_units = hold.lines.iter().any(|line| line.row == row && line.confirmed >= qty);
+                match (original.kind, hold.kind) {
+                    _ if !has_units || hold.order.is_some() || hold.made_seq > original.seq.0 => None,
+                    (MovementKind::WrittenOff, HoldKind::Block) => Some(Reopening::Block(ix)),
+                    (MovementKind::Confirmed, HoldKind::Reservation) => Some(Reopening::Cart(ix)),
+                    _ => None,
+                }
+            }),
+            Some(Document::Order(order)) => {
+                let ix = self.orders.find(order).filter(|&ix| self.orders.get(ix).made_seq < original.seq.0);
+                ix.map(|ix| self.order_reopening(ix, original, row)).transpose()?
+            }
+            Some(Document::Transfer(transfer)) => self
+                .transfers
+                .find(transfer)
+                .map(|ix| self.transfer_reopening(ix, original, row))
+                .transpose()?,
+        };
+        // Units that one store has sent must stay accounted for, which only their transfer can do.
+        let is_transferred = matches!(original.kind, MovementKind::TransferIn | MovementKind::TransferOut);
+        found.or((!is_transferred).then_some(Reopening::Nothing)).ok_or(Irreversible::TooOld)
+    }
+
+    fn order_reopening(&self, ix: u32, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+        let (order, qty) = (self.orders.get(ix), original.delta.unsigned_abs());
+        if original.kind == MovementKind::Received {
+            // An order event follows its movements.
+            let part = order.returns().iter().position(|part| part.seq > original.seq);
+            let has_units = |&part: &usize| {
+                let known = &order.returns()[part];
+                let lines = known.lines.iter().filter(|line| arrives_on(known, line, &original.row));
+                lines.map(|line| u128::from(line.qty.get())).sum::<u128>() == u128::from(qty)
+            };
+            return part
+                .filter(has_units)
+                .map(|part| Reopening::Return { order: ix, part })
+                .ok_or(Irreversible::Kind);
+        }
+        if !order.is_deferred() {
+            return Err(Irreversible::SoldAtPayment);
+        }
+        let has_units = |&part: &usize| {
+            order.fulfillments()[part]
+                .lines
+                .iter()
+                .any(|line| is_on(line, &original.row) && line.qty.get() == qty)
+        };
+        let part = order.fulfillments().iter().position(|part| part.seq > original.seq).filter(has_units);
+        let part = part.filter(|_| original.kind == MovementKind::Confirmed).ok_or(Irreversible::Kind)?;
+        if !self.returnable(ix).iter().any(|&(slot, outstanding)| slot == row && outstanding >= qty) {
+            return Err(Irreversible::Returned);
+        }
+        Ok(Reopening::Fulfillment { order: ix, part })
+    }
+
+    fn transfer_reopening(&self, ix: u32, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+        let (transfer, qty) = (self.transfers.get(ix), original.delta.unsigned_abs());
+        let arrives_as =
+            if transfer.is_delivery() { MovementKind::Received } else { MovementKind::TransferIn };
+        if original.kind == arrives_as && row == transfer.to && transfer.received >= qty {
+            return Ok(Reopening::Arrival(ix));
+        }
+        if original.kind != MovementKind::TransferOut || row != transfer.from || transfer.is_delivery() {
+            return Err(Irreversible::Kind);
+        }
+        if (transfer.qty, transfer.in_transit()) != (qty, qty) {
+            return Err(Irreversible::Arrived);
+        }
+        if transfer.blocked().is_some() && self.check_blockable(row, qty).is_err() {
+            return Err(Irreversible::Kind);
+        }
+        Ok(Reopening::Shipment(ix))
+    }
+
+    /// The cause of a reversal of `qty` units on `row`. If they are reserved again, also returns what their hold then reserves there.
+    pub(super) fn cause_of_reversal(&self, reopening: Reopening, row: u32, qty: u64) -> (Cause, Option<u64>) {
+        let reserving =
+            |hold: u32| (self.cause_of_hold(hold), Some(self.holds.get(hold).reserved_on(row) + qty));
+        match reopening {
+            Reopening::Nothing | Reopening::Return { .. } => (Cause::Row, None),
+            Reopening::Cart(hold) => (self.cause_of_hold(hold), None),
+            Reopening::Block(hold) => reserving(hold),
+            Reopening::Fulfillment { order, .. } => reserving(self.hold_of(order)),
+            Reopening::Arrival(ix) | Reopening::Shipment(ix) => {
+                (Cause::Transfer { transfer: self.transfers.get(ix).id }, None)
+            }
+        }
+    }
+
+    /// Updates the document of the reversal that was just booked.
+    pub(super) fn reopen_document(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        &Planned { original, row, reopening }: &Planned<'_>,
+    ) -> Option<ChangedPart> {
+        let (qty, now, seq) = (original.delta.unsigned_abs(), self.clock.now, self.clock.last_seq);
+        match reopening {
+            Reopening::Nothing => {}
+            Reopening::Cart(hold) => self.unconfirm(hold, row, qty, |line| line.released += qty),
+            Reopening::Block(hold) => self.unconfirm(hold, row, qty, |line| line.reserved += qty),
+            Reopening::Fulfillment { order: ix, part } => {
+                self.unconfirm(self.hold_of(ix), row, qty, |line| line.reserved += qty);
+                return Some(self.take_out_of_order(ix, |order| {
+                    (order.status, order.ended_at) = (OrderStatus::Paid, None);
+                    let known = &mut order.detail.get_or_insert_default().fulfillments[part];
+                    known.content = REVERSED_CONTENT;
+                    let lines = known.lines.extract_if(.., |line| is_on(line, &original.row)).collect();
+                    OrderEventDetail { part: OrderPart::Fulfillment(known.id.clone()), lines }
+                }));
+            }
+            Reopening::Return { order: ix, part } => {
+                let (order, before) = (self.orders.get(ix).id, self.orders.get(ix).returns()[part].clone());
+                step.annotate(|detail| detail.returned_from = Some(order));
+                self.release_phantom_units(step, by, before.block, (row, qty));
+                return Some(self.take_out_of_order(ix, |order| {
+                    order.ended_at = order.ended_at.map(|_| now);
+                    let known = &mut order.detail.get_or_insert_default().returns[part];
+                    known.content = REVERSED_CONTENT;
+                    let lines =
+                        known.lines.extract_if(.., |line| arrives_on(&before, line, &original.row)).collect();
+                    OrderEventDetail { part: OrderPart::Return(known.id.clone()), lines }
+                }));
+            }
+            Reopening::Arrival(ix) => {
+                self.change_transfer(ix, |transfer| {
+                    transfer.received -= qty;
+                    (transfer.status, transfer.ended_at, transfer.last_seq) =
+                        (TransferStatus::Shipped, None, seq.0);
+                });
+                self.annotate_incoming(step, ix);
+                let transfer = self.transfers.get(ix);
+                let block =
+                    transfer.blocked().map(|_| super::transfer::arrival_block(transfer.id, original.seq, 0));
+                self.release_phantom_units(step, by, block, (row, qty));
+            }
+            Reopening::Shipment(ix) => {
+                self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| {
+                    transfer.returned = qty;
+                });
+                self.block_arrival(step, by, ix, (row, qty));
+            }
+        }
+        None
+    }
+
+    /// Takes `qty` units out of what a hold has confirmed on `row`. `put` adds them to another of the line's quantities.
+    fn unconfirm(&mut self, ix: u32, row: u32, qty: u64, put: impl Fn(&mut HoldLine)) {
+        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| {
+                for line in lines.iter_mut().filter(|line| line.row == row) {
+                    line.confirmed -= qty;
+                    put(line);
+                }
+            });
+            hold.last_seq = last_seq;
+            if hold.is_open() {
+                (hold.ended_by, hold.ended_at) = (None, ClusterTime(0));
+                return;
+            }
+            hold.ended_at = now;
+            if hold.ended_by == Some(EndedBy::Confirm) && hold.lines.iter().all(|line| line.confirmed == 0) {
+                hold.ended_by = Some(EndedBy::Release);
+            }
+        });
+    }
+
+    fn take_out_of_order(
+        &mut self,
+        ix: u32,
+        change: impl FnOnce(&mut Order) -> OrderEventDetail,
+    ) -> ChangedPart {
+        let mut order = self.orders.get(ix).clone();
+        let detail = change(&mut order);
+        self.change_order(ix, |known| *known = order);
+        (ix, detail)
+    }
+
+    /// Releases units that never arrived from the block that was made for them, as far as it still has them.
+    fn release_phantom_units(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        block: Option<HoldId>,
+        (row, qty): (u32, u64),
+    ) {
+        let found = block.and_then(|block| self.holds.find(block));
+        let Some(ix) = found.filter(|&ix| self.holds.get(ix).kind == HoldKind::Block) else { return };
+        if let Ok(qty) = Quantity::new(qty.min(self.holds.get(ix).reserved_on(row))) {
+            let RowKey { store, item } = self.row_key(row);
+            let line = MergedLine { line: &Line { store, item, qty }, qty: qty.get() };
+            self.release_parts(step, by, ix, Some(&[line]), EndedBy::Release)
+                .expect("the block has the units");
+        }
+    }
+
+    /// Emits one order event for each fulfillment or return that has changed.
+    pub(super) fn emit_reversed_parts(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        mut parts: Vec<ChangedPart>,
+    ) {
+        parts.dedup_by(|(ix, next), (first_ix, first)| {
+            let is_same = (*ix, &next.part) == (*first_ix, &first.part);
+            if is_same {
+                first.lines.append(&mut next.lines);
+            }
+            is_same
+        });
+        for (ix, detail) in parts {
+            if matches!(detail.part, OrderPart::Fulfillment(_)) {
+                let seq = self.clock.last_seq.next();
+                self.change_order(ix, |order| order.status_seq = seq.0);
+            }
+            self.emit_part_event(
+                step,
+                Attribution { reference: None, ..by },
+                ix,
+                OrderEventKind::Reversed,
+                detail,
+                None,
+            );
+        }
+    }
+}
+
+fn is_on(line: &Line, row: &RowKey) -> bool {
+    (&line.store, &line.item) == (&row.store, &row.item)
+}
+
+/// Whether a line of a return, which names the store that the units left from, came back to `row`.
+fn arrives_on(known: &Return, line: &Line, row: &RowKey) -> bool {
+    (known.to.as_ref().unwrap_or(&line.store), &line.item) == (&row.store, &row.item)
+}

@@ -1,0 +1,212 @@
+//! Options and guards: what model version 7 adds to commands whose encoding earlier releases fixed.
+//!
+//! A caller sends *options*, so they are part of the request's fingerprint. The leader adds *guards* after it has taken the
+//! fingerprint. They repeat in `apply` the checks that the node made against a state that may have changed since.
+
+use std::sync::Arc;
+
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::{Command, HoldId, LetterBody, Request, RowKey, StoreId, Target, UtcMillis, codec};
+
+/// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
+const QUALIFIED_TAG: u8 = 36;
+
+/// The optional parts of a request. A command ignores those that do not concern it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CommandOptions {
+    /// When the goods moved. It turns a decision into a fact, which is never refused for lack of stock.
+    pub occurred_at: Option<UtcMillis>,
+    /// Whether a confirm or a fulfillment may take blocked units.
+    pub force: bool,
+    /// The block whose units a transfer ships.
+    pub from_block: Option<HoldId>,
+    /// If set, the command is refused unless its order has this hold.
+    pub if_hold: Option<HoldId>,
+    /// If set, the command is refused unless its order, block or transfer has this many open units. If the command has lines, only
+    /// the units on their rows count.
+    pub if_open_qty: Option<u64>,
+}
+
+/// The stores that a caller is restricted to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Scope {
+    Stores(Arc<[StoreId]>),
+    /// The stores of the previous request in the entry that lists any. A batch therefore lists them once.
+    AsBefore,
+}
+
+/// A command with its options and guards. Build one with [`Command::with_options`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Qualified {
+    pub(crate) command: Command,
+    pub(crate) options: CommandOptions,
+    pub(crate) scope: Option<Scope>,
+    /// The only row on which a confirm or release of a whole hold may act.
+    pub(crate) only_row: Option<RowKey>,
+}
+
+/// The command is encoded as a byte string, so that a decoder can refuse a nested wrapper before it recurses.
+type Encoded = (LetterBody, CommandOptions, Option<Scope>, Option<RowKey>);
+
+impl Serialize for Qualified {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let command = LetterBody::new(codec::encode_fast(&self.command));
+        (command, self.options, &self.scope, &self.only_row).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Qualified {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (bytes, options, scope, only_row) = Encoded::deserialize(deserializer)?;
+        let invalid = || D::Error::custom("this command takes no options");
+        // The decoder also accepts a tag in a longer form than the one byte that it needs.
+        if bytes.as_bytes().get(1).is_none_or(|&tag| tag == QUALIFIED_TAG || tag > 250) {
+            return Err(invalid());
+        }
+        let command: Command = codec::decode_fast(bytes.as_bytes()).map_err(D::Error::custom)?;
+        if command.can_be_qualified() {
+            Ok(Self { command, options, scope, only_row })
+        } else {
+            Err(invalid())
+        }
+    }
+}
+
+impl Command {
+    /// Adds options to a command on a hold, an order or a transfer, or to an adjustment. Other commands stay as they are. So does
+    /// any command if no option is set, so that it keeps its fingerprint and needs no newer model version.
+    #[must_use]
+    pub fn with_options(mut self, options: CommandOptions) -> Self {
+        if options != self.options()
+            && let Some(qualified) = self.qualify()
+        {
+            qualified.options = options;
+        }
+        self
+    }
+
+    /// The command's options.
+    #[must_use]
+    pub fn options(&self) -> CommandOptions {
+        if let Self::Qualified(qualified) = self { qualified.options } else { CommandOptions::default() }
+    }
+
+    /// The command without its options and guards.
+    #[must_use]
+    #[inline]
+    pub const fn plain(&self) -> &Self {
+        if let Self::Qualified(qualified) = self { &qualified.command } else { self }
+    }
+
+    pub(crate) fn plain_mut(&mut self) -> &mut Self {
+        if let Self::Qualified(qualified) = self { &mut qualified.command } else { self }
+    }
+
+    /// Makes `apply` refuse the command if it needs a store other than `stores`. Only a command whose stores depend on the state
+    /// gets this guard, which needs [`crate::SHOP_FLOOR_VERSION`].
+    pub fn restrict_to_stores(&mut self, stores: &Arc<[StoreId]>) {
+        if self.has_dynamic_scope()
+            && let Some(qualified) = self.qualify()
+        {
+            qualified.scope = Some(Scope::Stores(Arc::clone(stores)));
+        }
+    }
+
+    /// Makes `apply` refuse a confirm or release of a whole hold that would affect another row. This guard needs
+    /// [`crate::SHOP_FLOOR_VERSION`].
+    pub fn restrict_to_row(&mut self, row: RowKey) {
+        if let Some(qualified) = self.qualify() {
+            qualified.only_row = Some(row);
+        }
+    }
+
+    fn qualify(&mut self) -> Option<&mut Qualified> {
+        if !matches!(self, Self::Qualified(_)) && self.can_be_qualified() {
+            let (command, options) = (std::mem::replace(self, Self::Tick), CommandOptions::default());
+            *self = Self::Qualified(Box::new(Qualified { command, options, scope: None, only_row: None }));
+        }
+        if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
+    }
+
+    /// Facts carry their own time, and their store is fixed.
+    const fn can_be_qualified(&self) -> bool {
+        match self.properties().target {
+            Target::NewHold(_)
+            | Target::Hold(_)
+            | Target::NewTransfer { .. }
+            | Target::Transfer(_)
+            | Target::Order(_)
+            | Target::Movement(_)
+            | Target::Subscription(_) => true,
+            Target::Row(..) => matches!(self, Self::Adjust { .. }),
+            Target::Store(_) | Target::ApiKey(_) | Target::Cluster | Target::Batch => false,
+        }
+    }
+}
+
+/// Replaces each list of stores that repeats the previous one with a reference to it. The requests must then enter the log
+/// together and in this order.
+pub fn share_scopes(requests: &mut [Request]) {
+    let mut previous: Option<Arc<[StoreId]>> = None;
+    for request in requests {
+        let Command::Qualified(qualified) = &mut request.command else { continue };
+        let Some(Scope::Stores(stores)) = &qualified.scope else { continue };
+        if previous.as_ref().is_some_and(|previous| Arc::ptr_eq(previous, stores)) {
+            qualified.scope = Some(Scope::AsBefore);
+        } else {
+            previous = Some(Arc::clone(stores));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn confirm() -> Command {
+        Command::Confirm { hold: HoldId::from_uuid(uuid::Uuid::from_u128(1)), lines: None, reacquire: false }
+    }
+
+    fn forced() -> CommandOptions {
+        CommandOptions { force: true, ..CommandOptions::default() }
+    }
+
+    #[test]
+    fn a_command_without_options_keeps_its_released_form() {
+        assert_eq!(confirm().with_options(CommandOptions::default()), confirm());
+        assert_eq!(Command::Tick.with_options(forced()), Command::Tick);
+    }
+
+    #[test]
+    fn both_codecs_round_trip_a_qualified_command() {
+        let command = confirm().with_options(forced());
+        let bytes = codec::encode(&command);
+        assert_eq!((bytes[1], &bytes), (QUALIFIED_TAG, &codec::encode_fast(&command)));
+        assert_eq!(codec::decode::<Command>(&bytes).unwrap(), command);
+        assert_eq!(codec::decode_fast::<Command>(&bytes).unwrap(), command);
+    }
+
+    #[test]
+    fn the_decoder_refuses_a_nested_wrapper_and_a_wrapped_marker() {
+        for command in [confirm().with_options(forced()), Command::Atomic { commands: 1 }] {
+            let outer = Qualified { command, options: forced(), scope: None, only_row: None };
+            let bytes = codec::encode(&Command::Qualified(Box::new(outer)));
+            let error = codec::decode_fast::<Command>(&bytes).unwrap_err().to_string();
+            assert!(error.contains("takes no options"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_batch_lists_its_callers_stores_once() {
+        let stores: Arc<[StoreId]> = (0..100).map(|n| StoreId::new(format!("S{n}")).unwrap()).collect();
+        let mut command = confirm();
+        command.restrict_to_stores(&stores);
+        let mut requests = vec![Request { command, key: None, actor: None }; 3];
+        share_scopes(&mut requests);
+        let sizes: Vec<usize> = requests.iter().map(|request| codec::encode(request).len()).collect();
+        assert!(sizes[0] > 300 && sizes[1] < 40 && sizes[2] < 40, "{sizes:?}");
+    }
+}

@@ -1,0 +1,156 @@
+//! Reversals: statements that a movement never happened.
+//!
+//! The model has no ledger, so the leader reads the original movements and attaches them to the command, as it does for a late count.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    ArchiveId, Cause, Command, HoldId, Movement, MovementKind, OrderId, Reason, RowKey, Seq, StoreEventKind,
+    TransferId, UtcMillis,
+};
+
+/// Reverses a movement, or all movements of a fulfillment or return.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reverse {
+    /// The movement, or the order event of the fulfillment or return.
+    pub seq: Seq,
+    /// Why the movement is reversed. It also distinguishes a retry from a second attempt to reverse it.
+    pub reason: Reason,
+    /// What the leader found in the ledger. The leader replaces any value that a client sends.
+    pub(crate) lookup: Option<ReversalLookup>,
+}
+
+impl Reverse {
+    /// The command that reverses the ledger record `seq`.
+    #[must_use]
+    pub fn command(seq: Seq, reason: Reason) -> Command {
+        Command::Reverse(Box::new(Self { seq, reason, lookup: None }))
+    }
+}
+
+/// What the leader found in the ledger for a reversal or a void.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ReversalLookup {
+    /// The movements to reverse, oldest first.
+    Found(Vec<Original>),
+    /// The record was not committed, or the voided event had not arrived, at the time of the look-up.
+    NotYet,
+    /// The record is trimmed, or its row has had more than [`crate::MAX_LOOKUP_MOVEMENTS`] movements since.
+    OutOfReach,
+}
+
+/// The parts of a movement that its reversal needs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Original {
+    pub(crate) seq: Seq,
+    pub(crate) kind: MovementKind,
+    pub(crate) row: RowKey,
+    /// The movement's change to the goods on hand.
+    pub(crate) delta: i64,
+    pub(crate) committed_at: UtcMillis,
+    pub(crate) occurred_at: Option<UtcMillis>,
+    pub(crate) document: Option<Document>,
+    /// The creation number of the row, or `None` if the row has been removed since.
+    pub(crate) row_number: Option<u64>,
+    /// Whether the ledger has a reversal of it. The state forgets a reversal when the archive is trimmed, which may be sooner.
+    pub(crate) is_reversed: bool,
+}
+
+/// The record on which a movement was booked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Document {
+    Hold(HoldId),
+    Order(OrderId),
+    Transfer(TransferId),
+}
+
+impl Original {
+    pub(crate) fn of(movement: &Movement, row_number: Option<u64>, is_reversed: bool) -> Self {
+        let document = match movement.cause {
+            Cause::Hold { order: Some(order), .. } => Some(Document::Order(order)),
+            Cause::Hold { hold, .. } => Some(Document::Hold(hold)),
+            Cause::Transfer { transfer } => Some(Document::Transfer(transfer)),
+            Cause::Row | Cause::Event { .. } | Cause::Policy(_) | Cause::Fact(_) => {
+                movement.detail.as_ref().and_then(|detail| detail.returned_from).map(Document::Order)
+            }
+        };
+        Self {
+            seq: movement.seq,
+            kind: movement.kind,
+            row: RowKey { store: movement.store.clone(), item: movement.item.clone() },
+            delta: movement.goods_moved(),
+            committed_at: movement.at_utc,
+            occurred_at: movement.fact().and_then(|fact| fact.occurred_at),
+            document,
+            row_number,
+            is_reversed,
+        }
+    }
+
+    /// The record that the reversal changes, which may be archived.
+    pub(crate) fn archive_id(&self) -> Option<ArchiveId> {
+        Some(match self.document? {
+            Document::Hold(hold) => ArchiveId::Hold(hold),
+            Document::Order(order) => ArchiveId::Order(order),
+            Document::Transfer(transfer) => ArchiveId::Transfer(transfer),
+        })
+    }
+}
+
+/// What a [`MovementKind::Reversed`] movement reverses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reversal {
+    /// The sequence number of the original.
+    pub of: Seq,
+    /// The kind of the original, which determines the total that the reversal lowers.
+    pub kind: MovementKind,
+    /// When the original occurred, and so the reversal too.
+    pub occurred_at: UtcMillis,
+    /// If the units are committed or blocked again, the quantity that their hold reserves on the row afterwards.
+    pub reopened: Option<u64>,
+}
+
+/// Why a ledger record cannot be reversed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Irreversible {
+    /// The record moved no goods, is itself a reversal, or cancelled a transfer.
+    Kind,
+    /// The record is a count, which is corrected by counting again.
+    Count,
+    /// The payment of an immediate order sold the units, and stays accepted.
+    SoldAtPayment,
+    /// The order has taken back units that only this fulfillment can account for.
+    Returned,
+    /// The shipment has ended, or part of it has arrived.
+    Arrived,
+    /// The row has been removed since.
+    RowRemoved,
+    /// The ledger look-up cannot reach the record, or retention has dropped its transfer.
+    TooOld,
+}
+
+impl Command {
+    /// Attaches the result of the leader's ledger look-up to a reversal or a void. Leaves other commands unchanged.
+    pub fn attach_originals(&mut self, found: ReversalLookup) {
+        match self.plain_mut() {
+            Self::Reverse(reverse) => reverse.lookup = Some(found),
+            Self::StoreEvent(event) if matches!(event.kind, StoreEventKind::Void { .. }) => {
+                event.lookup = Some(found);
+            }
+            _ => {}
+        }
+    }
+
+    /// The movements that the leader has attached to a reversal or a void.
+    pub(crate) fn originals(&self) -> &[Original] {
+        let lookup = match self.plain() {
+            Self::Reverse(reverse) => &reverse.lookup,
+            Self::StoreEvent(event) => &event.lookup,
+            _ => return &[],
+        };
+        if let Some(ReversalLookup::Found(originals)) = lookup { originals } else { &[] }
+    }
+}

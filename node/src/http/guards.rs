@@ -1,0 +1,50 @@
+//! Attaches to commands the checks that `apply` must repeat, because the state can change between the node's check and the commit.
+//! The write path calls it on the leader, after fingerprints have been taken.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_model::{Inventory, Request, RowKey, SHOP_FLOOR_VERSION, StoreId, share_scopes};
+use holdfast_replica::{SubmitError, Submitted};
+
+use super::App;
+
+/// The guards of one submission.
+pub struct Guards<'a> {
+    /// The stores that the caller is restricted to.
+    pub stores: Option<&'a Arc<[StoreId]>>,
+    /// The row in the URL of a confirm or release of a whole hold.
+    pub only_row: Option<RowKey>,
+}
+
+impl Guards<'_> {
+    /// Adds the guards to `requests`. A guard must not raise the model version, so an older cluster has only the node's checks.
+    pub fn attach(&self, app: &App, requests: &mut [Request]) {
+        if (self.stores.is_none() && self.only_row.is_none())
+            || app.replica().read(Inventory::model_version) < SHOP_FLOOR_VERSION
+        {
+            return;
+        }
+        for Request { command, .. } in requests {
+            if let Some(stores) = self.stores {
+                command.restrict_to_stores(stores);
+            }
+            if let Some(row) = &self.only_row {
+                command.restrict_to_row(row.clone());
+            }
+        }
+    }
+}
+
+/// Proposes `requests` in one log entry, which lists their caller's stores only once.
+///
+/// # Errors
+/// As [`holdfast_replica::Replica::submit`].
+pub async fn propose(
+    app: &App,
+    requests: &mut Vec<Request>,
+    timeout: Duration,
+) -> Result<Submitted, SubmitError> {
+    share_scopes(requests);
+    app.replica().submit(requests, timeout).await
+}
