@@ -6,6 +6,7 @@ scripts/with-cluster has started. With --check, it changes nothing and fails if 
 
 import argparse
 import difflib
+import json
 import os
 import re
 import ssl
@@ -50,7 +51,31 @@ def read_document(service: str, directory: Path | None) -> bytes:
     return response.raise_for_status().content
 
 
+def keep_released_store_event(document: bytes) -> bytes:
+    """Narrows `StoreEvent` to its released types, and adds the whole schema as `AnyStoreEvent`.
+
+    Callers' code relies on its `itemId`, which newer types of event lack.
+    """
+    parsed = json.loads(document)
+    schemas = parsed["components"]["schemas"]
+    event = schemas["AnyStoreEvent"] = schemas["StoreEvent"]
+    newer = ("lines", "blockId", "voidsEventId")
+    schemas["StoreEvent"] = {
+        **event,
+        "description": "A sale, receipt, return or count. `AnyStoreEvent` has every type of event.",
+        "properties": {
+            **{name: schema for name, schema in event["properties"].items() if name not in newer},
+            "itemId": {"$ref": "#/components/schemas/ItemId"},
+            "type": {"type": "string", "enum": ["SALE", "RECEIPT", "RETURN", "COUNT"]},
+        },
+        "required": [*event["required"], "itemId"],
+    }
+    return json.dumps(parsed).encode()
+
+
 def generate_types(service: str, document: bytes, output: Path) -> None:
+    if service == "sync":
+        document = keep_released_store_event(document)
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
     command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
     subprocess.run([*command, f"--output={output}"], input=document, check=True)

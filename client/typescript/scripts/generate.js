@@ -18,8 +18,11 @@ import { Agent, fetch } from "undici";
  * @typedef {{ paths: Paths, webhooks?: Paths, components: { schemas: Record<string, Schema> } }} Document
  */
 
-/** Schema names that would shadow a global type. */
-const RENAMED = new Map([["Record", "LedgerRecord"]]);
+/** Schema names that would shadow a global type, or that a released type keeps. */
+const RENAMED = new Map([
+  ["Record", "LedgerRecord"],
+  ["StoreEvent", "AnyStoreEvent"],
+]);
 
 /** Keywords that only add comment lines to the output. */
 const ANNOTATIONS = new Set(["format", "examples", "example", "default", "title"]);
@@ -102,6 +105,25 @@ function compact(source) {
     .replace(/^(?: {4})+/gm, (indentation) => " ".repeat(indentation.length / 2));
 }
 
+/**
+ * The released `StoreEvent`. Callers' code relies on its `itemId`, which newer types of event lack.
+ * @param {Schema} anyEvent @returns {Schema}
+ */
+function releasedStoreEvent(anyEvent) {
+  const { properties, required } = /** @type {{ properties: Schema, required: string[] }} */ (anyEvent);
+  const kept = Object.entries(properties).filter(([name]) => !["lines", "blockId", "voidsEventId"].includes(name));
+  return {
+    ...anyEvent,
+    description: "A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event.",
+    properties: {
+      ...Object.fromEntries(kept),
+      itemId: { $ref: "#/components/schemas/ItemId" },
+      type: { type: "string", enum: ["SALE", "RECEIPT", "RETURN", "COUNT"] },
+    },
+    required: [...required, "itemId"],
+  };
+}
+
 const documents = await Promise.all(["node", "order", "sync"].map(load));
 
 /** @type {Map<string, Schema>} */
@@ -146,6 +168,8 @@ for (const name of used) {
   if (!definitions.has(name)) throw new Error(`no document defines the schema ${name}`);
   schemas.push({ name: RENAMED.get(name) ?? name, schema: reduce(definitions.get(name), (other) => used.add(other)) });
 }
+const storeEvent = releasedStoreEvent(definitions.get("StoreEvent") ?? {});
+schemas.push({ name: "StoreEvent", schema: reduce(storeEvent, () => undefined) });
 schemas.sort((a, b) => (a.name < b.name ? -1 : 1));
 
 const reduced = {

@@ -5,7 +5,7 @@ import type * as api from "./generated.js";
 type RowOp = "createSku" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "reactivate" | "remove";
 type HoldOp = "reserve" | "replaceHoldLines" | "confirm" | "release" | "extend" | "block" | "releaseBlock" | "writeOff";
 
-type Bodies = Record<RowOp, api.Row> &
+type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &
   Record<"transfer" | `${"receive" | "close" | "cancel"}Transfer`, api.Transfer> &
   Record<

@@ -205,6 +205,7 @@ export class Client extends StockClient {
     return this.write(
       "POST /orders/{orderId}/cancel",
       { path: { orderId }, body },
+      // An ended order refuses a new refund id, so generating one would make a repeated cancellation fail.
       body.lines == null ? "inherent" : { refundId: newRefundId },
       options,
     );
@@ -264,6 +265,14 @@ export class Client extends StockClient {
       options,
       { positionName: "before" },
     );
+  }
+
+  /**
+   * Says that the movement `seq` never happened, and reopens its order, transfer or block. The `seq` of a fulfillment or
+   * a return reverses all of its movements. Returns the row of the last one.
+   */
+  reverseMovement(seq: number, body: api.NewReversal, options?: WriteOptions): Promise<api.Row> {
+    return this.write("POST /movements/{seq}/reverse", { path: { seq }, body }, "key", options);
   }
 
   /** Streams the rows of one store, or of all, as of one sequence number. */

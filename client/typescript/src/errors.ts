@@ -132,6 +132,22 @@ export class InsufficientStockError extends ConflictError {
   declare readonly code: "insufficient_stock";
 }
 
+/** The sale or fulfillment would take blocked units. `lines` has the units that are not blocked. */
+export class StockBlockedError extends ConflictError {
+  override name = "StockBlockedError";
+  declare readonly code: "stock_blocked";
+}
+
+/** The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. */
+export class RecordChangedError extends ConflictError {
+  override name = "RecordChangedError";
+  declare readonly code: "record_changed";
+  /** The order's current hold, if `ifHoldId` did not match. */
+  readonly holdId: string | undefined = this.problem.holdId;
+  /** The units that are open now, if `ifOpenQty` did not match. */
+  readonly openQty: number | undefined = this.problem.openQty;
+}
+
 /** No command of an atomic batch was applied, because those in `failures` were refused. */
 export class BatchAbortedError extends ConflictError {
   override name = "BatchAbortedError";
@@ -150,6 +166,10 @@ export function refusal(problem: Problem): RefusedError {
   switch (problem.code) {
     case "insufficient_stock":
       return new InsufficientStockError(problem);
+    case "stock_blocked":
+      return new StockBlockedError(problem);
+    case "record_changed":
+      return new RecordChangedError(problem);
     case "batch_aborted":
       return new BatchAbortedError(problem);
     case "cursor_compacted":

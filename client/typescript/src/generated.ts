@@ -22,10 +22,35 @@ export interface components {
       delta: number;
       /** If given, the request is refused unless the row is at this version. */
       expectedVersion?: number | null;
+      /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. */
+      occurredAt?: string | null;
       /** A free-text reason. */
       reason: Reason;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+    };
+    /** An event reported by a store. */
+    AnyStoreEvent: {
+      asOfSeq?: number | null;
+      /** The block that has the units of a `WASTE`. */
+      blockId?: HoldId | null;
+      counted?: number | null;
+      eventId: EventId;
+      /** The item. Every type but `FULFILLMENT` and `VOID` needs it. */
+      itemId?: ItemId | null;
+      /** The units that left in a `FULFILLMENT`. */
+      lines?: EventLine[] | null;
+      occurredAt: string;
+      /** The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with. */
+      orderId?: OrderId | null;
+      qty?: Quantity | null;
+      reason?: Reason | null;
+      reference?: Reference | null;
+      /** The transfer or expected delivery that a `RECEIPT` settles. */
+      transferId?: TransferId | null;
+      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID";
+      /** The event that a `VOID` takes back. It need not have arrived yet. */
+      voidsEventId?: EventId | null;
     };
     /** An API key's name and permissions, without its secret. */
     ApiKey: {
@@ -107,11 +132,11 @@ export interface components {
       storeIds?: StoreId[] | null;
     };
     BatchBody: {
-      /** Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`. */
+      /** Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only reversals and commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`. */
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceHoldLines"; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { atOnce?: boolean; expectedAt?: string | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceOrderLines"; orderId: OrderId; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { fulfillmentId: FulfillmentId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; };
+    BatchCommand: { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceHoldLines"; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; } | { allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; op: "replaceOrderLines"; orderId: OrderId; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -130,6 +155,8 @@ export interface components {
     };
     /** Cancels a transfer. */
     Cancel: {
+      /** When the goods were back in the source store, in RFC 3339. */
+      occurredAt?: string | null;
       /** A free-text reason. */
       reason?: Reason | null;
     };
@@ -139,22 +166,32 @@ export interface components {
       amountMinor?: number | null;
       /** The currency of the amount. */
       currency?: Currency | null;
+      /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
+      ifHoldId?: HoldId | null;
+      /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
+      ifOpenQty?: number | null;
       /** The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units. */
       lines?: LineBody[] | null;
       /** A free-text reason. */
       reason?: Reason | null;
-      /** The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated. */
+      /** The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated. */
       refundId?: RefundId | null;
     };
     /** Closes a transfer whose remaining units will not arrive. */
     Close: {
+      /** If given, the request is refused unless this many units are in transit. */
+      ifOpenQty?: number | null;
       /** The reason for the shortfall. */
       reason: Reason;
     };
     /** Confirms a hold's line as sold. The store and item are in the path. */
     Confirm: {
+      /** Whether the sale may take blocked units. */
+      force?: boolean;
       /** The hold to confirm. */
       holdId: HoldId;
+      /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
+      occurredAt?: string | null;
       /** The quantity to confirm. If absent, the whole hold is confirmed. */
       qty?: Quantity | null;
       /** If the hold has expired, try to reserve its stock again. Defaults to `false`. */
@@ -162,8 +199,12 @@ export interface components {
     };
     /** Confirms all or part of a hold as sold. */
     ConfirmHold: {
+      /** Whether the sale may take blocked units. */
+      force?: boolean;
       /** The lines to confirm. If absent, everything still reserved is confirmed. */
       lines?: LineBody[] | null;
+      /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
+      occurredAt?: string | null;
       /** If the hold has expired, try to reserve its stock again. Defaults to `false`. */
       reacquire?: boolean;
     };
@@ -248,8 +289,12 @@ export interface components {
     };
     /** Releases or writes off blocked units. */
     EndBlock: {
+      /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
+      ifOpenQty?: number | null;
       /** The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked. */
       lines?: LineBody[] | null;
+      /** When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and ignores it. */
+      occurredAt?: string | null;
       /** A free-text reason. Without it, a write-off repeats the reason of the block. */
       reason?: Reason | null;
       /** The business document behind the change. */
@@ -257,19 +302,26 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds would add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
+    /** Units of one item that the store handed over. */
+    EventLine: {
+      itemId: ItemId;
+      qty: Quantity;
+      /** If given, it must be the reporting store. */
+      storeId?: StoreId | null;
+    };
     /** The outcome of one event that a store submitted, such as a sale or a count. */
     EventResult: {
-      /** The ID of the dead letter that holds the event. Absent unless the event was dead-lettered. */
+      /** The ID of the dead letter that holds the event. Absent unless the event was dead-lettered or contradicts its document. */
       deadLetterId?: string | null;
       /** The ID that the store assigned to the event, or null if it could not be parsed. */
       eventId: string | null;
-      /** Why the event was not applied. */
+      /** Why the event was not applied, or how an applied event contradicts its order, transfer or block. */
       problem?: Problem | null;
-      /** The sequence number of the resulting movement. Absent if there is none. */
+      /** The sequence number of the last ledger record that the event wrote, or 0 if it wrote none. Absent unless it was applied. */
       seq?: number | null;
       /** Whether the event was applied, was a duplicate, became a dead letter or must be sent again. */
       status: EventStatus;
@@ -281,7 +333,7 @@ export interface components {
     };
     /** The outcome of processing a store event. - `APPLIED`: This request applied the event. - `REPEATED`: The event is a duplicate of one already applied. - `DEAD_LETTERED`: The event cannot be applied and was stored as a dead letter. - `RETRY`: The event was not applied. Send it again. */
     EventStatus: "APPLIED" | "REPEATED" | "DEAD_LETTERED" | "RETRY";
-    Events: StoreEvent | StoreEvent[] | { events: StoreEvent[]; };
+    Events: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
     /** Extends a hold's deadline. */
     Extend: {
       /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
@@ -307,7 +359,7 @@ export interface components {
     Fulfillment: {
       /** The caller's id for the fulfillment. */
       fulfillmentId: string;
-      /** The units that left. */
+      /** The units that left. A reversal removes its lines, so the list can be empty. */
       lines: OrderUnits[];
       /** The sequence number of the order event that recorded it. */
       seq: number;
@@ -495,6 +547,8 @@ export interface components {
     Movement: {
       /** The actor that sent the command. */
       actor?: string | null;
+      /** For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes. */
+      alreadyCounted?: boolean;
       /** When it was committed, in RFC 3339. `seq` gives the order. */
       at: string;
       /** The row's available quantity after the movement. */
@@ -505,7 +559,7 @@ export interface components {
       blocked?: number | null;
       /** The row's committed quantity after the movement. Absent if it is 0. */
       committed?: number | null;
-      /** The id that the store assigned to the sale, receipt or count that caused the movement. */
+      /** The id that the store assigned to the event that caused the movement. */
       eventId?: string | null;
       /** The hold that caused the movement. */
       holdId?: string | null;
@@ -513,11 +567,11 @@ export interface components {
       incoming?: IncomingTransfer | null;
       /** The item of the row that changed. */
       itemId: string;
-      /** `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`, `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`, `WRITTEN_OFF` or `EXPECTED`. */
+      /** `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`, `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`, `WRITTEN_OFF`, `EXPECTED` or `REVERSED`. */
       kind: string;
       /** The row's low-stock level after the movement. Absent if it has none. */
       lowStockAt?: number | null;
-      /** When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case `at` applies. */
+      /** When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at` applies. A reversal has the time of its original. */
       occurredAt?: string | null;
       /** The row's quantity on hand after the movement. */
       onHand: number;
@@ -535,6 +589,10 @@ export interface components {
       reference?: string | null;
       /** The row's reserved quantity after the movement. */
       reserved: number;
+      /** For `REVERSED`: the kind of that movement. */
+      reversedKind?: string | null;
+      /** For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand. */
+      reversesSeq?: number | null;
       /** The safety stock that a policy change set. */
       safetyStock?: number | null;
       /** The record's sequence number in the ledger. */
@@ -622,10 +680,18 @@ export interface components {
     };
     /** Records that units of a paid order have left their stores. */
     NewFulfillment: {
+      /** Whether the fulfillment may take blocked units. */
+      force?: boolean;
       /** The caller's id for the shipment or pick-up, which makes retries idempotent. */
       fulfillmentId: FulfillmentId;
+      /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
+      ifHoldId?: HoldId | null;
+      /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
+      ifOpenQty?: number | null;
       /** The units that left. Without it, all open units. */
       lines?: LineBody[] | null;
+      /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
+      occurredAt?: string | null;
     };
     /** Reserves stock in a new hold. Each line names a store or a group of stores. */
     NewHold: {
@@ -655,12 +721,19 @@ export interface components {
       blocked?: boolean;
       /** The returned units, each under the store that it left from. */
       lines: LineBody[];
+      /** When the units came back, in RFC 3339. */
+      occurredAt?: string | null;
       /** A free-text reason, which is also the reason of the block. */
       reason?: Reason | null;
       /** The caller's id for the return, which makes retries idempotent. */
       returnId: ReturnId;
       /** The store that receives the units. Without it, each goes back to the store that it left from. */
       toStoreId?: StoreId | null;
+    };
+    /** Says that a movement never happened. */
+    NewReversal: {
+      /** Why the movement is reversed. A request that repeats the reason is a retry. */
+      reason: Reason;
     };
     /** Creates a stock row. */
     NewSku: {
@@ -692,10 +765,14 @@ export interface components {
       atOnce?: boolean;
       /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
       expectedAt?: string | null;
+      /** A block whose units are shipped. They are not incoming, and arrive in a new block. */
+      fromBlockId?: HoldId | null;
       /** The source store, whose stock the transfer takes. */
       fromStoreId?: StoreId | null;
       /** The item to send. */
       itemId: ItemId;
+      /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. */
+      occurredAt?: string | null;
       /** The number of units. */
       qty: Quantity;
       /** A free-text reason. */
@@ -772,7 +849,7 @@ export interface components {
       fulfillmentId?: string | null;
       /** The id of the order's hold after the event. */
       holdId: string;
-      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED` or `ORDER_RETURNED`. */
+      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED` or `ORDER_REVERSED`. */
       kind: string;
       /** The units of that fulfillment, refund or return. */
       lines?: OrderUnits[];
@@ -843,6 +920,8 @@ export interface components {
       amountMinor?: number | null;
       /** The ISO 4217 code of the payment's currency, such as `EUR`. */
       currency?: string | null;
+      /** The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`. */
+      idempotencyKey?: string | null;
       /** The payment provider's id for the payment. */
       paymentId: string;
       /** `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`. */
@@ -868,7 +947,7 @@ export interface components {
       owner?: Owner | null;
       /** An external reference by which the order can be found, such as the shop's order number. */
       reference?: Reference | null;
-      /** How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline. */
+      /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
       ttlSeconds?: number | null;
     };
     /** Changes a row's policy. An absent member stays unchanged. */
@@ -912,6 +991,8 @@ export interface components {
       failures?: Problem[];
       /** The group that does not exist. */
       groupId?: string;
+      /** The order's current hold. */
+      holdId?: string;
       /** The row's quantity in transit. */
       inTransit?: number;
       /** In `failures`, the command's position in the batch, from 0. */
@@ -942,6 +1023,8 @@ export interface components {
       omitted?: number;
       /** The row's quantity on hand. */
       onHand?: number;
+      /** The open units of the order, block or transfer. */
+      openQty?: number;
       /** The order that the hold belongs to. */
       orderId?: string;
       /** The caller's rate limit, in requests per second. */
@@ -1016,6 +1099,10 @@ export interface components {
     };
     /** Records the receipt of a transfer at its destination. */
     ReceiveTransfer: {
+      /** If given, the request is refused unless this many units are in transit. */
+      ifOpenQty?: number | null;
+      /** When the goods arrived, in RFC 3339. */
+      occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
       qty?: Quantity | null;
     };
@@ -1027,11 +1114,13 @@ export interface components {
       amountMinor?: number | null;
       /** The currency of the amount. */
       currency?: string | null;
+      /** The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`. */
+      idempotencyKey?: string | null;
       /** The cancelled units. */
       lines: OrderUnits[];
       /** The payment from which the money is refunded. */
       paymentId: string;
-      /** The refund's id, which is its idempotency key at the payment provider. */
+      /** The refund's id, which is unique within its order. */
       refundId: string;
       /** The sequence number of the order event that recorded the cancellation. */
       seq: number;
@@ -1092,6 +1181,8 @@ export interface components {
       allowSplit?: boolean;
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
+      ifHoldId?: HoldId | null;
       /** The lines that the order reserves afterwards. */
       lines: SourcedLineBody[];
     };
@@ -1148,7 +1239,7 @@ export interface components {
     Return: {
       /** The `holdId` of the block that has the units, if they came back blocked. */
       blockId?: string | null;
-      /** The returned units, each under the store that it left from. */
+      /** The returned units, each under the store that it left from. A reversal removes its lines. */
       lines: OrderUnits[];
       /** The caller's id for the return. */
       returnId: string;
@@ -1175,7 +1266,7 @@ export interface components {
         response: Availability;
       };
       "POST /batch": {
-        query?: { details?: boolean; };
+        query?: { details?: boolean; modelVersion?: number; };
         body: BatchBody;
         response: BatchResult;
       };
@@ -1378,6 +1469,11 @@ export interface components {
       "GET /movements": {
         query?: { after?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; limit?: number; consistency?: Consistency; };
         response: MovementPage;
+      };
+      "POST /movements/{seq}/reverse": {
+        path: { seq: number; };
+        body: NewReversal;
+        response: Row;
       };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
@@ -1856,8 +1952,22 @@ export interface components {
       /** The store. */
       storeId: StoreId;
     };
-    /** An event reported by a store: a sale, a receipt, a return or a count. */
-    StoreEvent: { asOfSeq?: number | null; counted?: number | null; eventId: EventId; itemId: ItemId; occurredAt: string; qty?: Quantity | null; reason?: Reason | null; reference?: Reference | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT"; };
+    /** A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event. */
+    StoreEvent: {
+      asOfSeq?: number | null;
+      counted?: number | null;
+      eventId: EventId;
+      itemId: ItemId;
+      occurredAt: string;
+      /** The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with. */
+      orderId?: OrderId | null;
+      qty?: Quantity | null;
+      reason?: Reason | null;
+      reference?: Reference | null;
+      /** The transfer or expected delivery that a `RECEIPT` settles. */
+      transferId?: TransferId | null;
+      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT";
+    };
     /** A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     StoreId: string;
     /** A webhook subscription, which has one store's movements posted to a URL. */
@@ -1921,8 +2031,12 @@ export interface components {
     };
     /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty. */
     Transfer: {
+      /** For goods from a block, the `holdId` of the block that their latest arrival created. */
+      blockId?: string | null;
       /** When the goods are expected, in RFC 3339. */
       expectedAt?: string | null;
+      /** The block that the goods were shipped from. They are then not incoming. */
+      fromBlockId?: string | null;
       /** The source store. It is empty for a supplier's delivery. */
       fromStoreId: string;
       /** The quantity still in transit. */
@@ -2019,6 +2133,7 @@ export interface components {
 export type Actor = components['schemas']['Actor'];
 export type AddMember = components['schemas']['AddMember'];
 export type Adjust = components['schemas']['Adjust'];
+export type AnyStoreEvent = components['schemas']['AnyStoreEvent'];
 export type ApiKey = components['schemas']['ApiKey'];
 export type ApiKeyList = components['schemas']['ApiKeyList'];
 export type ArchiveRange = components['schemas']['ArchiveRange'];
@@ -2050,6 +2165,7 @@ export type EndBlock = components['schemas']['EndBlock'];
 export type Epoch = components['schemas']['Epoch'];
 export type ErrorCode = components['schemas']['ErrorCode'];
 export type EventId = components['schemas']['EventId'];
+export type EventLine = components['schemas']['EventLine'];
 export type EventResult = components['schemas']['EventResult'];
 export type EventResults = components['schemas']['EventResults'];
 export type EventStatus = components['schemas']['EventStatus'];
@@ -2093,6 +2209,7 @@ export type NewFulfillment = components['schemas']['NewFulfillment'];
 export type NewHold = components['schemas']['NewHold'];
 export type NewHoldLines = components['schemas']['NewHoldLines'];
 export type NewReturn = components['schemas']['NewReturn'];
+export type NewReversal = components['schemas']['NewReversal'];
 export type NewSku = components['schemas']['NewSku'];
 export type NewSubscription = components['schemas']['NewSubscription'];
 export type NewTransfer = components['schemas']['NewTransfer'];

@@ -15,8 +15,10 @@ export {
   OutcomeUnknownError,
   type ProblemLine,
   ProtocolError,
+  RecordChangedError,
   RefusedError,
   type RequestIds,
+  StockBlockedError,
   UnavailableError,
   WebhookVerificationError,
 } from "./errors.js";

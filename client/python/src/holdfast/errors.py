@@ -131,6 +131,24 @@ class VersionConflictError(ConflictError):
         return int(self.problem["currentVersion"])
 
 
+class StockBlockedError(ConflictError):
+    """`stock_blocked`: the request would take blocked units. `lines` has the units that are not blocked."""
+
+
+class RecordChangedError(ConflictError):
+    """`record_changed`: the order, block or transfer does not match `ifHoldId` or `ifOpenQty`."""
+
+    @property
+    def hold_id(self) -> str | None:
+        """The order's current hold, if `ifHoldId` did not match."""
+        return self.problem.get("holdId")
+
+    @property
+    def open_qty(self) -> int | None:
+        """The units that are open now, if `ifOpenQty` did not match."""
+        return self.problem.get("openQty")
+
+
 class BatchAbortedError(ConflictError):
     """`batch_aborted`: an atomic batch was not applied."""
 
@@ -173,6 +191,8 @@ _BY_CODE: dict[str, type[RefusedError]] = {
     "insufficient_stock": InsufficientStockError,
     "hold_expired": HoldExpiredError,
     "version_conflict": VersionConflictError,
+    "stock_blocked": StockBlockedError,
+    "record_changed": RecordChangedError,
     "batch_aborted": BatchAbortedError,
     "cursor_compacted": CursorCompactedError,
     "cursor_ahead": CursorAheadError,

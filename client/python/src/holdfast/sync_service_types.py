@@ -128,6 +128,10 @@ ErrorCode: TypeAlias = Literal[
     "group_size",
     "too_many_pairs",
     "no_archive_loss",
+    "stock_blocked",
+    "record_changed",
+    "not_reversible",
+    "already_reversed",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -224,13 +228,17 @@ request may have taken effect.
 - `fulfillment_exists`: The order has a fulfillment with this id and different lines.
 - `refund_exists`: The order has a refund with this id and different lines or a different amount.
 - `return_exists`: The order has a return with this id and different content.
-- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment.
 - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
 - `groups_full`: There are already 10,000 groups. Delete one first.
 - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
 - `group_size`: A group must have 1 to 1,000 stores.
 - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
 - `no_archive_loss`: The node knows of no archived records that every member has lost.
+- `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked.
+- `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again.
+- `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead.
+- `already_reversed`: The movement was already reversed, for another reason.
 """
 
 
@@ -261,6 +269,10 @@ class FeedTicket(TypedDict):
 
 GroupId: TypeAlias = str
 """An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+HoldId: TypeAlias = str
+"""A hold."""
 
 
 @final
@@ -337,6 +349,8 @@ class Movement(TypedDict):
 
     actor: NotRequired[str | None]
     """The actor that sent the command."""
+    alreadyCounted: NotRequired[bool]
+    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
     at: str
     """When it was committed, in RFC 3339. `seq` gives the order."""
     available: int
@@ -348,7 +362,7 @@ class Movement(TypedDict):
     committed: NotRequired[int | None]
     """The row's committed quantity after the movement. Absent if it is 0."""
     eventId: NotRequired[str | None]
-    """The id that the store assigned to the sale, receipt or count that caused the movement."""
+    """The id that the store assigned to the event that caused the movement."""
     holdId: NotRequired[str | None]
     """The hold that caused the movement."""
     incoming: NotRequired[IncomingTransfer | None]
@@ -359,14 +373,14 @@ class Movement(TypedDict):
     """
     `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
     `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
-    `WRITTEN_OFF` or `EXPECTED`.
+    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
     """
     lowStockAt: NotRequired[int | None]
     """The row's low-stock level after the movement. Absent if it has none."""
     occurredAt: NotRequired[str | None]
     """
-    When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
-    `at` applies.
+    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+    applies. A reversal has the time of its original.
     """
     onHand: int
     """The row's quantity on hand after the movement."""
@@ -384,6 +398,10 @@ class Movement(TypedDict):
     """An external reference, such as a document number."""
     reserved: int
     """The row's reserved quantity after the movement."""
+    reversedKind: NotRequired[str | None]
+    """For `REVERSED`: the kind of that movement."""
+    reversesSeq: NotRequired[int | None]
+    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     seq: int
@@ -431,6 +449,10 @@ class NewCursor(TypedDict):
 
     cursor: str
     """Publishing continues after this cursor: `EPOCH.SEQ`, `SEQ` in the current epoch, `oldest` or `latest`."""
+
+
+OrderId: TypeAlias = str
+"""An order."""
 
 
 Quantity: TypeAlias = int
@@ -644,21 +666,6 @@ class StoreBody(TypedDict):
     """The number of webhook subscriptions that the store has."""
 
 
-@final
-class StoreEvent(TypedDict):
-    """An event reported by a store: a sale, a receipt, a return or a count."""
-
-    asOfSeq: NotRequired[int | None]
-    counted: NotRequired[int | None]
-    eventId: EventId
-    itemId: ItemId
-    occurredAt: str
-    qty: NotRequired[Quantity | None]
-    reason: NotRequired[Reason | None]
-    reference: NotRequired[Reference | None]
-    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
-
-
 StoreId: TypeAlias = str
 """A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
@@ -719,6 +726,10 @@ class Subscriptions(TypedDict):
     """All subscriptions of the store."""
 
 
+TransferId: TypeAlias = str
+"""A transfer between two stores."""
+
+
 @final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
@@ -749,11 +760,13 @@ class AvailabilityQuery(TypedDict):
 
 
 @final
-class Events1(TypedDict):
-    events: list[StoreEvent]
+class EventLine(TypedDict):
+    """Units of one item that the store handed over."""
 
-
-Events: TypeAlias = StoreEvent | list[StoreEvent] | Events1
+    itemId: ItemId
+    qty: Quantity
+    storeId: NotRequired[StoreId | None]
+    """If given, it must be the reporting store."""
 
 
 @final
@@ -798,6 +811,8 @@ class Problem(TypedDict):
     """The problem of each refused command of an atomic batch."""
     groupId: NotRequired[str]
     """The group that does not exist."""
+    holdId: NotRequired[str]
+    """The order's current hold."""
     inTransit: NotRequired[int]
     """The row's quantity in transit."""
     index: NotRequired[int]
@@ -828,6 +843,8 @@ class Problem(TypedDict):
     """The number of entries left out of `lines`, `rows` or `items`."""
     onHand: NotRequired[int]
     """The row's quantity on hand."""
+    openQty: NotRequired[int]
+    """The open units of the order, block or transfer."""
     orderId: NotRequired[str]
     """The order that the hold belongs to."""
     perSecond: NotRequired[int]
@@ -920,6 +937,25 @@ class StoreAvailability(TypedDict):
 
 
 @final
+class StoreEvent(TypedDict):
+    """A sale, receipt, return or count. `AnyStoreEvent` has every type of event."""
+
+    asOfSeq: NotRequired[int | None]
+    counted: NotRequired[int | None]
+    eventId: EventId
+    itemId: ItemId
+    occurredAt: str
+    orderId: NotRequired[OrderId | None]
+    """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
+    qty: NotRequired[Quantity | None]
+    reason: NotRequired[Reason | None]
+    reference: NotRequired[Reference | None]
+    transferId: NotRequired[TransferId | None]
+    """The transfer or expected delivery that a `RECEIPT` settles."""
+    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
+
+
+@final
 class Wanted(TypedDict):
     """A request to create a subscription or rotate its secret."""
 
@@ -939,17 +975,43 @@ class Wanted(TypedDict):
 
 
 @final
+class AnyStoreEvent(TypedDict):
+    """An event reported by a store."""
+
+    asOfSeq: NotRequired[int | None]
+    blockId: NotRequired[HoldId | None]
+    """The block that has the units of a `WASTE`."""
+    counted: NotRequired[int | None]
+    eventId: EventId
+    itemId: NotRequired[ItemId | None]
+    """The item. Every type but `FULFILLMENT` and `VOID` needs it."""
+    lines: NotRequired[list[EventLine] | None]
+    """The units that left in a `FULFILLMENT`."""
+    occurredAt: str
+    orderId: NotRequired[OrderId | None]
+    """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
+    qty: NotRequired[Quantity | None]
+    reason: NotRequired[Reason | None]
+    reference: NotRequired[Reference | None]
+    transferId: NotRequired[TransferId | None]
+    """The transfer or expected delivery that a `RECEIPT` settles."""
+    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID"]
+    voidsEventId: NotRequired[EventId | None]
+    """The event that a `VOID` takes back. It need not have arrived yet."""
+
+
+@final
 class EventResult(TypedDict):
     """The outcome of one event that a store submitted, such as a sale or a count."""
 
     deadLetterId: NotRequired[str | None]
-    """The ID of the dead letter that holds the event. Absent unless the event was dead-lettered."""
+    """The ID of the dead letter that holds the event. Absent unless the event was dead-lettered or contradicts its document."""
     eventId: str | None
     """The ID that the store assigned to the event, or null if it could not be parsed."""
     problem: NotRequired[Problem | None]
-    """Why the event was not applied."""
+    """Why the event was not applied, or how an applied event contradicts its order, transfer or block."""
     seq: NotRequired[int | None]
-    """The sequence number of the resulting movement. Absent if there is none."""
+    """The sequence number of the last ledger record that the event wrote, or 0 if it wrote none. Absent unless it was applied."""
     status: EventStatus
     """Whether the event was applied, was a duplicate, became a dead letter or must be sent again."""
 
@@ -960,6 +1022,14 @@ class EventResults(TypedDict):
 
     results: list[EventResult]
     """One result for each submitted event, in request order."""
+
+
+@final
+class Events1(TypedDict):
+    events: list[StoreEvent]
+
+
+Events: TypeAlias = StoreEvent | list[StoreEvent] | Events1
 
 
 @final

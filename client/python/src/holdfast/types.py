@@ -283,6 +283,10 @@ ErrorCode: TypeAlias = Literal[
     "group_size",
     "too_many_pairs",
     "no_archive_loss",
+    "stock_blocked",
+    "record_changed",
+    "not_reversible",
+    "already_reversed",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -379,13 +383,17 @@ request may have taken effect.
 - `fulfillment_exists`: The order has a fulfillment with this id and different lines.
 - `refund_exists`: The order has a refund with this id and different lines or a different amount.
 - `return_exists`: The order has a return with this id and different content.
-- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds would add up to more than the payment.
+- `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment.
 - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled.
 - `groups_full`: There are already 10,000 groups. Delete one first.
 - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`.
 - `group_size`: A group must have 1 to 1,000 stores.
 - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs.
 - `no_archive_loss`: The node knows of no archived records that every member has lost.
+- `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked.
+- `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again.
+- `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead.
+- `already_reversed`: The movement was already reversed, for another reason.
 """
 
 
@@ -535,6 +543,8 @@ class Movement(TypedDict):
 
     actor: NotRequired[str | None]
     """The actor that sent the command."""
+    alreadyCounted: NotRequired[bool]
+    """For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes."""
     at: str
     """When it was committed, in RFC 3339. `seq` gives the order."""
     available: int
@@ -546,7 +556,7 @@ class Movement(TypedDict):
     committed: NotRequired[int | None]
     """The row's committed quantity after the movement. Absent if it is 0."""
     eventId: NotRequired[str | None]
-    """The id that the store assigned to the sale, receipt or count that caused the movement."""
+    """The id that the store assigned to the event that caused the movement."""
     holdId: NotRequired[str | None]
     """The hold that caused the movement."""
     incoming: NotRequired[IncomingTransfer | None]
@@ -557,14 +567,14 @@ class Movement(TypedDict):
     """
     `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
     `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
-    `WRITTEN_OFF` or `EXPECTED`.
+    `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
     """
     lowStockAt: NotRequired[int | None]
     """The row's low-stock level after the movement. Absent if it has none."""
     occurredAt: NotRequired[str | None]
     """
-    When the sale, receipt or count happened, in UTC. Absent if the request gave no time or a future one, in which case
-    `at` applies.
+    When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+    applies. A reversal has the time of its original.
     """
     onHand: int
     """The row's quantity on hand after the movement."""
@@ -582,6 +592,10 @@ class Movement(TypedDict):
     """An external reference, such as a document number."""
     reserved: int
     """The row's reserved quantity after the movement."""
+    reversedKind: NotRequired[str | None]
+    """For `REVERSED`: the kind of that movement."""
+    reversesSeq: NotRequired[int | None]
+    """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     seq: int
@@ -627,6 +641,8 @@ class Payment(TypedDict):
     """The amount in the currency's minor units."""
     currency: NotRequired[str | None]
     """The ISO 4217 code of the payment's currency, such as `EUR`."""
+    idempotencyKey: NotRequired[str | None]
+    """The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`."""
     paymentId: str
     """The payment provider's id for the payment."""
     status: str
@@ -681,6 +697,10 @@ Reason: TypeAlias = str
 class ReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339."""
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
 
@@ -700,12 +720,14 @@ class Refund(TypedDict):
     """The amount in minor units. Without it, the recipient of the refund prices the lines."""
     currency: NotRequired[str | None]
     """The currency of the amount."""
+    idempotencyKey: NotRequired[str | None]
+    """The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`."""
     lines: list[OrderUnits]
     """The cancelled units."""
     paymentId: str
     """The payment from which the money is refunded."""
     refundId: str
-    """The refund's id, which is its idempotency key at the payment provider."""
+    """The refund's id, which is unique within its order."""
     seq: int
     """The sequence number of the order event that recorded the cancellation."""
     status: str
@@ -788,7 +810,7 @@ class Return(TypedDict):
     blockId: NotRequired[str | None]
     """The `holdId` of the block that has the units, if they came back blocked."""
     lines: list[OrderUnits]
-    """The returned units, each under the store that it left from."""
+    """The returned units, each under the store that it left from. A reversal removes its lines."""
     returnId: str
     """The caller's id for the return."""
     seq: int
@@ -1085,8 +1107,12 @@ class SubscriptionRef(TypedDict):
 class Transfer(TypedDict):
     """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty."""
 
+    blockId: NotRequired[str | None]
+    """For goods from a block, the `holdId` of the block that their latest arrival created."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339."""
+    fromBlockId: NotRequired[str | None]
+    """The block that the goods were shipped from. They are then not incoming."""
     fromStoreId: str
     """The source store. It is empty for a supplier's delivery."""
     inTransit: int
@@ -1192,6 +1218,8 @@ class Adjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
+    occurredAt: NotRequired[str | None]
+    """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     reason: Reason
     """A free-text reason."""
     reference: NotRequired[Reference | None]
@@ -1324,6 +1352,8 @@ class BatchCommandAdjust(TypedDict):
     """If given, the request is refused unless the row is at this version."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
+    occurredAt: NotRequired[str | None]
+    """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     op: Literal["adjust"]
     reason: Reason
     """A free-text reason."""
@@ -1458,11 +1488,15 @@ class BatchCommandTransfer(TypedDict):
     """Whether the goods of a transfer between stores arrive in the same step."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: NotRequired[HoldId | None]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: NotRequired[StoreId | None]
     """The source store, whose stock the transfer takes."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
     """The item to send."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     op: Literal["transfer"]
     qty: Quantity
     """The number of units."""
@@ -1483,6 +1517,10 @@ class BatchCommandReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
     idempotencyKey: NotRequired[str | None]
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339."""
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
@@ -1494,6 +1532,8 @@ class BatchCommandCloseTransfer(TypedDict):
     """Closes a transfer whose remaining units will not arrive."""
 
     idempotencyKey: NotRequired[str | None]
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
@@ -1505,10 +1545,23 @@ class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
     idempotencyKey: NotRequired[str | None]
+    occurredAt: NotRequired[str | None]
+    """When the goods were back in the source store, in RFC 3339."""
     op: Literal["cancelTransfer"]
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     transferId: TransferId
+
+
+@final
+class BatchCommandReverse(TypedDict):
+    """Says that a movement never happened."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["reverse"]
+    reason: Reason
+    """Why the movement is reversed. A request that repeats the reason is a retry."""
+    seq: int
 
 
 @final
@@ -1625,6 +1678,8 @@ class BatchCommandRemoveDeadLetter(TypedDict):
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
+    occurredAt: NotRequired[str | None]
+    """When the goods were back in the source store, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
 
@@ -1633,6 +1688,8 @@ class Cancel(TypedDict):
 class Close(TypedDict):
     """Closes a transfer whose remaining units will not arrive."""
 
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
     reason: Reason
     """The reason for the shortfall."""
 
@@ -1641,8 +1698,12 @@ class Close(TypedDict):
 class Confirm(TypedDict):
     """Confirms a hold's line as sold. The store and item are in the path."""
 
+    force: NotRequired[bool]
+    """Whether the sale may take blocked units."""
     holdId: HoldId
     """The hold to confirm."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
     """The quantity to confirm. If absent, the whole hold is confirmed."""
     reacquire: NotRequired[bool]
@@ -1677,7 +1738,7 @@ class Fulfillment(TypedDict):
     fulfillmentId: str
     """The caller's id for the fulfillment."""
     lines: list[OrderUnits]
-    """The units that left."""
+    """The units that left. A reversal removes its lines, so the list can be empty."""
     seq: int
     """The sequence number of the order event that recorded it."""
 
@@ -1819,10 +1880,18 @@ class NewFeedTicket(TypedDict):
 class NewFulfillment(TypedDict):
     """Records that units of a paid order have left their stores."""
 
+    force: NotRequired[bool]
+    """Whether the fulfillment may take blocked units."""
     fulfillmentId: FulfillmentId
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
+    occurredAt: NotRequired[str | None]
+    """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
 
 
 @final
@@ -1833,12 +1902,22 @@ class NewReturn(TypedDict):
     """Whether the units are not sellable. They then arrive in a new block."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
+    occurredAt: NotRequired[str | None]
+    """When the units came back, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
     returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
     toStoreId: NotRequired[StoreId | None]
     """The store that receives the units. Without it, each goes back to the store that it left from."""
+
+
+@final
+class NewReversal(TypedDict):
+    """Says that a movement never happened."""
+
+    reason: Reason
+    """Why the movement is reversed. A request that repeats the reason is a retry."""
 
 
 @final
@@ -1882,10 +1961,14 @@ class NewTransfer(TypedDict):
     """Whether the goods of a transfer between stores arrive in the same step."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: NotRequired[HoldId | None]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
     fromStoreId: NotRequired[StoreId | None]
     """The source store, whose stock the transfer takes."""
     itemId: ItemId
     """The item to send."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     qty: Quantity
     """The number of units."""
     reason: NotRequired[Reason | None]
@@ -1980,8 +2063,8 @@ class OrderEvent(TypedDict):
     kind: str
     """
     `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
-    `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED` or
-    `ORDER_RETURNED`.
+    `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
+    `ORDER_RETURNED` or `ORDER_REVERSED`.
     """
     lines: NotRequired[list[OrderUnits]]
     """The units of that fulfillment, refund or return."""
@@ -2075,6 +2158,8 @@ class Problem(TypedDict):
     """The problem of each refused command of an atomic batch."""
     groupId: NotRequired[str]
     """The group that does not exist."""
+    holdId: NotRequired[str]
+    """The order's current hold."""
     inTransit: NotRequired[int]
     """The row's quantity in transit."""
     index: NotRequired[int]
@@ -2105,6 +2190,8 @@ class Problem(TypedDict):
     """The number of entries left out of `lines`, `rows` or `items`."""
     onHand: NotRequired[int]
     """The row's quantity on hand."""
+    openQty: NotRequired[int]
+    """The open units of the order, block or transfer."""
     orderId: NotRequired[str]
     """The order that the hold belongs to."""
     perSecond: NotRequired[int]
@@ -2328,8 +2415,15 @@ class BatchCommandReleaseBlock(TypedDict):
 
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: NotRequired[str | None]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
     op: Literal["releaseBlock"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
@@ -2343,8 +2437,15 @@ class BatchCommandWriteOff(TypedDict):
 
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: NotRequired[str | None]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
     op: Literal["writeOff"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
@@ -2356,10 +2457,14 @@ class BatchCommandWriteOff(TypedDict):
 class BatchCommandConfirm(TypedDict):
     """Confirms all or part of a hold as sold."""
 
+    force: NotRequired[bool]
+    """Whether the sale may take blocked units."""
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     op: Literal["confirm"]
     reacquire: NotRequired[bool]
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
@@ -2401,7 +2506,7 @@ class BatchCommandPlaceOrder(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
     ttlSeconds: NotRequired[int | None]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 
 
 @final
@@ -2413,6 +2518,8 @@ class BatchCommandReplaceOrderLines(TypedDict):
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     op: Literal["replaceOrderLines"]
@@ -2428,6 +2535,10 @@ class BatchCommandCancelOrder(TypedDict):
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     idempotencyKey: NotRequired[str | None]
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     op: Literal["cancelOrder"]
@@ -2435,18 +2546,26 @@ class BatchCommandCancelOrder(TypedDict):
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     refundId: NotRequired[RefundId | None]
-    """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
+    """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
 @final
 class BatchCommandFulfilOrder(TypedDict):
     """Records that units of a paid order have left their stores."""
 
+    force: NotRequired[bool]
+    """Whether the fulfillment may take blocked units."""
     fulfillmentId: FulfillmentId
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
     idempotencyKey: NotRequired[str | None]
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
+    occurredAt: NotRequired[str | None]
+    """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     op: Literal["fulfilOrder"]
     orderId: OrderId
 
@@ -2460,6 +2579,8 @@ class BatchCommandReturnOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
+    occurredAt: NotRequired[str | None]
+    """When the units came back, in RFC 3339."""
     op: Literal["returnOrder"]
     orderId: OrderId
     reason: NotRequired[Reason | None]
@@ -2494,6 +2615,7 @@ BatchCommand: TypeAlias = (
     | BatchCommandReceiveTransfer
     | BatchCommandCloseTransfer
     | BatchCommandCancelTransfer
+    | BatchCommandReverse
     | BatchCommandPlaceOrder
     | BatchCommandReplaceOrderLines
     | BatchCommandPayOrder
@@ -2518,20 +2640,28 @@ class CancelOrder(TypedDict):
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     refundId: NotRequired[RefundId | None]
-    """The refund's id, unique across orders, which makes retries idempotent. Without it, one is generated."""
+    """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
 @final
 class ConfirmHold(TypedDict):
     """Confirms all or part of a hold as sold."""
 
+    force: NotRequired[bool]
+    """Whether the sale may take blocked units."""
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     reacquire: NotRequired[bool]
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
 
@@ -2540,8 +2670,15 @@ class ConfirmHold(TypedDict):
 class EndBlock(TypedDict):
     """Releases or writes off blocked units."""
 
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: NotRequired[str | None]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: NotRequired[Reference | None]
@@ -2634,7 +2771,7 @@ class PlaceOrder(TypedDict):
     reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
     ttlSeconds: NotRequired[int | None]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires and a cart keeps its deadline."""
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 
 
 @final
@@ -2645,6 +2782,8 @@ class ReplaceOrderLines(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
 
@@ -2666,5 +2805,5 @@ class Availability(TypedDict):
 @final
 class BatchBody(TypedDict):
     atomic: NotRequired[bool]
-    """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""
+    """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only reversals and commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""
     commands: list[BatchCommand]

@@ -1,11 +1,11 @@
-"""The ledger: movements, snapshots and the change feed."""
+"""The ledger: movements, reversals, snapshots and the change feed."""
 
 from collections.abc import AsyncIterator, Iterable
 
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
-from holdfast._core.calls import as_list, row_route
+from holdfast._core.calls import as_list, route, row_route, write
 from holdfast._io.readers import FeedReader, SnapshotReader
 
 
@@ -28,6 +28,16 @@ class AsyncLedger(AsyncBase):
     ) -> AsyncIterator[types.Movement]:
         """Iterates over a row's movements, newest first."""
         return self._pages(row_route(store_id, item_id, "/movements"), "movements", {}, page_size, "before")
+
+    async def reverse_movement(
+        self, seq: int, body: types.NewReversal, *, idempotency_key: str | None = None
+    ) -> types.Row:
+        """Says that the movement `seq` never happened, and reopens its order, transfer or block.
+
+        The `seq` of a fulfillment or a return reverses all of its movements. Returns the row of the last one.
+        """
+        call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
+        return await self._send(types.Row, call)
 
     def subscribe(
         self,

@@ -1,10 +1,10 @@
 # Generated from holdfast/_async/ledger.py. Do not edit: run scripts/sdk-python generate.
-"""The ledger: movements, snapshots and the change feed."""
+"""The ledger: movements, reversals, snapshots and the change feed."""
 
 from collections.abc import Iterable, Iterator
 
 from holdfast import types
-from holdfast._core.calls import as_list, row_route
+from holdfast._core.calls import as_list, route, row_route, write
 from holdfast._io.readers import FeedReader, SnapshotReader
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.streams import Feed, Snapshot
@@ -27,6 +27,16 @@ class Ledger(Base):
     def history(self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE) -> Iterator[types.Movement]:
         """Iterates over a row's movements, newest first."""
         return self._pages(row_route(store_id, item_id, "/movements"), "movements", {}, page_size, "before")
+
+    def reverse_movement(
+        self, seq: int, body: types.NewReversal, *, idempotency_key: str | None = None
+    ) -> types.Row:
+        """Says that the movement `seq` never happened, and reopens its order, transfer or block.
+
+        The `seq` of a fulfillment or a return reverses all of its movements. Returns the row of the last one.
+        """
+        call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
+        return self._send(types.Row, call)
 
     def subscribe(
         self,
