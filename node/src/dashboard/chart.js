@@ -1,6 +1,7 @@
 // A row's history as a drawing: what was available and what was on hand, by time.
 
 import { clock, h, number, s } from "./dom.js";
+import { kindLabel, quantityLabel } from "./operator-movements.js";
 
 const HEIGHT = 184;
 const MARGIN = { left: 46, right: 10, top: 10, bottom: 22 };
@@ -59,7 +60,7 @@ function point(drawing, said, movements, times, { x, y, width }) {
     for (const end of ["x1", "x2"]) cross.setAttribute(end, x(times[place]));
     dot.setAttribute("cx", x(times[place]));
     dot.setAttribute("cy", y(movement.available));
-    said.textContent = `${clock(movement.at)} ${movement.kind.toLowerCase().replaceAll("_", " ")} ${number(movement.qty)}: available ${number(movement.available)}`;
+    said.textContent = `${clock(movement.at)} ${kindLabel(movement)} ${quantityLabel(movement)}: available ${number(movement.available)}`;
   });
   drawing.addEventListener("pointerleave", () => {
     for (const part of [cross, dot]) part.setAttribute("visibility", "hidden");

@@ -2,6 +2,7 @@
 
 import { ask } from "./api.js";
 import { byId, clock, failure, fill, h, note, number, rowButton, tail } from "./dom.js";
+import { kindLabel, quantityLabel } from "./operator-movements.js";
 import { follow } from "./stream.js";
 
 /** Records that are shown. */
@@ -15,7 +16,7 @@ const NOTICED = 12;
 const TONES = {
   RESERVED: "hold", EXTENDED: "hold", COMMITTED: "hold", BLOCKED: "hold",
   CONFIRMED: "sold", SOLD: "sold",
-  RELEASED: "back", EXPIRED: "back", SHORTFALL: "back", WRITTEN_OFF: "back",
+  RELEASED: "back", EXPIRED: "back", SHORTFALL: "back", WRITTEN_OFF: "back", REVERSED: "back",
   CREATED: "", RECEIVED: "", ADJUSTED: "", COUNTED: "", TRANSFER_OUT: "", TRANSFER_IN: "", POLICY: "", RETIRED: "", REACTIVATED: "", EXPECTED: "",
 };
 
@@ -106,13 +107,13 @@ function paint(isFirst = false) {
 }
 
 /** A kind of record in words, with its colour. */
-export function kind(name) {
-  const tone = TONES[name] ?? "order";
-  return h("span", { class: "kind", "data-tone": tone }, name.toLowerCase().replaceAll("_", " "));
+export function kind(record) {
+  const tone = TONES[record.kind] ?? "order";
+  return h("span", { class: "kind", "data-tone": tone }, kindLabel(record));
 }
 
 function line(record, isFresh) {
-  const row = h("tr", { class: isFresh ? "fresh" : undefined }, h("td", { class: "time optional" }, clock(record.at)), h("td", {}, kind(record.kind)));
+  const row = h("tr", { class: isFresh ? "fresh" : undefined }, h("td", { class: "time optional" }, clock(record.at)), h("td", {}, kind(record)));
   if (record.storeId === undefined) {
     row.append(h("td", { colspan: 4 }, h("span", { class: "mono", title: record.orderId }, tail(record.orderId)), ` is ${record.status.toLowerCase().replaceAll("_", " ")}`));
     row.append(h("td", { class: "optional" }, record.reference ?? ""));
@@ -121,7 +122,7 @@ function line(record, isFresh) {
   const cause = record.orderId ?? record.holdId ?? record.transferId ?? record.eventId;
   row.append(
     h("td", {}, rowButton(record.storeId, record.itemId)),
-    h("td", { class: "number" }, number(record.qty)),
+    h("td", { class: "number" }, quantityLabel(record)),
     h("td", { class: `number ${record.available < 0 ? "oversold" : ""}` }, number(record.available)),
     h("td", { class: "number optional" }, number(record.reserved)),
     h("td", { class: "optional" }, cause ? h("span", { class: "mono", title: cause }, [...cause].length > 12 ? tail(cause) : cause) : (record.reason ?? "")),

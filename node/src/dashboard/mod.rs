@@ -65,6 +65,7 @@ files! {
     "store-view.js": JS,
     "store-write.js": JS,
     "operator-lookup.js": JS,
+    "operator-movements.js": JS,
     "operator-paging.js": JS,
     "operator-records.js": JS,
     "operator-search.js": JS,

@@ -2,6 +2,7 @@
 // Renders an order, a hold, a transfer or a movement that `operator-search.js` has found.
 
 import { h, number, rowButton } from "./dom.js";
+import { kindLabel, quantityLabel } from "./operator-movements.js";
 
 /** @typedef {"granted" | "reserved" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
 /** @typedef {{ storeId: string, itemId: string } & Partial<Record<Counter, number>>} Line */
@@ -9,17 +10,17 @@ import { h, number, rowButton } from "./dom.js";
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: { paymentId: string, status: string }[], fulfillments?: { fulfillmentId: string }[],
- *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string }[] }} Order
+ *   payments: { paymentId: string, status: string }[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
+ *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string, lines: unknown[] }[] }} Order
  */
 /**
  * @typedef {{ transferId: string, status: string, kind?: string, supplier?: string, expectedAt?: string, itemId: string,
  *   fromStoreId: string, toStoreId: string, qty: number, received: number, inTransit: number, shortfall: number,
- *   returned: number }} Transfer
+ *   returned: number, fromBlockId?: string, blockId?: string }} Transfer
  */
 /**
  * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, reason?: string,
- *   holdId?: string, orderId?: string, transferId?: string }} Movement
+ *   holdId?: string, orderId?: string, transferId?: string, reversesSeq?: number, reversedKind?: string, alreadyCounted?: boolean }} Movement
  */
 /**
  * @typedef {{ type: "order", record: Order } | { type: "hold", record: Hold } | { type: "transfer", record: Transfer }
@@ -78,11 +79,24 @@ export function recordCard(found, lookUp) {
     case "transfer":
       return card(found.record.kind === "DELIVERY" ? "Delivery" : "Transfer", id, found.record.status, transferFacts(found.record));
     case "movement": {
-      const { kind, at, storeId, itemId, qty, actor, reason } = found.record;
-      return card("Movement", id, kind, [["Row", rowButton(storeId, itemId)], ["Quantity", number(qty)], ["Time", dateTime(at)], ["Actor", actor], ["Reason", reason]]);
+      const { at, storeId, itemId, actor, reason, reversesSeq } = found.record;
+      return card("Movement", id, kindLabel(found.record), [
+        ["Row", rowButton(storeId, itemId)],
+        ["Quantity", quantityLabel(found.record)],
+        ["Reverses", reversesSeq ? `#${reversesSeq}` : null],
+        ["Time", dateTime(at)],
+        ["Actor", actor],
+        ["Reason", reason],
+      ]);
     }
   }
 }
+
+/**
+ * A reversal leaves a fulfillment or return on its order, without lines.
+ * @type {(id: string, lines: unknown[]) => string}
+ */
+const partLabel = (id, lines) => (lines.length === 0 ? `${id} (reversed)` : id);
 
 /**
  * @param {Order} order
@@ -94,9 +108,9 @@ function orderFacts(order) {
     ["Owner", order.owner],
     ["Pay by", order.status === "PLACED" ? dateTime(order.expiresAt) : null],
     ["Payments", order.payments.map(({ paymentId, status }) => `${paymentId} (${words(status)})`).join(", ")],
-    ["Fulfillments", order.fulfillments?.map(({ fulfillmentId }) => fulfillmentId).join(", ")],
+    ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],
     ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
-    ["Returns", order.returns?.map(({ returnId }) => returnId).join(", ")],
+    ["Returns", order.returns?.map(({ returnId, lines }) => partLabel(returnId, lines)).join(", ")],
   ];
 }
 
@@ -114,6 +128,8 @@ function transferFacts(transfer) {
     ["Received", number(transfer.received)],
     ["Shortfall", transfer.shortfall > 0 ? number(transfer.shortfall) : null],
     ["Returned", transfer.returned > 0 ? number(transfer.returned) : null],
+    ["From block", transfer.fromBlockId],
+    ["Arrived in block", transfer.blockId],
   ];
 }
 

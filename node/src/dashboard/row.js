@@ -5,6 +5,7 @@ import { ask, rowPath } from "./api.js";
 import { chart } from "./chart.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, span, tail } from "./dom.js";
 import { kind } from "./feed.js";
+import { quantityLabel } from "./operator-movements.js";
 import { moreRows } from "./operator-paging.js";
 
 /** Between two looks at the row that is shown, in milliseconds. */
@@ -136,7 +137,7 @@ function reserved(holds) {
 
 function listed(past) {
   if (past instanceof Error) return [];
-  const line = (movement) => h("tr", {}, h("td", { class: "time" }, clock(movement.at)), h("td", {}, kind(movement.kind)), h("td", { class: "number" }, number(movement.qty)), h("td", { class: "number" }, number(movement.available)), h("td", { class: "number" }, number(movement.onHand)));
+  const line = (movement) => h("tr", {}, h("td", { class: "time" }, clock(movement.at)), h("td", {}, kind(movement)), h("td", { class: "number" }, quantityLabel(movement)), h("td", { class: "number" }, number(movement.available)), h("td", { class: "number" }, number(movement.onHand)));
   const head = ["Time", "What", "Qty", "Available", "On hand"].map((name, place) => h("th", { scope: "col", class: place > 1 ? "number" : "" }, name));
   return [h("h3", {}, "Last movements"), h("table", {}, h("thead", {}, h("tr", {}, head)), h("tbody", {}, past.movements.slice(0, LISTED).map(line)))];
 }

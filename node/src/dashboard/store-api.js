@@ -9,12 +9,13 @@ import { Failed, ask, asked, rowPath } from "./api.js";
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   oversold: boolean, retired: boolean, lastSeq: number }} Row
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number }} Line
- * @typedef {{ orderId: string, reference?: string | null, lines: Line[] }} Order
+ * @typedef {{ orderId: string, holdId: string, reference?: string | null, lines: Line[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
- *   received: number, inTransit: number }} Transfer
+ *   received: number, inTransit: number, fromBlockId?: string }} Transfer
  * @typedef {{ seq: number, at: string, kind: string, itemId: string, qty: number, onHand: number, available: number, actor?: string,
- *   reason?: string, reference?: string, orderId?: string, receiptKind?: string }} Movement
+ *   reason?: string, reference?: string, orderId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
+ *   alreadyCounted?: boolean }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  */
 
@@ -26,6 +27,29 @@ import { Failed, ask, asked, rowPath } from "./api.js";
 /** Keeps each response small enough to arrive within the request timeout on a slow connection. */
 const MAX_PAGE_SIZE = 1000;
 export const MAX_ID_BYTES = 128;
+/** The model version that added conditions, reversals and transfers from a block. */
+const SHOP_FLOOR_VERSION = 7;
+
+let modelVersion = 0;
+
+/**
+ * Whether the page may use those features. It must not find out by trying: a request that uses one raises the model version as soon
+ * as every node is upgraded, and the operator can then no longer roll back.
+ */
+export const hasShopFloorFeatures = () => modelVersion >= SHOP_FLOOR_VERSION;
+
+/** Called before each screen loads. The version never falls, so it is read only until it is high enough. */
+export async function refreshModelVersion() {
+  if (hasShopFloorFeatures()) return;
+  const status = await ask("/cluster");
+  modelVersion = Math.max(modelVersion, status.modelVersion);
+}
+
+/**
+ * The members of a request that make the cluster refuse it if its record has changed. An older cluster gets none.
+ * @param {{ ifOpenQty: number, ifHoldId?: string }} expected
+ */
+export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {});
 
 /**
  * Reads the first `wanted` records of a list, across as many pages as that takes.

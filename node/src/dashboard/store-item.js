@@ -2,7 +2,7 @@
 // One item: its balance as a sum, its blocks and incoming goods, other stores' stock, and its history.
 
 import { h, number } from "./dom.js";
-import { findRow, hasRole, listBlocks, listHistory, listIncoming, stockElsewhere } from "./store-api.js";
+import { findRow, hasRole, hasShopFloorFeatures, listBlocks, listHistory, listIncoming, stockElsewhere } from "./store-api.js";
 import { button, card, emptyState, icon, moreButton, userText } from "./store-dom.js";
 import { blockCards, stockBadge, transferCard } from "./store-lists.js";
 import { movementList } from "./store-movements.js";
@@ -27,7 +27,8 @@ export async function itemScreen(context) {
     listHistory(store, itemId, route.shown),
     stockElsewhere(caller, store, itemId),
     row.blocked > 0 ? listBlocks(store, { itemId }, Infinity) : null,
-    row.incoming > 0 ? listIncoming(store, { itemId }, Infinity) : null,
+    // Blocked goods in transit do not count as incoming, so the row cannot tell whether there are transfers.
+    listIncoming(store, { itemId }, Infinity),
   ]);
   const actions = h(
     "div",
@@ -37,6 +38,7 @@ export async function itemScreen(context) {
   );
   /** @type {(key: string, text: string, cards: HTMLElement[]) => HTMLElement} */
   const group = (key, text, cards) => h("section", { class: "s-section", "data-key": key }, h("h3", {}, text), h("ul", { class: "s-cards" }, cards));
+  const mayUndo = hasRole(caller, "stock") && hasShopFloorFeatures();
   const seesOtherStores = caller.stores === null || caller.stores.length > 1;
   return [
     back,
@@ -49,10 +51,10 @@ export async function itemScreen(context) {
         {},
         h("section", { class: "s-card", "data-key": "balance", "aria-label": "Balance" }, headline(row), balance(row), hasRole(caller, "stock") ? actions : null),
         blocks && group("blocks", "Blocked", blocks.items.flatMap((block) => blockCards(context, block))),
-        transfers && group("incoming", "On its way", transfers.items.map((transfer) => transferCard(context, transfer))),
+        transfers.items.length > 0 ? group("incoming", "On its way", transfers.items.map((transfer) => transferCard(context, transfer))) : null,
         seesOtherStores ? otherStores(elsewhere) : null,
       ),
-      h("div", {}, card("history", "History", history.items.length > 0 ? movementList(history.items) : h("small", {}, "Older history is no longer kept."), moreButton(route, history))),
+      h("div", {}, card("history", "History", history.items.length > 0 ? movementList(history.items, { mayUndo }) : h("small", {}, "Older history is no longer kept."), moreButton(route, history))),
     ),
   ];
 }

@@ -2,10 +2,10 @@
 // The lists of stock, incoming goods and blocked goods.
 
 import { h, number } from "./dom.js";
-import { MAX_ID_BYTES, byteLength, hasRole, listBlocks, listIncoming, listRows, openLines, recover } from "./store-api.js";
+import { MAX_ID_BYTES, byteLength, hasRole, hasShopFloorFeatures, listBlocks, listIncoming, listRows, openLines, recover } from "./store-api.js";
 import { badge, button, dateTime, emptyState, heading, itemLink, moreButton, userText } from "./store-dom.js";
 import { address } from "./store-route.js";
-import { endBlock, receiveGoods, sender } from "./store-tasks.js";
+import { endBlock, receiveGoods, sendBlock, sender } from "./store-tasks.js";
 
 /**
  * @typedef {import("./store-api.js").Row} Row
@@ -66,7 +66,7 @@ export function transferCard({ caller, route }, transfer) {
   return h(
     "li",
     { class: "s-card", "data-key": transfer.transferId },
-    h("div", { class: "s-line" }, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemLink(route.store, itemId)),
+    h("div", { class: "s-line" }, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemLink(route.store, itemId), transfer.fromBlockId ? badge("Blocked", "warn") : null),
     h("small", {}, "From ", userText(sender(transfer)), expectedAt ? ` · expected ${dateTime(expectedAt)}` : "", received > 0 ? ` · ${number(received)} already received` : ""),
     hasRole(caller, "stock") ? h("div", { class: "s-actions" }, receive) : null,
   );
@@ -94,12 +94,13 @@ export function blockCards({ caller, route }, block) {
     /** @type {(text: string, ending: "release" | "write-off") => HTMLElement} */
     const action = (text, ending) =>
       button(text, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${text} ${line.itemId}` });
+    const send = button("Send", () => sendBlock(block, line), { class: "s-secondary", "data-action": "send", "aria-label": `Send ${line.itemId} to another store` });
     return h(
       "li",
       { class: "s-card", "data-key": `${block.holdId}/${line.itemId}` },
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, `${number(line.reserved)} ×`), itemLink(route.store, line.itemId)),
       h("small", {}, userText(block.reason)),
-      hasRole(caller, "stock") ? h("div", { class: "s-actions" }, action("Release", "release"), action("Write off", "write-off")) : null,
+      hasRole(caller, "stock") ? h("div", { class: "s-actions" }, action("Release", "release"), action("Write off", "write-off"), hasShopFloorFeatures() ? send : null) : null,
     );
   });
 }

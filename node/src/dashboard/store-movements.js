@@ -2,8 +2,9 @@
 // Movements in plain words, for an item's history and the store's activity.
 
 import { h, number } from "./dom.js";
-import { dateTime, emptyState, heading, itemLink, signed, userText } from "./store-dom.js";
+import { badge, button, dateTime, emptyState, heading, itemLink, signed, userText } from "./store-dom.js";
 import { recentMovements } from "./store-feed.js";
+import { undoMovement } from "./store-tasks.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
 
@@ -32,30 +33,56 @@ const KINDS = {
   BLOCKED: ["Blocked", 0],
   WRITTEN_OFF: ["Written off", -1],
   EXPECTED: ["Delivery announced", 0],
+  REVERSED: ["Undone", 1],
+};
+
+/**
+ * The kinds that can be reversed, each with the label of its reversal.
+ * @type {Record<string, string>}
+ */
+const REVERSALS = {
+  CONFIRMED: "Sale undone",
+  SOLD: "Till sale undone",
+  RECEIVED: "Receipt undone",
+  ADJUSTED: "Correction undone",
+  TRANSFER_OUT: "Shipment undone",
+  TRANSFER_IN: "Transfer receipt undone",
+  WRITTEN_OFF: "Write-off undone",
 };
 
 /** @param {Movement} movement */
-function describe({ kind, qty, receiptKind, orderId }) {
+function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
+  if (alreadyCounted) return { label: "Already in the last count", factor };
+  if (reversedKind === "RECEIVED" && orderId) return { label: "Return undone", factor };
+  if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
   if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: "Returned by a customer", factor };
   return { label: kind === "EXPECTED" && qty < 0 ? "Delivery withdrawn" : label, factor };
 }
 
 /**
- * @param {Movement[]} movements
- * @param {string} [store] If given, each entry links to its item in this store.
+ * @param {Movement[]} movements Newest first, so that a reversal is listed whenever its original is.
+ * @param {{ store?: string, mayUndo?: boolean }} options With `store`, each entry links to its item in that store.
  */
-export function movementList(movements, store) {
+export function movementList(movements, { store, mayUndo }) {
+  const reversed = new Set(movements.map((movement) => movement.reversesSeq));
   /** @param {Movement} movement */
   function entry(movement) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
     const amount = factor === 0 ? (movement.qty === 0 ? "" : number(Math.abs(movement.qty))) : signed(change || 0);
     const details = [movement.actor && `by ${movement.actor}`, movement.reason, movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
+    const isReversed = reversed.has(movement.seq);
+    const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
+    const undo =
+      mayUndo && !isReversed && movement.kind in REVERSALS
+        ? button("Undo", () => undoMovement(movement, description), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
+        : null;
     return h(
       "li",
       { class: "s-row", "data-key": movement.seq },
-      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
+      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge("Undone") : null), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
+      undo,
       h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, amount), h("small", {}, `${number(movement.onHand)} on hand`)),
     );
   }
@@ -69,6 +96,6 @@ export async function activityScreen({ route: { store } }) {
     heading("Activity", "The latest changes, as they happen"),
     movements.length === 0
       ? emptyState("No recent activity", "Sales, deliveries and counts appear here as they happen.")
-      : h("div", { class: "s-card s-flush" }, movementList(movements, store)),
+      : h("div", { class: "s-card s-flush" }, movementList(movements, { store })),
   ];
 }

@@ -2,7 +2,7 @@
 // Orders to pick: the list, and the sheets that fulfil an order in full or short.
 
 import { count, h, number, tail } from "./dom.js";
-import { hasOpenUnits, hasRole, listOrdersToPick, listRows, openLines, startCount } from "./store-api.js";
+import { conditions, hasOpenUnits, hasRole, listOrdersToPick, listRows, openLines, startCount } from "./store-api.js";
 import { badge, button, emptyState, heading, itemLink, moreButton, userText } from "./store-dom.js";
 import { address } from "./store-route.js";
 import { InvalidInput, checkboxField, openSheet, quantityField } from "./store-sheet.js";
@@ -26,6 +26,9 @@ const orderName = (order) => order.reference || `Order ${tail(order.orderId)}`;
 /** @type {(line: Line, qty: number) => { storeId: string, itemId: string, qty: number }} */
 const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
 
+/** @param {Line[]} lines */
+const openUnits = (lines) => lines.reduce((sum, line) => sum + line.reserved, 0);
+
 /** @param {Context} context */
 export async function pickScreen(context) {
   const { store, q, shown } = context.route;
@@ -48,7 +51,7 @@ export async function pickScreen(context) {
 function orderCard({ caller, route: { store } }, order, shortItems) {
   const lines = openLines(order, store);
   const name = orderName(order);
-  const total = lines.reduce((sum, line) => sum + line.reserved, 0);
+  const total = openUnits(lines);
   /** @param {Line} line */
   const entry = (line) =>
     h(
@@ -87,7 +90,11 @@ function fulfil(order, lines, shortItems) {
     write: () => ({
       path: `/orders/${order.orderId}/fulfillments`,
       // Without lines, the request would also fulfil other stores' units.
-      body: { fulfillmentId: randomId(), lines: lines.map((line) => part(line, line.reserved)) },
+      body: {
+        fulfillmentId: randomId(),
+        lines: lines.map((line) => part(line, line.reserved)),
+        ...conditions({ ifHoldId: order.holdId, ifOpenQty: openUnits(lines) }),
+      },
       summary: `fulfilled ${orderName(order)}`,
     }),
   });
@@ -125,7 +132,7 @@ function shortPickLine(line, index, start) {
  * @type {(caller: import("./store-api.js").Caller, order: Order, lines: Line[]) => void}
  */
 function shortPick(caller, order, lines) {
-  const { orderId } = order;
+  const { orderId, holdId: ifHoldId } = order;
   const mayCount = hasRole(caller, "stock");
   async function form() {
     /** @type {import("./store-api.js").CountStart[]} */
@@ -137,7 +144,8 @@ function shortPick(caller, order, lines) {
     const cancel = checkboxField("cancel", "Cancel the missing units and refund the customer");
 
     function write() {
-      const picked = entries.filter(({ found }) => found.read() > 0).map(({ line, found }) => part(line, found.read()));
+      const foundSome = entries.filter(({ found }) => found.read() > 0);
+      const picked = foundSome.map(({ line, found }) => part(line, found.read()));
       const short = entries.filter((entry) => entry.isShort());
       const firstInput = entries[0].found.input;
       if (short.length === 0) throw new InvalidInput("Lower the number for each item that is short. If you found everything, use Fulfil.", firstInput);
@@ -148,8 +156,15 @@ function shortPick(caller, order, lines) {
         // The count dates from before the fulfillment, so it includes the units in the picker's hands.
         start ? [{ op: "count", storeId, itemId, counted: found.read() + others.read(), ...start.when, reason: "short pick" }] : [],
       );
-      if (picked.length > 0) commands.push({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: picked });
-      if (cancel.input.checked) commands.push({ op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: "short pick" });
+      if (picked.length > 0) {
+        const ifOpenQty = openUnits(foundSome.map(({ line }) => line));
+        commands.push({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: picked, ...conditions({ ifHoldId, ifOpenQty }) });
+      }
+      if (cancel.input.checked) {
+        // After the fulfillment, only the missing units are open on these rows.
+        const ifOpenQty = missing.reduce((sum, { qty }) => sum + qty, 0);
+        commands.push({ op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: "short pick", ...conditions({ ifHoldId, ifOpenQty }) });
+      }
       const summary = `short pick of ${orderName(order)}, missing ${missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ")}`;
       return { path: "/batch", body: { atomic: true, commands }, summary };
     }

@@ -2,6 +2,7 @@
 // The dialog in which every change is entered and confirmed. On a phone it is a sheet at the bottom of the screen.
 
 import { h, number } from "./dom.js";
+import { byteLength } from "./store-api.js";
 import { button, userText } from "./store-dom.js";
 import { currentRoute } from "./store-route.js";
 import { Burst, SCANNER_KEY_MS, isCharacter } from "./store-scanner.js";
@@ -9,8 +10,9 @@ import { CHANGED, canRetry, retry, send, setUnconfirmed, unconfirmed } from "./s
 
 /**
  * `write` builds the request from the fields, or throws `InvalidInput`. `saved` words the result, which defaults to the write's summary.
- * `isCurrent` reads whether the record is still as the form shows it. The cluster accepts two partial changes that fit, so without it
- * two people who enter the same goods would both succeed.
+ * `isCurrent` reads whether the record is still as the form shows it. The cluster accepts two partial changes that fit, so two
+ * people who enter the same goods would both succeed. The write's `conditions` close the gap between this read and the write. The read
+ * also covers what they cannot: an older cluster, a transfer from a block, and the lines that a short pick only counts.
  * @typedef {{ body: import("./store-dom.js").Child[], write: () => import("./store-write.js").Write,
  *   saved?: (response: any) => string, isCurrent?: () => Promise<boolean> }} Form
  * @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet
@@ -66,6 +68,24 @@ export function quantityField({ name, label, hint, value, min, max = MAX_TYPED_Q
     h("div", { class: "s-stepper" }, stepper("−", "One fewer", -1), input, stepper("+", "One more", 1)),
   );
   return { element, input, read, peek };
+}
+
+/**
+ * Text that is required. `read` trims it, and throws `InvalidInput` with the message `ifEmpty` or `ifTooLong`.
+ * @param {{ name: string, label: string, value?: string, maxBytes: number, ifEmpty: string, ifTooLong: string }} options
+ */
+export function textField({ name, label, value, maxBytes, ifEmpty, ifTooLong }) {
+  /** @type {HTMLInputElement} */
+  const input = h("input", { id: `sheet-${name}`, name, value, autocomplete: "off" });
+  function read() {
+    const text = input.value.trim();
+    if (!text) throw new InvalidInput(ifEmpty, input);
+    if (byteLength(text) > maxBytes) throw new InvalidInput(ifTooLong, input);
+    return text;
+  }
+  /** @type {HTMLElement} */
+  const element = h("div", { class: "s-field" }, h("label", { for: input.id }, label), input);
+  return { element, input, read };
 }
 
 /** @type {(name: string, label: string) => { element: HTMLElement, input: HTMLInputElement }} */

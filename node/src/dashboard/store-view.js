@@ -3,6 +3,7 @@
 
 import { Failed } from "./api.js";
 import { byId, h } from "./dom.js";
+import { refreshModelVersion } from "./store-api.js";
 import { button, emptyState, heading, icon, patch, userText } from "./store-dom.js";
 import { followStore } from "./store-feed.js";
 import { itemScreen } from "./store-item.js";
@@ -187,7 +188,9 @@ class StoreView {
     [this.#isLoading, this.#isStale] = [true, false];
     this.#showBanners();
     const screen = route.item ? itemScreen : tabOf(route).screen;
-    const result = await screen({ caller: this.caller, route }).catch((/** @type {Error} */ error) => error);
+    const result = await refreshModelVersion()
+      .then(() => screen({ caller: this.caller, route }))
+      .catch((/** @type {Error} */ error) => error);
     if (generation !== this.#generation) return;
     this.#isLoading = false;
     if (result instanceof Error) {

@@ -5,8 +5,9 @@
 import { Failed, ask } from "./api.js";
 
 /**
- * `summary` describes the change in words.
- * @typedef {{ path: string, body: object, summary: string }} Write
+ * `summary` describes the change in words. `refusals` words the error codes that have a particular meaning for this write.
+ * @typedef {{ path: string, body: object, summary: string, refusals?: Record<string, string> }} Write
+ * @typedef {{ code: string, detail: string, lines?: { itemId: string }[] }} Refusal
  * @typedef {Write & { store: string, key: string, startedAt: number }} Attempt
  * @typedef {{ state: "saved", response: any } | { state: "refused" | "unknown", message: string }} Outcome
  */
@@ -21,6 +22,7 @@ const INCONCLUSIVE = [401, 403, 408, 429, 503];
 export const CHANGED = "Somebody has changed this in the meantime. Close this and look again.";
 /** @type {Record<string, string>} */
 const REFUSALS = {
+  record_changed: CHANGED,
   exceeds_order: CHANGED,
   order_conflict: CHANGED,
   over_receipt: CHANGED,
@@ -31,6 +33,8 @@ const REFUSALS = {
   // A list hides other stores' lines from a store's key, so the page cannot tell beforehand that a block spans stores.
   forbidden: "This also concerns another store. Ask somebody whose key covers all of them.",
   cursor_compacted: "The count was started too long ago. Close this and count again.",
+  below_zero: "The records have fewer units in the store. Write off fewer, or release the units if they were already gone at the last count.",
+  already_reversed: "Somebody has already undone this.",
 };
 
 let storageKey = "";
@@ -96,15 +100,26 @@ async function post(attempt, isRetry) {
       return { state: "unknown", message: "It is not known whether this was saved. Try again: it will not be saved twice." };
     }
     setUnconfirmed(null);
-    return { state: "refused", message: `Nothing was saved. ${reasonOf(error)}` };
+    return { state: "refused", message: `Nothing was saved. ${reasonOf(error, attempt)}` };
   }
 }
 
-/** @param {Failed & { problem?: { retryable?: boolean, failures?: { code: string, detail: string }[] } }} error */
-function reasonOf({ status, code, message, problem }) {
+/**
+ * @param {Failed & { problem?: Refusal & { retryable?: boolean, failures?: Refusal[] } }} error
+ * @param {Write} write
+ */
+function reasonOf({ status, code, message, problem }, { refusals }) {
   if (status === 503 || problem?.retryable) return "The system is busy or offline. Try again in a moment.";
   const cause = problem?.failures?.[0];
-  return REFUSALS[cause?.code ?? code] ?? cause?.detail ?? message;
+  const refusal = cause ?? problem;
+  if (refusal?.code === "stock_blocked") return blockedReason(refusal);
+  return { ...REFUSALS, ...refusals }[cause?.code ?? code] ?? cause?.detail ?? message;
+}
+
+/** @param {Refusal} refusal */
+function blockedReason({ lines }) {
+  const items = lines?.map((line) => line.itemId).join(", ") || "an item";
+  return `This would take blocked units of ${items}, which must not be sold. If they are fine, release them first. If you have others, count the shelf.`;
 }
 
 /** @param {Failed} error */

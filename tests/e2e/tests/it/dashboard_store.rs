@@ -243,6 +243,8 @@ async fn every_screen_is_accessible_on_a_phone_with_any_id() {
         .expect(201);
     let delivery = json!({"itemId": item, "toStoreId": store, "qty": 4, "supplier": MARKUP});
     page.admin.post("/transfers", delivery).await.expect(201);
+    let sale = format!("/inventory/{}/items/{item}/sale", path_segment(&store));
+    page.admin.post(&sale, json!({"qty": 1})).await.expect(200);
     let key = page.create_key("floor", &["stock", "sell"], &[store.as_str(), other]).await;
     page.open(&key, &format!("#view=store&store={}", path_segment(&store))).await;
     page.has(ROWS, awkward.len() + 1).await;
@@ -255,7 +257,7 @@ async fn every_screen_is_accessible_on_a_phone_with_any_id() {
     page.browser.reload().await;
     page.shows("[data-key=elsewhere]", other).await;
     audit(&page, "item").await;
-    for action in ["count", "block", "release", "write-off", "receive"] {
+    for action in ["count", "block", "release", "write-off", "send", "receive", "undo"] {
         audit_sheet(&page, action).await;
     }
     for tab in ["receive", "blocked", "activity", "pick"] {

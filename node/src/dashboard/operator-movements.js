@@ -1,0 +1,18 @@
+// @ts-check
+// The wording of a ledger record's kind and quantity, for the cluster view's feed, row history and chart.
+
+import { number } from "./dom.js";
+
+/** @typedef {{ kind: string, reversedKind?: string, alreadyCounted?: boolean }} LedgerRecord */
+
+/** @param {LedgerRecord} record */
+export function kindLabel({ kind, reversedKind, alreadyCounted }) {
+  if (alreadyCounted) return "already counted";
+  return (reversedKind ? `${kind}: ${reversedKind}` : kind).toLowerCase().replaceAll("_", " ");
+}
+
+/**
+ * A reversal can add or remove units, so its quantity always has a sign.
+ * @param {{ kind: string, qty: number }} movement
+ */
+export const quantityLabel = ({ kind, qty }) => (kind === "REVERSED" && qty > 0 ? `+${number(qty)}` : number(qty));
