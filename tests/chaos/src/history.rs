@@ -14,12 +14,13 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
+use crate::deferred::Attempt;
 use crate::op::{Answer, Op};
 
 pub use probes::{IsolatedFault, Probe, ProbeWrite, SyncRead, TransferAttempt};
 
 /// Version of the format; raised when a reader of the one before would misread it.
-const FORMAT: u32 = 3;
+const FORMAT: u32 = 4;
 
 /// How a call ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,6 +111,8 @@ pub enum Event {
     IsolatedFault(IsolatedFault),
     /// The leader was asked to transfer leadership to a dead member.
     DeadTransfer(Vec<TransferAttempt>),
+    /// An attempt of the deferred workload has ended.
+    Deferred(Attempt),
 }
 
 /// A history that is being written. Shared by all who take part.

@@ -4,13 +4,15 @@
 //! `wire` and `web` speak to the nodes, `clients` and `consumer` are the load, `site`, `proxy` and `namespaces` the
 //! cluster and its network, `faults` and `damage` what is done to it. `history` is the only thing that passes from there
 //! to `check`, which can be run again on the files of a round that failed. `probes` adds light traffic through the SDK, the
-//! order service and the sync service.
+//! order service and the sync service, and `deferred` adds deferred orders, blocks and store-scoped clients.
 
 mod archive;
+mod auth;
 pub mod check;
 mod clients;
 pub mod consumer;
 mod damage;
+pub mod deferred;
 pub mod disk;
 mod faults;
 pub mod history;

@@ -112,6 +112,7 @@ fn check(dir: &Path) -> Result<ExitCode, String> {
     let report = recheck(dir)?;
     println!("{report}");
     println!("  done+refused: {}", report.kinds);
+    println!("  deferred workload: {}", report.deferred);
     for violation in &report.violations {
         println!("  {violation}");
     }
@@ -248,6 +249,7 @@ fn findings(done: Result<Outcome, String>, tally: &mut Tally) -> Vec<String> {
     tally.add(&outcome);
     println!("{}", describe(&outcome));
     println!("  done+refused: {}", outcome.report.kinds);
+    println!("  deferred workload: {}", outcome.report.deferred);
     outcome.report.violations.iter().for_each(|violation| println!("  {violation}"));
     outcome.report.violations
 }

@@ -13,9 +13,11 @@ use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep};
 
 use crate::archive::{self, HitCounter};
+use crate::auth::{self, StoreKeys};
 use crate::check::{Report, check};
 use crate::clients::Clients;
 use crate::consumer::{Consumer, Way};
+use crate::deferred::DeferredClients;
 use crate::faults::{Fault, Made, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
@@ -34,6 +36,9 @@ const PAGE_RECORDS: u64 = 5000;
 
 /// A round at least this long fails unless a look-up has found an archived record.
 const MIN_LENGTH_FOR_HITS: Duration = Duration::from_secs(10);
+
+/// A round at least this long fails unless the deferred workload has reached every required case.
+const MIN_LENGTH_FOR_COVERAGE: Duration = Duration::from_secs(45);
 
 /// The file of the history.
 pub const HISTORY: &str = "history.jsonl";
@@ -85,11 +90,11 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     let history = Arc::new(history);
     let web = site.web.clone();
     let started = match prepare(&web, plan).await {
-        Ok(()) => Probes::start(&site, &history, dir, RECOVERY).await,
+        Ok(keys) => Probes::start(&site, &history, dir, RECOVERY).await.map(|probes| (probes, keys)),
         Err(why) => Err(why),
     };
-    let probes = match started {
-        Ok(probes) => probes,
+    let (probes, keys) = match started {
+        Ok(started) => started,
         Err(why) => {
             site.end(true).await?;
             return Err(why);
@@ -98,7 +103,7 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     let readers = Readers::start(&web, &history);
     let mut nemesis = Nemesis::new(site, &history, probes.progress(), &plan.faults, plan.seed, made);
     let mut outcome = Outcome::default();
-    let survived = live_through(&mut nemesis, probes, plan, &history, &mut outcome).await;
+    let survived = live_through(&mut nemesis, probes, keys, plan, &history, &mut outcome).await;
     let site = nemesis.into_site();
     let settled = match survived {
         Ok(()) => settle(&web, readers, &history, dir).await,
@@ -114,13 +119,14 @@ pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outc
     judged.map(Some)
 }
 
-/// Waits for the new cluster and configures it. A round that measures failover keeps the default settings.
-async fn prepare(web: &Web, plan: &Plan) -> Result<(), String> {
+/// Waits for the new cluster, configures it and creates the stores' API keys. A round that measures failover keeps the default
+/// settings.
+async fn prepare(web: &Web, plan: &Plan) -> Result<StoreKeys, String> {
     await_all(web, "the new cluster", "/readyz").await?;
     if plan.kills.is_none() {
         archive::shrink_recent_history(web, plan.seed, RECOVERY).await?;
     }
-    Ok(())
+    auth::create_store_keys(web, RECOVERY).await
 }
 
 /// Checks what was seen, and what the nodes wrote.
@@ -132,6 +138,10 @@ async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Re
         outcome
             .report
             .violation("archive", "no look-up found an archived record, so the archive was not tested");
+    }
+    let missing = outcome.report.deferred.missing();
+    if !missing.is_empty() && plan.kills.is_none() && plan.length >= MIN_LENGTH_FOR_COVERAGE {
+        outcome.report.violation("coverage", format_args!("the deferred workload never reached {missing:?}"));
     }
     for node in 0..MEMBERS {
         let output = site.output(node);
@@ -154,6 +164,7 @@ async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Re
 async fn live_through(
     nemesis: &mut Nemesis<'_>,
     probes: Probes,
+    keys: StoreKeys,
     plan: &Plan,
     history: &Arc<History>,
     outcome: &mut Outcome,
@@ -161,6 +172,7 @@ async fn live_through(
     let begun = Instant::now();
     let hits = HitCounter::start(&nemesis.site().web);
     let clients = Clients::start(&nemesis.site().web.clone(), history, plan.clients, plan.rate);
+    let deferred = DeferredClients::start(&nemesis.site().web, history, keys);
     let raged = match plan.kills {
         Some(count) => {
             let outages = kills::kill_leaders(nemesis.site(), history, &probes.progress(), count).await;
@@ -172,7 +184,7 @@ async fn live_through(
         Ok(()) => demand_life(nemesis.site()).await,
         Err(why) => Err(why),
     };
-    let panicked = clients.stop().await;
+    let panicked = clients.stop().await + deferred.stop().await;
     outcome.archive_hits = hits.total();
     outcome.worked = begun.elapsed();
     outcome.made = std::mem::take(&mut nemesis.made);

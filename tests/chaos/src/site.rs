@@ -7,6 +7,7 @@ use std::time::Duration;
 use holdfast_e2e::{Node, SmallDisk};
 use tokio::time::{Instant, sleep};
 
+use crate::auth;
 use crate::disk::LossyDisk;
 use crate::namespaces::Namespaces;
 use crate::proxy::{Links, Weather};
@@ -58,6 +59,8 @@ pub enum State {
 pub struct Site {
     /// Clients' way to the nodes.
     pub web: Arc<Web>,
+    /// The path of the file with the admin key.
+    pub admin_key_file: String,
     /// Proxies, on that ground.
     pub links: Option<Links>,
     /// Namespaces, on that ground.
@@ -74,6 +77,7 @@ impl Site {
     /// # Errors
     /// When it does not come up.
     pub async fn start(dir: &Path, ground: Ground) -> Result<Option<Self>, String> {
+        let admin_key_file = auth::write_admin_key(dir)?;
         let namespaces = match ground {
             Ground::Namespaces => match Namespaces::make(MEMBERS).await {
                 Ok(namespaces) => Some(namespaces),
@@ -121,7 +125,16 @@ impl Site {
             Some(Links::between(&members).await.map_err(|error| error.to_string())?)
         };
         let web = Arc::new(Web::new(nodes.iter().map(|node| node.http_address.clone()).collect()));
-        let mut site = Self { web, links, namespaces, small, lossy, nodes, states: [State::Down; MEMBERS] };
+        let mut site = Self {
+            web,
+            admin_key_file,
+            links,
+            namespaces,
+            small,
+            lossy,
+            nodes,
+            states: [State::Down; MEMBERS],
+        };
         for node in 0..MEMBERS {
             site.start_node(node);
         }
@@ -159,6 +172,7 @@ impl Site {
     pub fn start_node(&mut self, node: usize) {
         let listing = self.nodes.iter().map(Node::listing).collect::<Vec<_>>().join(",");
         let mut flags = vec!["--cluster", &listing, "--snapshot-min-log-mib", "1", "--min-free-mib", "0"];
+        flags.extend(["--admin-key-file", &self.admin_key_file]);
         if let Some(links) = &self.links {
             flags.extend(["--via", links.via(node)]);
         } else {

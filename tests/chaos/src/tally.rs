@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use crate::check::Kinds;
+use crate::check::{Coverage, Kinds};
 use crate::faults::{Fault, Made};
 use crate::history::Probe;
 use crate::round::Outcome;
@@ -22,6 +22,7 @@ pub struct Tally {
     /// The faults that were made.
     pub made: Made,
     kinds: Kinds,
+    deferred: Coverage,
     operations: usize,
     worked: Duration,
     linearizable: usize,
@@ -47,6 +48,7 @@ impl Tally {
     /// Adds a round, but for its faults.
     pub fn add(&mut self, outcome: &Outcome) {
         self.kinds.add(&outcome.report.kinds);
+        self.deferred.add(&outcome.report.deferred);
         self.operations += outcome.report.operations();
         self.worked += outcome.worked;
         self.linearizable += outcome.report.linearizable;
@@ -80,7 +82,8 @@ impl fmt::Display for Tally {
             "in all, {load}; {found} shelves linearizable, {undecided} undecided; {} archive hits; faults: {}",
             self.archive_hits, self.made
         )?;
-        write!(f, "in all, done+refused: {}", self.kinds)?;
+        writeln!(f, "in all, done+refused: {}", self.kinds)?;
+        write!(f, "in all, deferred workload: {}", self.deferred)?;
         if !self.outages.is_empty() {
             write!(f, "\nclient-visible outage in ms, median/worst:")?;
         }

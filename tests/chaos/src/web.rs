@@ -9,6 +9,7 @@ use reqwest::Method;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use crate::auth;
 use crate::history::End;
 use crate::op::Op;
 use crate::wire;
@@ -54,13 +55,10 @@ impl Web {
     /// When no client can be made.
     #[must_use]
     pub fn new(addresses: Vec<String>) -> Self {
-        let client = reqwest::Client::builder()
-            .redirect(reqwest::redirect::Policy::none())
-            .no_proxy()
-            .build()
-            .expect("a plain client");
+        let client = auth::http_client().build().expect("a plain client");
         let lives = addresses.iter().map(|_| AtomicU64::new(0)).collect();
-        let options = Options { call_timeout: PATIENCE, attempt_timeout: PATIENCE / 2, ..Options::default() };
+        let options =
+            Options { call_timeout: PATIENCE, attempt_timeout: PATIENCE / 2, ..auth::sdk_options() };
         let sdk = Client::new(&addresses, options).expect("the addresses are some");
         Self { client, sdk, addresses, lives }
     }
@@ -116,9 +114,26 @@ impl Web {
     /// # Errors
     /// When there is none within `patience`.
     pub async fn ask(&self, node: usize, request: wire::Request, patience: Duration) -> Result<Got, Lost> {
+        self.ask_as(None, node, request, patience).await
+    }
+
+    /// Like [`Self::ask`], but authenticates with the API key `secret`, if given, instead of the admin key.
+    ///
+    /// # Errors
+    /// Fails if there is no response within `patience`.
+    pub async fn ask_as(
+        &self,
+        secret: Option<&str>,
+        node: usize,
+        request: wire::Request,
+        patience: Duration,
+    ) -> Result<Got, Lost> {
         let url = format!("http://{}{}", self.addresses[node], request.path);
         let mut asked = self.client.request(request.method, url).timeout(patience);
         asked = asked.header("holdfast-timeout-ms", WORK_MS);
+        if let Some(secret) = secret {
+            asked = asked.bearer_auth(secret);
+        }
         if let Some(key) = request.key {
             asked = asked.header("idempotency-key", key);
         }

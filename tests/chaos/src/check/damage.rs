@@ -1,6 +1,7 @@
 //! A node calls its ledger damaged only while somebody has damaged it: from the fault until it is healed.
 
 use super::Report;
+use crate::deferred::{Attempt, Response};
 use crate::history::{End, Event};
 use crate::wire::LEDGER_DAMAGED;
 
@@ -19,6 +20,11 @@ pub fn check(events: &[Event], report: &mut Report) {
             Event::FeedRefused { consumer, code, .. } if code == LEDGER_DAMAGED && !is_harmed => {
                 report.violation("ledger damaged", format_args!("as {consumer} was told"));
             }
+            Event::Deferred(Attempt { request, response: Response::Rejected(code), .. })
+                if code == LEDGER_DAMAGED && !is_harmed =>
+            {
+                report.violation("ledger damaged", format_args!("in the response to {request:?}"));
+            }
             Event::History { .. }
             | Event::Call { .. }
             | Event::End { .. }
@@ -27,7 +33,8 @@ pub fn check(events: &[Event], report: &mut Report) {
             | Event::ProbeWrite(_)
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
-            | Event::DeadTransfer(_) => {}
+            | Event::DeadTransfer(_)
+            | Event::Deferred(_) => {}
         }
     }
 }

@@ -55,7 +55,8 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
             | Event::ProbeWrite(_)
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
-            | Event::DeadTransfer(_) => {}
+            | Event::DeadTransfer(_)
+            | Event::Deferred(_) => {}
         }
     }
 }

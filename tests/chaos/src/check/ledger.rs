@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use serde_json::Value;
 
 use super::{Call, Report};
+use crate::deferred;
 use crate::history::End;
 use crate::op::{Lines, Op, Reply};
 use crate::shelf::Shelf;
@@ -77,6 +78,10 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     let mut effects = Effects::default();
     let mut rest = ledger;
     while let Some(first) = rest.first() {
+        if deferred::wire::owns(first) {
+            rest = &rest[1..];
+            continue;
+        }
         let length = asked.group_length(rest, &effects);
         let (records, after) = rest.split_at(length);
         rest = after;
@@ -233,7 +238,8 @@ impl<'a> Asked<'a> {
             "RESERVED" => self.asked(order)?.clone(),
             "EXPIRED" => Op::Expire { hold: order },
             "CONFIRMED" | "ORDER_REFUND_DUE" => Op::Pay { order, payment: payment().ok_or("no payment")? },
-            "RELEASED" => Op::Cancel { order },
+            // An expired order has nothing to release.
+            "RELEASED" | "ORDER_CANCELLED" => Op::Cancel { order },
             _ => return Err("nobody asks for that".to_owned()),
         })
     }

@@ -2,6 +2,7 @@
 //! reads saw, and by what its feed delivered. Each file checks one thing, and none knows how the load was made.
 
 mod damage;
+mod deferred;
 mod feed;
 mod ledger;
 mod linear;
@@ -18,6 +19,7 @@ use serde_json::Value;
 use crate::history::{End, Event};
 use crate::op::{Op, Reply};
 
+pub use deferred::Coverage;
 pub use ledger::Effects;
 pub use outage::Outage;
 pub use transfer::TransferVerdict;
@@ -142,6 +144,8 @@ pub struct Report {
     pub sync_reads: usize,
     /// The outage that each probe saw during each isolated fault.
     pub outages: Vec<Outage>,
+    /// What the deferred workload did.
+    pub deferred: Coverage,
 }
 
 impl Report {
@@ -194,6 +198,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     // The search compares response bodies, which the probes do not record.
     linear::check(&calls[..load], &mut report);
     probes::check(events, &calls, &effects, &mut report);
+    deferred::check(events, ledger, &mut report);
     outage::check(events, &mut report);
     transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
@@ -240,7 +245,8 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
             | Event::ProbeWrite(_)
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
-            | Event::DeadTransfer(_) => {}
+            | Event::DeadTransfer(_)
+            | Event::Deferred(_) => {}
         }
     }
     for (number, call) in &calls {

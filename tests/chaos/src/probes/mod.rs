@@ -10,9 +10,10 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use holdfast_e2e::{OrderService, Service, Sync as SyncService};
-use holdfast_sdk::{Client, Options};
+use holdfast_sdk::Client;
 use tokio::task::JoinSet;
 
+use crate::auth;
 use crate::history::{History, Probe};
 use crate::op::{HOME, Op};
 use crate::site::Site;
@@ -51,15 +52,16 @@ impl Probes {
             write::until_answered(site, history, (traffic::shelf(probe), &create), patience).await?;
         }
         let nodes = site.web.addresses();
+        let flags = ["--api-key-file", &site.admin_key_file];
         let (mut order, mut sync) =
-            (OrderService::prepare_for(nodes, &[]), SyncService::prepare_for(nodes, &[]));
+            (OrderService::prepare_for(nodes, &flags), SyncService::prepare_for(nodes, &flags));
         order.dir = dir.join("order");
         sync.dir = dir.join("sync");
         order.run();
         sync.run();
 
-        let sdk = Client::new(nodes, Options::default()).map_err(|error| error.to_string())?;
-        let http = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
+        let sdk = Client::new(nodes, auth::sdk_options()).map_err(|error| error.to_string())?;
+        let http = auth::http_client();
         let traffic = Arc::new(Traffic {
             http: http.timeout(REQUEST_TIMEOUT).build().map_err(|error| error.to_string())?,
             history: history.clone(),

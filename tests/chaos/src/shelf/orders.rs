@@ -46,7 +46,15 @@ impl Shelf {
                 self.settle_part(order, None, EndedBy::Release);
                 now(self.show_order(order))
             }
-            OrderStatus::Cancelled | OrderStatus::Expired => before(self.show_order(order)),
+            // Its stock is free already, and now counts as released.
+            OrderStatus::Expired => {
+                known.status = OrderStatus::Cancelled;
+                let hold = self.holds.get_mut(&order).expect("an order has a hold");
+                hold.released = std::mem::take(&mut hold.expired);
+                hold.ended_by = Some(EndedBy::Release);
+                now(self.show_order(order))
+            }
+            OrderStatus::Cancelled => before(self.show_order(order)),
             OrderStatus::Paid => refused("order_conflict"),
         }
     }

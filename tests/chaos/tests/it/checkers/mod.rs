@@ -1,10 +1,11 @@
 //! The checks themselves: a right history passes, and one that is wrong in a known way is refused by name.
 
+mod deferred;
 mod probes;
 mod story;
 
 use holdfast_chaos::history::{End, Event};
-use holdfast_chaos::op::{AWAY, Answer, HOME, Op, PastSeen, Reply};
+use holdfast_chaos::op::{AWAY, Answer, HOME, Op, OrderStatus, PastSeen, Reply};
 use holdfast_chaos::wire::{self, hold_id};
 use holdfast_chaos::{Fault, Outcome, Tally};
 use holdfast_sdk::api::BatchBody;
@@ -278,6 +279,32 @@ fn a_hold_that_ends_before_its_time_is_noticed() {
     in_time.act(&Op::Expire { hold: 1 });
     in_time.tell(Op::Confirm { hold: 1 });
     in_time.passes();
+}
+
+#[test]
+fn cancelling_an_expired_order_must_be_recorded() {
+    let expired = || {
+        let mut story = Story::begun();
+        story.tell(Op::Place { order: 1, lines: [2, 0], ttl_seconds: Some(1) });
+        story.at += 1000 * MS;
+        story.act(&Op::Expire { hold: 1 });
+        story.ledger[4]["orderId"] = wire::order_id(1).into();
+        story.ledger.push(json!({"seq": 6, "kind": "ORDER_EXPIRED", "orderId": wire::order_id(1)}));
+        story
+    };
+    let mut story = expired();
+    let cancel = story.tell(Op::Cancel { order: 1 });
+    let reply = &story.answer(cancel).0.reply;
+    assert!(matches!(reply, Reply::Order(order) if order.status == OrderStatus::Cancelled), "{reply:?}");
+    story.tell(Op::Pay { order: 1, payment: 2 });
+    story.ledger[7]["kind"] = "ORDER_REFUND_DUE".into();
+    story.passes();
+
+    // Before model version 7, the cancellation succeeded and left the order expired.
+    let mut story = expired();
+    let answer = Answer { repeated: true, ..story.act(&Op::ReadOrder { order: 1 }) };
+    story.add(Op::Cancel { order: 1 }, End::Answered { answer, applied_seq: 6 });
+    story.is_refused_as(&["not linearizable"]);
 }
 
 #[test]

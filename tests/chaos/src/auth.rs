@@ -1,0 +1,77 @@
+//! The credentials of a round. Store-scoped API keys need authentication, so every node and service gets the admin key.
+
+use std::path::Path;
+use std::time::Duration;
+
+use holdfast_e2e::ADMIN_KEY;
+use holdfast_sdk::{ApiKey, Options};
+use reqwest::header::{AUTHORIZATION, HeaderMap, HeaderValue};
+use reqwest::{ClientBuilder, Method};
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+
+use crate::deferred::{Caller, STORES};
+use crate::web::Web;
+use crate::wire::Request;
+
+/// The timeout of one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The pause between two attempts.
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The secret of each store's API key, in the order of [`STORES`].
+pub type StoreKeys = [String; 2];
+
+/// Writes the admin key into a round's directory, and returns the file's path.
+///
+/// # Errors
+/// Fails if the file cannot be written.
+pub fn write_admin_key(dir: &Path) -> Result<String, String> {
+    let path = dir.join("admin-key");
+    std::fs::write(&path, ADMIN_KEY).map_err(|error| format!("{}: {error}", path.display()))?;
+    Ok(path.display().to_string())
+}
+
+/// An HTTP client that follows no redirects, and sends the admin key unless a request has other credentials.
+pub fn http_client() -> ClientBuilder {
+    let bearer = HeaderValue::try_from(format!("Bearer {ADMIN_KEY}")).expect("the key is printable ASCII");
+    let headers = HeaderMap::from_iter([(AUTHORIZATION, bearer)]);
+    reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy().default_headers(headers)
+}
+
+/// The SDK's default options, with the admin key.
+pub fn sdk_options() -> Options {
+    Options { api_key: Some(ApiKey::new(ADMIN_KEY)), ..Options::default() }
+}
+
+/// Creates an API key for each store of the deferred workload.
+///
+/// # Errors
+/// Fails if a key cannot be created within `patience`.
+pub async fn create_store_keys(web: &Web, patience: Duration) -> Result<StoreKeys, String> {
+    Ok([create_store_key(web, 0, patience).await?, create_store_key(web, 1, patience).await?])
+}
+
+async fn create_store_key(web: &Web, store: usize, patience: Duration) -> Result<String, String> {
+    let name = Caller::Store(store).actor();
+    let body = Some(json!({"name": name, "roles": ["sell", "stock"], "stores": [STORES[store]]}));
+    let create = Request { method: Method::POST, path: "/keys".to_owned(), key: None, body };
+    let revoke = Request { method: Method::DELETE, path: format!("/keys/{name}"), key: None, body: None };
+    let deadline = Instant::now() + patience;
+    loop {
+        let failure = match web.ask(0, create.clone(), REQUEST_TIMEOUT).await {
+            Ok(got) => match got.body["secret"].as_str() {
+                Some(secret) => return Ok(secret.to_owned()),
+                None => format!("{} {}", got.status, got.body),
+            },
+            Err(_) => "no response".to_owned(),
+        };
+        if Instant::now() > deadline {
+            return Err(format!("cannot create the API key {name} within {patience:?}: {failure}"));
+        }
+        // The key may exist now, but only the lost response had its secret.
+        drop(web.ask(0, revoke.clone(), REQUEST_TIMEOUT).await);
+        sleep(RETRY_INTERVAL).await;
+    }
+}

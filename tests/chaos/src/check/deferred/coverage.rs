@@ -1,0 +1,149 @@
+//! Counts what the deferred workload did, because a check proves nothing about a case that never occurred.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::Attempts;
+use super::replay::Timelines;
+use crate::deferred::{Action, Attempt, Caller, Request, Response};
+
+/// The cases that a round of ordinary length must reach. Each occurs many times in one, so that chance does not fail a round.
+const REQUIRED: [&str; 18] = [
+    "place",
+    "pay",
+    "fulfil all",
+    "fulfil lines",
+    "cancel all",
+    "cancel lines",
+    "move",
+    "block",
+    "release",
+    "write off",
+    "applied for a store",
+    "race won by the move",
+    "race won by the store",
+    "replayed after a lost response",
+    "refused below_zero",
+    "refused forbidden",
+    "refused refund_exceeds_payment",
+    "refused stock_blocked",
+];
+
+/// How many requests reached each case. An operation counts only if the ledger has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Coverage(BTreeMap<String, usize>);
+
+impl Default for Coverage {
+    fn default() -> Self {
+        Self(REQUIRED.map(|case| (case.to_owned(), 0)).into())
+    }
+}
+
+impl Coverage {
+    pub(super) fn of(attempts: &Attempts<'_>, timelines: &Timelines) -> Self {
+        let is_applied = |request: &Request| timelines[&request.group].position(request.id).is_some();
+        let mut moves: BTreeMap<u64, Vec<&Attempt>> = BTreeMap::new();
+        for attempt in attempts.values().flatten() {
+            if let Action::Move { order, .. } = attempt.request.action {
+                moves.entry(order).or_default().push(attempt);
+            }
+        }
+        let mut coverage = Self::default();
+        for retries in attempts.values() {
+            let request = &retries[0].request;
+            let refusal = retries.iter().find_map(|attempt| match &attempt.response {
+                Response::Refused { code, .. } => Some(code.as_str()),
+                _ => None,
+            });
+            if let Some(code) = refusal {
+                coverage.count(&format!("refused {code}"));
+            }
+            let mut rivals = concurrent_moves(retries, &moves);
+            if is_applied(request) {
+                coverage.count(operation(request.action));
+                coverage.count_if(request.caller != Caller::HeadOffice, "applied for a store");
+                coverage.count_if(is_replayed_after_loss(retries), "replayed after a lost response");
+                coverage.count_if(rivals.next().is_some(), "race won by the store");
+            } else if refusal == Some("forbidden") {
+                coverage.count_if(rivals.any(|rival| is_applied(&rival.request)), "race won by the move");
+            }
+        }
+        coverage
+    }
+
+    /// How many requests reached a case.
+    #[must_use]
+    pub fn times(&self, case: &str) -> usize {
+        self.0.get(case).copied().unwrap_or_default()
+    }
+
+    /// The required cases that never occurred.
+    #[must_use]
+    pub fn missing(&self) -> Vec<&'static str> {
+        REQUIRED.into_iter().filter(|case| self.times(case) == 0).collect()
+    }
+
+    /// Adds the counts of another round.
+    pub fn add(&mut self, other: &Self) {
+        for (case, times) in &other.0 {
+            *self.0.entry(case.clone()).or_default() += times;
+        }
+    }
+
+    fn count(&mut self, case: &str) {
+        *self.0.entry(case.to_owned()).or_default() += 1;
+    }
+
+    fn count_if(&mut self, has_occurred: bool, case: &str) {
+        if has_occurred {
+            self.count(case);
+        }
+    }
+}
+
+impl fmt::Display for Coverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let counts: Vec<String> = self.0.iter().map(|(case, times)| format!("{case} {times}")).collect();
+        f.write_str(&counts.join(", "))
+    }
+}
+
+const fn operation(action: Action) -> &'static str {
+    match action {
+        Action::Create { .. } => "create",
+        Action::Place { .. } => "place",
+        Action::Pay { .. } => "pay",
+        Action::Fulfil { lines: None, .. } => "fulfil all",
+        Action::Fulfil { lines: Some(_), .. } => "fulfil lines",
+        Action::Cancel { lines: None, .. } => "cancel all",
+        Action::Cancel { lines: Some(_), .. } => "cancel lines",
+        Action::Move { .. } => "move",
+        Action::Block { .. } => "block",
+        Action::Unblock { is_write_off: false, .. } => "release",
+        Action::Unblock { is_write_off: true, .. } => "write off",
+    }
+}
+
+fn is_replayed_after_loss(retries: &[&Attempt]) -> bool {
+    let before_success = retries.iter().take_while(|attempt| !attempt.is_acknowledged());
+    let first_success = retries.get(before_success.clone().count()).map(|attempt| &attempt.response);
+    matches!(first_success, Some(Response::Acknowledged { replayed: true, .. }))
+        && before_success.into_iter().any(|attempt| attempt.response == Response::Unknown)
+}
+
+/// The moves of an order that were in flight together with a store's request to fulfil or cancel all of it.
+fn concurrent_moves<'a>(
+    retries: &'a [&Attempt],
+    moves: &'a BTreeMap<u64, Vec<&'a Attempt>>,
+) -> impl Iterator<Item = &'a Attempt> {
+    let of_order = match (retries[0].request.caller, retries[0].request.action) {
+        (
+            Caller::Store(_),
+            Action::Fulfil { order, lines: None, .. } | Action::Cancel { order, lines: None, .. },
+        ) => moves.get(&order),
+        _ => None,
+    };
+    let overlaps =
+        |rival: &&Attempt| retries.iter().any(|own| own.started < rival.ended && rival.started < own.ended);
+    of_order.into_iter().flatten().copied().filter(overlaps)
+}

@@ -1,0 +1,38 @@
+//! Checks the deferred workload.
+//!
+//! `replay` attributes the ledger's records to requests and reproduces them with the sequential model. That gives the states that each
+//! group went through, against which `responses` checks what the clients received. `invariants` reads only the ledger, so it also
+//! catches a rule that the product and the model both get wrong.
+
+mod coverage;
+mod invariants;
+mod replay;
+mod responses;
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::Report;
+use crate::deferred::Attempt;
+use crate::history::Event;
+
+pub use coverage::Coverage;
+
+/// The attempts of each request by its id, in the order in which they started.
+type Attempts<'a> = BTreeMap<u64, Vec<&'a Attempt>>;
+
+/// Checks the workload's attempts against the ledger, and counts what they covered.
+pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
+    let mut attempts = Attempts::new();
+    for event in events {
+        if let Event::Deferred(attempt) = event {
+            attempts.entry(attempt.request.id).or_default().push(attempt);
+        }
+    }
+    attempts.values_mut().for_each(|retries| retries.sort_by_key(|attempt| attempt.started));
+    invariants::check(ledger, report);
+    let timelines = replay::check(&attempts, ledger, report);
+    responses::check(&attempts, &timelines, report);
+    report.deferred = Coverage::of(&attempts, &timelines);
+}

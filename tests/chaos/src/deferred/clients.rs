@@ -1,0 +1,309 @@
+//! The clients of the deferred workload. Each takes a few orders through a group of its own, and plays head office and both stores at
+//! once, so that their requests race.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+use super::request::{lines_of, on_row, store_of};
+use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, wire};
+use crate::auth::StoreKeys;
+use crate::history::{Event, History};
+use crate::web::{Lost, Web};
+use crate::wire::order_id;
+
+/// Enough clients that some make progress while others wait for a node that hangs.
+const CLIENTS: usize = 16;
+
+/// The pause before each step of a client. It keeps this workload at a few hundred requests a second.
+const STEP_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The timeout of an attempt. It is longer than a node may work on a request.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(2500);
+
+/// One attempt in this many is abandoned after a few milliseconds, so that responses are also lost between faults.
+const ATTEMPTS_PER_ABANDONED: u32 = 8;
+
+/// The most attempts of one request in a row.
+const MAX_ATTEMPTS: u32 = 4;
+
+/// The orders of one group. Its stock lasts for about this many.
+const ORDERS_PER_GROUP: usize = 4;
+
+/// The most steps of one order. Head office then cancels what is still open.
+const MAX_STEPS: usize = 3;
+
+/// The price of every unit, in minor units.
+const UNIT_PRICE: u64 = 1000;
+
+/// The running clients.
+pub struct DeferredClients {
+    shared: Arc<Shared>,
+    tasks: JoinSet<()>,
+}
+
+struct Shared {
+    web: Arc<Web>,
+    history: Arc<History>,
+    keys: StoreKeys,
+    next_id: AtomicU64,
+    stop: AtomicBool,
+}
+
+impl DeferredClients {
+    #[must_use]
+    pub fn start(web: &Arc<Web>, history: &Arc<History>, keys: StoreKeys) -> Self {
+        let (next_id, stop) = (AtomicU64::new(FIRST_ID), AtomicBool::new(false));
+        let shared = Arc::new(Shared { web: web.clone(), history: history.clone(), keys, next_id, stop });
+        let mut tasks = JoinSet::new();
+        for _ in 0..CLIENTS {
+            tasks.spawn(Client { shared: shared.clone(), group: 0, sent: Vec::new() }.run());
+        }
+        Self { shared, tasks }
+    }
+
+    /// Lets every attempt in flight end, so that the history has it. Returns how many clients panicked.
+    pub async fn stop(mut self) -> usize {
+        self.shared.stop.store(true, Ordering::Relaxed);
+        let mut panicked = 0;
+        while let Some(ended) = self.tasks.join_next().await {
+            panicked += usize::from(ended.is_err());
+        }
+        panicked
+    }
+}
+
+impl Shared {
+    fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    /// Sends a request until its outcome is known, and sometimes once more. Returns whether it was acknowledged.
+    async fn send(&self, request: Request) -> bool {
+        let mut is_acknowledged = false;
+        for _ in 0..MAX_ATTEMPTS {
+            if self.is_stopped() {
+                break;
+            }
+            let response = self.attempt(request).await;
+            is_acknowledged |= matches!(response, Response::Acknowledged { .. });
+            match response {
+                Response::Rejected(_) => sleep(STEP_INTERVAL).await,
+                Response::Unknown if !one_in(10) => {}
+                Response::Acknowledged { .. } | Response::Refused { .. } if one_in(15) => {}
+                _ => break,
+            }
+        }
+        is_acknowledged
+    }
+
+    async fn attempt(&self, request: Request) -> Response {
+        let node = fastrand::usize(..self.web.count());
+        let secret = match request.caller {
+            Caller::HeadOffice => None,
+            Caller::Store(store) => Some(self.keys[store].as_str()),
+        };
+        let timeout = if one_in(ATTEMPTS_PER_ABANDONED) {
+            Duration::from_millis(fastrand::u64(1..=10))
+        } else {
+            REQUEST_TIMEOUT
+        };
+        let started = self.history.now();
+        let response = match self.web.ask_as(secret, node, wire::encode(&request), timeout).await {
+            Ok(got) => wire::decode(got.status, got.repeated, &got.body),
+            Err(Lost::NotSent) => Response::Rejected("not sent".to_owned()),
+            Err(Lost::Sent) => Response::Unknown,
+        };
+        let attempt =
+            Attempt { request, node, started, ended: self.history.now(), response: response.clone() };
+        self.history.write(&Event::Deferred(attempt));
+        response
+    }
+
+    /// Reads an order's open units, only to choose the next step.
+    async fn open_units(&self, order: u64) -> Option<Units> {
+        let node = fastrand::usize(..self.web.count());
+        wire::open_units(
+            &self.web.get(node, &format!("/orders/{}", order_id(order)), STEP_INTERVAL * 5).await?,
+        )
+    }
+}
+
+struct Client {
+    shared: Arc<Shared>,
+    group: u64,
+    /// The requests that have not had their late retry, oldest first.
+    sent: Vec<Request>,
+}
+
+impl Client {
+    async fn run(mut self) {
+        while !self.shared.is_stopped() {
+            self.create_group().await;
+            for _ in 0..ORDERS_PER_GROUP {
+                self.run_order().await;
+                // The order or block of an old request has usually been archived.
+                if let Some(index) = fastrand::choice(0..self.sent.len() / 2) {
+                    let request = self.sent.remove(index);
+                    self.shared.send(request).await;
+                }
+            }
+        }
+    }
+
+    /// Returns once all rows exist, or the clients are stopped.
+    async fn create_group(&mut self) {
+        self.group = self.shared.next_id.fetch_add(4, Ordering::Relaxed);
+        let (shared, group) = (&self.shared, self.group);
+        let create = |row: usize| async move {
+            let action = Action::Create { row, opening: fastrand::u64(10..20) };
+            let request = Request { id: group + row as u64, group, caller: Caller::HeadOffice, action };
+            while !shared.is_stopped() && !shared.send(request).await {
+                sleep(STEP_INTERVAL).await;
+            }
+        };
+        join_all((0..4).map(create)).await;
+    }
+
+    fn request(&mut self, caller: Caller, action: Action) -> Request {
+        let id = self.shared.next_id.fetch_add(1, Ordering::Relaxed);
+        let request = Request { id, group: self.group, caller, action };
+        self.sent.push(request);
+        request
+    }
+
+    /// Sends requests concurrently, each after a small random delay so that any may win. Returns whether all were acknowledged.
+    async fn step(&self, requests: &[Request]) -> bool {
+        if self.shared.is_stopped() {
+            return false;
+        }
+        sleep(STEP_INTERVAL).await;
+        let send = |request: Request| async move {
+            sleep(Duration::from_millis(fastrand::u64(..4))).await;
+            self.shared.send(request).await
+        };
+        !join_all(requests.iter().copied().map(send)).await.contains(&false)
+    }
+
+    async fn run_order(&mut self) {
+        let store = fastrand::usize(..2);
+        let mut open = on_row(2 * store, fastrand::u64(2..=4));
+        // The second item, if any, sometimes comes from the other store.
+        open[2 * (store ^ usize::from(one_in(4))) + 1] = fastrand::u64(..=3);
+        let place = self.request(Caller::HeadOffice, Action::Place { lines: open });
+        if !self.step(&[place]).await {
+            return;
+        }
+        let order = place.id;
+        let pay = Action::Pay { order, amount: price(open) };
+        let mut requests = vec![self.request(Caller::HeadOffice, pay)];
+        match fastrand::u32(..16) {
+            0 => requests.push(self.request(Caller::HeadOffice, pay)),
+            1 => requests.push(self.request(Caller::Store(store), cancel_all(order))),
+            2 => requests.push(self.request(Caller::HeadOffice, Action::Move { order, lines: moved(open) })),
+            _ => {}
+        }
+        self.step(&requests).await;
+        for _ in 0..MAX_STEPS {
+            open = self.shared.open_units(order).await.unwrap_or(open);
+            let Some((row, _)) = fastrand::choice(lines_of(open).collect::<Vec<_>>()) else { return };
+            match fastrand::u32(..10) {
+                0..=2 => self.race_move(order, open, store_of(row)).await,
+                3..=5 => self.settle_lines(order, open, row).await,
+                6..=8 => self.block_and_fulfil(order, open, row).await,
+                _ => self.retry_empty_move(order, open).await,
+            }
+        }
+        let cancel = self.request(Caller::HeadOffice, cancel_all(order));
+        self.step(&[cancel]).await;
+    }
+
+    /// A store ends the whole order while head office moves it away.
+    async fn race_move(&mut self, order: u64, open: Units, store: usize) {
+        let action = if fastrand::bool() {
+            Action::Fulfil { order, lines: None, is_dated: one_in(5) }
+        } else {
+            cancel_all(order)
+        };
+        let by_store = self.request(Caller::Store(store), action);
+        let by_head_office = self.request(Caller::HeadOffice, Action::Move { order, lines: moved(open) });
+        self.step(&[by_store, by_head_office]).await;
+    }
+
+    /// A fulfillment and two cancellations compete for some of the open units. One asks for more money than all of them cost.
+    async fn settle_lines(&mut self, order: u64, open: Units, row: usize) {
+        let part = |caller: Caller| -> Units {
+            std::array::from_fn(|other| {
+                let most = if caller.has_row(other) { open[other].div_ceil(2) } else { 0 };
+                fastrand::u64(u64::from(other == row)..=most)
+            })
+        };
+        let caller = caller_for(row);
+        let fulfil =
+            self.request(caller, Action::Fulfil { order, lines: Some(part(caller)), is_dated: false });
+        let caller = caller_for(row);
+        let lines = part(caller);
+        let refund = match caller {
+            Caller::HeadOffice => RefundTerms::Priced(price(lines)),
+            Caller::Store(_) if fastrand::bool() => RefundTerms::Named,
+            Caller::Store(_) => RefundTerms::Unstated,
+        };
+        let cancel = self.request(caller, Action::Cancel { order, lines: Some(lines), refund });
+        let refund = RefundTerms::Priced(price(open) + UNIT_PRICE);
+        let excessive =
+            self.request(Caller::HeadOffice, Action::Cancel { order, lines: Some(on_row(row, 1)), refund });
+        self.step(&[fulfil, cancel, excessive]).await;
+    }
+
+    /// Blocks units that the order may need, often more than are on hand, and fulfils it while the block shrinks or ends.
+    async fn block_and_fulfil(&mut self, order: u64, open: Units, row: usize) {
+        let qty = if one_in(4) { fastrand::u64(1..=4) } else { fastrand::u64(14..=26) };
+        let block = self.request(caller_for(row), Action::Block { row, qty });
+        self.step(&[block]).await;
+        let unblock = |qty, is_write_off| Action::Unblock { block: block.id, row, qty, is_write_off };
+        let lines = (!one_in(3)).then(|| on_row(row, fastrand::u64(1..=open[row])));
+        let fulfil = self.request(caller_for(row), Action::Fulfil { order, lines, is_dated: one_in(4) });
+        let caller = if one_in(8) { Caller::Store(1 - store_of(row)) } else { caller_for(row) };
+        let shrink = self.request(caller, unblock(Some(fastrand::u64(1..=qty.min(3))), fastrand::bool()));
+        self.step(&[fulfil, shrink]).await;
+        let ends =
+            [true, false].map(|is_write_off| self.request(caller_for(row), unblock(None, is_write_off)));
+        self.step(&ends).await;
+    }
+
+    /// Retries a move that changed nothing after a real move, which it must not undo.
+    async fn retry_empty_move(&mut self, order: u64, open: Units) {
+        let [empty, real] =
+            [open, moved(open)].map(|lines| self.request(Caller::HeadOffice, Action::Move { order, lines }));
+        for request in [empty, real, empty] {
+            self.step(&[request]).await;
+        }
+    }
+}
+
+fn one_in(times: u32) -> bool {
+    fastrand::u32(..times) == 0
+}
+
+fn price(units: Units) -> u64 {
+    UNIT_PRICE * units.iter().sum::<u64>()
+}
+
+/// Head office or the row's store.
+fn caller_for(row: usize) -> Caller {
+    if fastrand::bool() { Caller::HeadOffice } else { Caller::Store(store_of(row)) }
+}
+
+fn cancel_all(order: u64) -> Action {
+    let refund = if fastrand::bool() { RefundTerms::Named } else { RefundTerms::Unstated };
+    Action::Cancel { order, lines: None, refund }
+}
+
+/// The same units, each in the other store.
+const fn moved([east_0, east_1, west_0, west_1]: Units) -> Units {
+    [west_0, west_1, east_0, east_1]
+}

@@ -1,0 +1,394 @@
+//! A sequential model of one group of rows, with its orders and blocks. It shares no code with the product.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Value, json};
+
+use super::request::{lines_of, on_row, store_of};
+use super::wire::{OCCURRED_AT, item_id};
+use super::{Action, Caller, RefundTerms, Request, STORES, Units};
+use crate::wire::{hold_id, order_id};
+
+/// What a correct cluster does with a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Decision {
+    /// It appends these ledger records. Each has the fields that the model predicts, with `null` for one that must be absent.
+    Applied(Vec<Value>),
+    /// It succeeds and changes nothing.
+    Replayed,
+    /// It refuses with this code.
+    Refused(&'static str),
+}
+
+/// The records of a successful request, of which a replay has none, or the code of a refusal.
+type Records = Result<Vec<Value>, &'static str>;
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Row {
+    on_hand: i64,
+    /// Reserved by unpaid orders.
+    unpaid: i64,
+    committed: i64,
+    blocked: i64,
+}
+
+impl Row {
+    const fn reserved(self) -> i64 {
+        self.unpaid + self.committed + self.blocked
+    }
+
+    const fn available(self) -> i64 {
+        self.on_hand - self.reserved()
+    }
+}
+
+#[derive(Debug, Clone, Default)]
+struct Order {
+    id: u64,
+    hold: u64,
+    open: Units,
+    /// The fulfilled and the cancelled units.
+    settled: Units,
+    has_fulfillment: bool,
+    /// The amount of the accepted payment.
+    paid: Option<u64>,
+    /// The amount of each refund that has one.
+    refunds: Vec<Option<u64>>,
+    is_ended_by_cancellation: bool,
+}
+
+impl Order {
+    fn is_open(&self) -> bool {
+        self.open != Units::default()
+    }
+
+    fn status(&self) -> &'static str {
+        match (self.is_open(), self.paid, self.has_fulfillment) {
+            (true, None, _) => "PLACED",
+            (true, Some(_), _) => "PAID",
+            (false, _, true) => "FULFILLED",
+            (false, _, false) => "CANCELLED",
+        }
+    }
+
+    fn event(&self, kind: &str) -> Value {
+        json!({"kind": kind, "orderId": order_id(self.id), "holdId": hold_id(self.hold), "status": self.status()})
+    }
+
+    /// A store needs a line of the order. Without `lines`, it needs every open one.
+    fn check_scope(&self, caller: Caller, lines: Option<Units>) -> Result<(), &'static str> {
+        let has_line = (0..4).any(|row| caller.has_row(row) && self.open[row] + self.settled[row] > 0);
+        let has_units = lines_of(lines.unwrap_or(self.open)).all(|(row, _)| caller.has_row(row));
+        require(has_line && has_units, "forbidden")
+    }
+
+    /// Takes `lines`, or all open units, out of a paid order.
+    fn settle(&mut self, lines: Option<Units>) -> Result<Units, &'static str> {
+        require(self.is_open() && self.paid.is_some(), "order_conflict")?;
+        let units = lines.unwrap_or(self.open);
+        for (row, qty) in lines_of(units) {
+            self.open[row] = self.open[row].checked_sub(qty).ok_or("exceeds_order")?;
+            self.settled[row] += qty;
+        }
+        Ok(units)
+    }
+
+    /// The amount of the refund for units that were just cancelled. An order's refunds either all have an amount or all lack one,
+    /// because nothing else keeps their sum within the payment.
+    fn refund_amount(&self, terms: RefundTerms) -> Result<Option<u64>, &'static str> {
+        let refunded: u64 = self.refunds.iter().flatten().sum();
+        let remaining = self.paid.unwrap_or_default() - refunded;
+        let has_unpriced = self.refunds.contains(&None);
+        match terms {
+            RefundTerms::Priced(amount) if amount <= remaining && !has_unpriced => Ok(Some(amount)),
+            RefundTerms::Priced(_) => Err("refund_exceeds_payment"),
+            _ if has_unpriced => Ok(None),
+            _ if remaining == 0 || self.status() == "CANCELLED" => Ok(Some(remaining)),
+            _ if refunded > 0 => Err("refund_exceeds_payment"),
+            _ => Ok(None),
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Block {
+    row: usize,
+    open: u64,
+    /// Whether the last units that left the block were written off.
+    is_written_off: bool,
+}
+
+/// The state of a group.
+#[derive(Debug, Clone, Default)]
+pub struct Group {
+    rows: [Row; 4],
+    orders: BTreeMap<u64, Order>,
+    blocks: BTreeMap<u64, Block>,
+    applied: BTreeSet<u64>,
+}
+
+fn require(condition: bool, code: &'static str) -> Result<(), &'static str> {
+    if condition { Ok(()) } else { Err(code) }
+}
+
+fn with(mut record: Value, field: &str, value: impl Into<Value>) -> Value {
+    record[field] = value.into();
+    record
+}
+
+impl Group {
+    /// Decides a request, and returns the state after it.
+    #[must_use]
+    pub fn apply(&self, request: &Request) -> (Decision, Self) {
+        let mut next = self.clone();
+        match next.execute(request) {
+            Err(code) => (Decision::Refused(code), self.clone()),
+            Ok(records) if records.is_empty() => (Decision::Replayed, next),
+            Ok(records) => {
+                next.applied.insert(request.id);
+                let with_actor = |record| with(record, "actor", request.caller.actor());
+                (Decision::Applied(records.into_iter().map(with_actor).collect()), next)
+            }
+        }
+    }
+
+    /// The open units that a successful response to `request` shows in this state. A store sees only its own.
+    #[must_use]
+    pub fn visible_units(&self, request: &Request) -> Units {
+        let of_order = |order: u64| self.orders.get(&order).map(|order| order.open);
+        let of_block = |block: u64| self.blocks.get(&block).map(|block| on_row(block.row, block.open));
+        let open = match request.action {
+            Action::Create { .. } => None,
+            Action::Place { .. } => of_order(request.id),
+            Action::Pay { order, .. }
+            | Action::Fulfil { order, .. }
+            | Action::Cancel { order, .. }
+            | Action::Move { order, .. } => of_order(order),
+            Action::Block { .. } => of_block(request.id),
+            Action::Unblock { block, .. } => of_block(block),
+        };
+        let open = open.unwrap_or_default();
+        std::array::from_fn(|row| if request.caller.has_row(row) { open[row] } else { 0 })
+    }
+
+    /// May leave the state half changed when it refuses.
+    fn execute(&mut self, request: &Request) -> Records {
+        if self.applied.contains(&request.id) {
+            return Ok(Vec::new());
+        }
+        match request.action {
+            Action::Create { row, opening } => {
+                let units = on_row(row, opening);
+                Ok(self.book(request, "CREATED", units, |row, qty| row.on_hand += qty))
+            }
+            Action::Place { lines } => {
+                self.check_stock(lines)?;
+                let order = Order { id: request.id, hold: request.id, open: lines, ..Order::default() };
+                let mut records = self.reserve(request, &order);
+                records.push(order.event("ORDER_PLACED"));
+                self.orders.insert(order.id, order);
+                Ok(records)
+            }
+            Action::Pay { order, amount } => {
+                self.on_order(order, |group, order| Ok(group.pay(request, order, amount)))
+            }
+            Action::Fulfil { order, lines, is_dated } => {
+                self.on_order(order, |group, order| group.fulfil(request, order, lines, is_dated))
+            }
+            Action::Cancel { order, lines, refund } => {
+                self.on_order(order, |group, order| group.cancel(request, order, lines, refund))
+            }
+            Action::Move { order, lines } => {
+                self.on_order(order, |group, order| group.replace(request, order, lines))
+            }
+            Action::Block { row, qty } => {
+                require(request.caller.has_row(row), "forbidden")?;
+                self.blocks.insert(request.id, Block { row, open: qty, is_written_off: false });
+                let records = self.book(request, "BLOCKED", on_row(row, qty), |row, qty| row.blocked += qty);
+                Ok(records.into_iter().map(|record| with(record, "holdId", hold_id(request.id))).collect())
+            }
+            Action::Unblock { block, qty, is_write_off, .. } => {
+                self.unblock(request, block, qty, is_write_off)
+            }
+        }
+    }
+
+    fn on_order(&mut self, id: u64, act: impl FnOnce(&mut Self, &mut Order) -> Records) -> Records {
+        let mut order = self.orders.remove(&id).ok_or("unknown_order")?;
+        let records = act(self, &mut order);
+        self.orders.insert(id, order);
+        records
+    }
+
+    /// Changes each row of `units`, and returns the movements.
+    fn book(
+        &mut self,
+        request: &Request,
+        kind: &str,
+        units: Units,
+        change: impl Fn(&mut Row, i64),
+    ) -> Vec<Value> {
+        let movement = |(index, qty): (usize, u64)| {
+            change(&mut self.rows[index], qty.cast_signed());
+            let (row, positive) = (self.rows[index], |qty: i64| (qty > 0).then_some(qty));
+            json!({
+                "kind": kind, "storeId": STORES[store_of(index)], "itemId": item_id(request.group, index), "qty": qty,
+                "available": row.available(), "reserved": row.reserved(),
+                "committed": positive(row.committed), "blocked": positive(row.blocked),
+            })
+        };
+        lines_of(units).map(movement).collect()
+    }
+
+    fn book_for_order(
+        &mut self,
+        (request, order): (&Request, &Order),
+        kind: &str,
+        units: Units,
+        change: impl Fn(&mut Row, i64),
+    ) -> Vec<Value> {
+        let name = |record| with(with(record, "orderId", order_id(order.id)), "holdId", hold_id(order.hold));
+        self.book(request, kind, units, change).into_iter().map(name).collect()
+    }
+
+    fn reserve(&mut self, request: &Request, order: &Order) -> Vec<Value> {
+        self.book_for_order((request, order), "RESERVED", order.open, |row, qty| row.unpaid += qty)
+    }
+
+    fn commit(&mut self, request: &Request, order: &Order) -> Vec<Value> {
+        self.book_for_order((request, order), "COMMITTED", order.open, |row, qty| {
+            row.unpaid -= qty;
+            row.committed += qty;
+        })
+    }
+
+    fn release(&mut self, request: &Request, order: &Order, units: Units) -> Vec<Value> {
+        self.book_for_order((request, order), "RELEASED", units, |row, qty| match order.paid {
+            Some(_) => row.committed -= qty,
+            None => row.unpaid -= qty,
+        })
+    }
+
+    fn check_stock(&self, units: Units) -> Result<(), &'static str> {
+        let is_available = |(row, qty): (usize, u64)| qty.cast_signed() <= self.rows[row].available();
+        require(lines_of(units).all(is_available), "insufficient_stock")
+    }
+
+    fn pay(&mut self, request: &Request, order: &mut Order, amount: u64) -> Vec<Value> {
+        let (mut records, kind) = if order.status() == "PLACED" {
+            order.paid = Some(amount);
+            (self.commit(request, order), "ORDER_PAID")
+        } else {
+            (Vec::new(), "ORDER_REFUND_DUE")
+        };
+        records.push(with(
+            with(order.event(kind), "paymentId", request.id.to_string()),
+            "amountMinor",
+            amount,
+        ));
+        records
+    }
+
+    fn fulfil(
+        &mut self,
+        request: &Request,
+        order: &mut Order,
+        lines: Option<Units>,
+        is_dated: bool,
+    ) -> Records {
+        order.check_scope(request.caller, lines)?;
+        let units = order.settle(lines)?;
+        order.has_fulfillment = true;
+        let takes_blocked = lines_of(units).any(|(row, qty)| {
+            let Row { on_hand, blocked, .. } = self.rows[row];
+            blocked > 0 && on_hand - blocked < qty.cast_signed()
+        });
+        require(is_dated || !takes_blocked, "stock_blocked")?;
+        let movements = self.book_for_order((request, order), "CONFIRMED", units, |row, qty| {
+            row.committed -= qty;
+            row.on_hand -= qty;
+        });
+        let dated =
+            movements.into_iter().map(|record| with(record, "occurredAt", is_dated.then_some(OCCURRED_AT)));
+        Ok(dated
+            .chain([with(order.event("ORDER_FULFILLED"), "fulfillmentId", request.id.to_string())])
+            .collect())
+    }
+
+    fn cancel(
+        &mut self,
+        request: &Request,
+        order: &mut Order,
+        lines: Option<Units>,
+        terms: RefundTerms,
+    ) -> Records {
+        order.check_scope(request.caller, lines)?;
+        // Nothing identifies a bare cancellation, so it counts as a retry of whichever one ended the order.
+        if order.is_ended_by_cancellation && lines.is_none() && terms == RefundTerms::Unstated {
+            return Ok(Vec::new());
+        }
+        let is_unpaid = order.status() == "PLACED" && lines.is_none();
+        let units = if is_unpaid {
+            order.settled = std::mem::take(&mut order.open);
+            order.settled
+        } else {
+            order.settle(lines)?
+        };
+        order.is_ended_by_cancellation = !order.is_open();
+        let mut records = self.release(request, order, units);
+        let event = |order: &Order, kind| with(order.event(kind), "reason", request.id.to_string());
+        if order.status() == "CANCELLED" {
+            records.push(event(order, "ORDER_CANCELLED"));
+        }
+        if !is_unpaid {
+            let amount = order.refund_amount(terms)?;
+            order.refunds.push(amount);
+            let mut refund = with(event(order, "ORDER_LINES_CANCELLED"), "amountMinor", amount);
+            if terms != RefundTerms::Unstated {
+                refund["refundId"] = request.id.to_string().into();
+            }
+            records.push(refund);
+        }
+        Ok(records)
+    }
+
+    fn replace(&mut self, request: &Request, order: &mut Order, lines: Units) -> Records {
+        require(order.is_open(), "order_conflict")?;
+        let totals = |units: Units| [units[0] + units[2], units[1] + units[3]];
+        require(order.paid.is_none() || totals(lines) == totals(order.open), "totals_changed")?;
+        if lines == order.open {
+            return Ok(Vec::new());
+        }
+        // The order keeps the units that it has, even on an oversold row.
+        self.check_stock(std::array::from_fn(|row| lines[row].saturating_sub(order.open[row])))?;
+        let mut records = self.release(request, order, order.open);
+        (order.hold, order.open) = (request.id, lines);
+        records.extend(self.reserve(request, order));
+        if order.paid.is_some() {
+            records.extend(self.commit(request, order));
+        }
+        records.push(order.event("ORDER_LINES_REPLACED"));
+        Ok(records)
+    }
+
+    fn unblock(&mut self, request: &Request, id: u64, part: Option<u64>, is_write_off: bool) -> Records {
+        let Block { row, open, is_written_off } = *self.blocks.get(&id).ok_or("unknown_hold")?;
+        require(request.caller.has_row(row), "forbidden")?;
+        let other_end = if is_written_off { "hold_confirmed" } else { "hold_released" };
+        require(open > 0 || is_written_off == is_write_off, other_end)?;
+        let qty = part.unwrap_or(open);
+        require(qty <= open, "exceeds_hold")?;
+        if qty == 0 {
+            return Ok(Vec::new());
+        }
+        require(!is_write_off || qty.cast_signed() <= self.rows[row].on_hand, "below_zero")?;
+        self.blocks.insert(id, Block { row, open: open - qty, is_written_off: is_write_off });
+        let kind = if is_write_off { "WRITTEN_OFF" } else { "RELEASED" };
+        let records = self.book(request, kind, on_row(row, qty), |row, qty| {
+            row.blocked -= qty;
+            row.on_hand -= if is_write_off { qty } else { 0 };
+        });
+        let name = |record| with(with(record, "holdId", hold_id(id)), "reference", request.id.to_string());
+        Ok(records.into_iter().map(name).collect())
+    }
+}
