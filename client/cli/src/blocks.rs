@@ -9,6 +9,7 @@ use uuid::Uuid;
 use crate::CliResult;
 use crate::holds::print;
 use crate::line_args::{line, unless_empty};
+use crate::occurred::Occurred;
 use crate::output::Output;
 
 /// Subcommands of `holdfast block`.
@@ -34,7 +35,12 @@ pub enum BlockCommand {
     /// Put blocked units back on sale
     Release(EndArgs),
     /// Remove blocked units from the stock on hand, without counting a sale
-    WriteOff(EndArgs),
+    WriteOff {
+        #[command(flatten)]
+        args: EndArgs,
+        #[command(flatten)]
+        occurred: Occurred,
+    },
 }
 
 /// The arguments that `release` and `write-off` share.
@@ -71,7 +77,11 @@ impl BlockCommand {
                 client.block(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?
             }
             Self::Release(args) => client.release_block(args.block, &args.into_body()).await?,
-            Self::WriteOff(args) => client.write_off(args.block, &args.into_body()).await?,
+            Self::WriteOff { args, occurred } => {
+                let (block, mut body) = (args.block, args.into_body());
+                body.occurred_at = occurred.at;
+                client.write_off(block, &body).await?
+            }
         };
         print(out, &block)
     }

@@ -2,13 +2,14 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use holdfast_sdk::api::{
-    ConfirmHold, Hold, LineBody, NewHoldLines, NewSourcedHold, ReleaseHold, SourcedLineBody,
+    Hold, HoldConfirmation, LineBody, NewHoldLines, NewSourcedHold, ReleaseHold, SourcedLineBody,
 };
 use holdfast_sdk::model::{HoldId, ItemId, Owner, Reason, StoreId};
 use holdfast_sdk::{Client, HoldQuery};
 use uuid::Uuid;
 
 use crate::line_args::{line, sourced_line, unless_empty};
+use crate::occurred::Occurred;
 use crate::output::Output;
 use crate::row_name::{self, RowId};
 use crate::{CliResult, duration, paging, tables};
@@ -53,6 +54,11 @@ pub struct Confirm {
     /// If the hold has expired, try to take the stock again
     #[arg(long)]
     reacquire: bool,
+    /// Take the units even if they are blocked
+    #[arg(long)]
+    force: bool,
+    #[command(flatten)]
+    occurred: Occurred,
 }
 
 /// Arguments of `holdfast release`.
@@ -182,9 +188,10 @@ impl Reserve {
 
 impl Confirm {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let lines = unless_empty(self.lines);
-        let body = ConfirmHold { lines, reacquire: self.reacquire };
-        print(out, &client.confirm(self.hold, &body).await?)
+        let mut body = HoldConfirmation::new();
+        (body.lines, body.reacquire) = (unless_empty(self.lines), self.reacquire);
+        (body.force, body.occurred_at) = (self.force, self.occurred.at);
+        print(out, &client.report_confirmation(self.hold, &body).await?)
     }
 }
 

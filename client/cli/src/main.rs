@@ -35,6 +35,7 @@ mod ledger;
 mod line_args;
 mod members;
 mod movements;
+mod occurred;
 mod order_output;
 mod orders;
 mod output;
@@ -194,6 +195,12 @@ enum Command {
     ///
     /// Example: holdfast movements S1/MUG
     Movements(movements::Movements),
+    /// Undo a sale, receipt, return, adjustment, write-off, shipment or fulfillment that never happened
+    ///
+    /// The reversal occurs at the time of the original, and reopens its order, block or delivery. Correct a count by counting again.
+    ///
+    /// Example: holdfast reverse 42 --reason 'rung by mistake'
+    Reverse(movements::Reverse),
     /// Stream the change feed, reconnecting if a node fails
     ///
     /// Runs until interrupted. With -o json, prints one line per record with its cursor, and bookmark lines that contain only a
@@ -345,6 +352,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Transfer(command) => command.run(&client, out).await,
         Command::Batch(command) => command.run(&client, out, cli.idempotency_key).await,
         Command::Movements(command) => command.run(&client, out).await,
+        Command::Reverse(command) => command.run(&client, out).await,
         Command::Watch(command) => closed_pipe::while_stdout_is_read(command.run(&client, out)).await,
         Command::Import(command) => command.run(&client, out).await,
         Command::Export(command) => command.run(&client, out).await,

@@ -1,10 +1,10 @@
-//! `holdfast movements`: queries the ledger.
+//! `holdfast movements` and `reverse`: query the ledger, and undo a mistake in it.
 
 use clap::Args;
 use comfy_table::Table;
 use futures_util::{StreamExt, TryStreamExt};
-use holdfast_sdk::api::Record;
-use holdfast_sdk::model::{ItemId, Reference, StoreId};
+use holdfast_sdk::api::{NewReversal, Record};
+use holdfast_sdk::model::{ItemId, Reason, Reference, StoreId};
 use holdfast_sdk::{Client, MovementQuery};
 
 use crate::output::Output;
@@ -60,6 +60,23 @@ impl Movements {
             }
         };
         paging::print(out, &found, self.limit, tables::records)
+    }
+}
+
+/// Arguments of `holdfast reverse`.
+#[derive(Debug, Args)]
+pub struct Reverse {
+    /// Sequence number of the movement, or of the ORDER_FULFILLED or ORDER_RETURNED record for all of its lines
+    seq: u64,
+    /// Reason to record in the ledger. Repeat it to retry safely
+    #[arg(long)]
+    reason: Reason,
+}
+
+impl Reverse {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let row = client.reverse_movement(self.seq, &NewReversal::new(self.reason)).await?;
+        out.print(&row, |row| tables::rows(std::slice::from_ref(row)))
     }
 }
 

@@ -26,7 +26,7 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         out.line(&format!("deferred fulfillment, hold {}", order.hold_id))?;
     }
     for part in &order.fulfillments {
-        out.line(&format!("fulfillment {}: {}", part.fulfillment_id, units(&part.lines)))?;
+        out.line(&format!("fulfillment {}: {}", part.fulfillment_id, units_or_reversed(&part.lines)))?;
     }
     for part in &order.refunds {
         let amount = amount(part.amount_minor, part.currency.as_deref());
@@ -35,13 +35,18 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     for part in &order.returns {
         let to = part.to_store_id.as_ref().map(|store| format!(" to {store}")).unwrap_or_default();
         let block = part.block_id.as_ref().map(|block| format!(" in block {block}")).unwrap_or_default();
-        out.line(&format!("return {}{to}{block}: {}", part.return_id, units(&part.lines)))?;
+        out.line(&format!("return {}{to}{block}: {}", part.return_id, units_or_reversed(&part.lines)))?;
     }
     Ok(())
 }
 
 fn amount(minor_units: Option<u64>, currency: Option<&str>) -> String {
     minor_units.zip(currency).map(|(units, currency)| format!(" {units} {currency}")).unwrap_or_default()
+}
+
+/// A fulfillment or return that was reversed keeps its id, and has no lines.
+fn units_or_reversed(lines: &[OrderUnits]) -> String {
+    if lines.is_empty() { "reversed".to_owned() } else { units(lines) }
 }
 
 /// Formats lines in the notation of the arguments.

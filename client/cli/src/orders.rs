@@ -13,6 +13,7 @@ use holdfast_sdk::{Client, Error, OrderQuery};
 use uuid::Uuid;
 
 use crate::line_args::{line, sourced_line, unless_empty};
+use crate::occurred::Occurred;
 use crate::order_output::{list, print};
 use crate::output::Output;
 use crate::row_args::RowArgs;
@@ -50,6 +51,9 @@ pub enum OrderCommand {
         /// Let several stores share a group's line that no single store can supply
         #[arg(long)]
         allow_split: bool,
+        /// Apply the change only if the order still has this hold, which means that it has not been moved
+        #[arg(long, value_name = "HOLD")]
+        if_hold: Option<HoldId>,
     },
     /// Extend the time in which an order can be paid
     Extend {
@@ -95,6 +99,14 @@ pub enum OrderCommand {
         /// Fulfillment ID, generated if omitted. Reuse it to retry safely
         #[arg(long)]
         id: Option<FulfillmentId>,
+        /// Take the units even if they are blocked
+        #[arg(long)]
+        force: bool,
+        /// Apply the change only if the order still has this hold, which means that it has not been moved
+        #[arg(long, value_name = "HOLD")]
+        if_hold: Option<HoldId>,
+        #[command(flatten)]
+        occurred: Occurred,
     },
     /// Cancel an unpaid order, or open units of a paid, deferred order
     ///
@@ -200,6 +212,9 @@ pub struct CancelArgs {
     /// Currency code, such as EUR
     #[arg(long, requires = "amount_minor")]
     currency: Option<Currency>,
+    /// Apply the change only if the order still has this hold, which means that it has not been moved
+    #[arg(long, value_name = "HOLD")]
+    if_hold: Option<HoldId>,
 }
 
 /// Arguments of `holdfast order return`.
@@ -222,6 +237,8 @@ pub struct ReturnArgs {
     /// Return ID, generated if omitted. Reuse it to retry safely
     #[arg(long)]
     id: Option<ReturnId>,
+    #[command(flatten)]
+    occurred: Occurred,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -251,10 +268,10 @@ impl OrderCommand {
             Self::AtRisk { row, limit } => return at_risk(client, out, &row, limit).await,
             Self::Place(args) => args.send(client).await?,
             Self::Get { order } => client.get_order(order).await?,
-            Self::Lines { order, lines, hold, allow_split } => {
+            Self::Lines { order, lines, hold, allow_split, if_hold } => {
                 let hold = hold.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
                 let mut body = NewOrderLines::new(lines);
-                (body.hold_id, body.allow_split) = (Some(hold), allow_split);
+                (body.hold_id, body.allow_split, body.if_hold_id) = (Some(hold), allow_split, if_hold);
                 let replaced = client.move_order_lines(order, body).await;
                 replaced.map_err(|error| error.about(&format!("retry with --hold {hold}")))?
             }
@@ -266,9 +283,10 @@ impl OrderCommand {
                 (body.reacquire, body.hold_id) = (reacquire.then_some(true), hold);
                 client.report_payment(order, &body).await?
             }
-            Self::Fulfil { order, lines, id } => {
+            Self::Fulfil { order, lines, id, force, if_hold, occurred } => {
                 let mut body = NewFulfillment::new(id.unwrap_or_else(|| generated_id("F")));
-                body.lines = unless_empty(lines);
+                (body.lines, body.occurred_at) = (unless_empty(lines), occurred.at);
+                (body.force, body.if_hold_id) = (force, if_hold);
                 let fulfilled = client.fulfil_order(order, &body).await;
                 fulfilled.map_err(|error| error.about(&format!("retry with --id {}", body.fulfillment_id)))?
             }
@@ -312,7 +330,8 @@ impl CancelArgs {
     async fn send(self, client: &Client) -> Result<Order, Error> {
         let mut body = CancelOrder::new();
         (body.lines, body.reason, body.refund_id) = (unless_empty(self.lines), self.reason, self.refund_id);
-        (body.amount_minor, body.currency) = (self.amount_minor, self.currency);
+        (body.amount_minor, body.currency, body.if_hold_id) =
+            (self.amount_minor, self.currency, self.if_hold);
         client.cancel_order_lines(self.order, body).await
     }
 }
@@ -321,6 +340,7 @@ impl ReturnArgs {
     async fn send(self, client: &Client) -> Result<Order, Error> {
         let mut body = NewReturn::new(self.id.unwrap_or_else(|| generated_id("RET")), self.lines);
         (body.to_store_id, body.blocked, body.reason) = (self.to, self.blocked, self.reason);
+        body.occurred_at = self.occurred.at;
         let returned = client.return_order(self.order, &body).await;
         returned.map_err(|error| error.about(&format!("retry with --id {}", body.return_id)))
     }

@@ -2,10 +2,11 @@
 
 use clap::{Args, Subcommand};
 use futures_util::TryStreamExt;
-use holdfast_sdk::api::{Adjust, Count, NewSku, Receive, Row, RowPolicy, Sale};
+use holdfast_sdk::api::{Adjustment, Count, NewSku, Receive, Row, RowPolicy, Sale};
 use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId};
 use holdfast_sdk::{Client, RowQuery};
 
+use crate::occurred::Occurred;
 use crate::output::Output;
 use crate::row_args::{Operands, Positional, RowArgs, value};
 use crate::{CliResult, paging, tables};
@@ -48,6 +49,8 @@ pub enum Sku {
         /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
+        #[command(flatten)]
+        occurred: Occurred,
     },
     /// Record a physical stock count
     Count {
@@ -191,9 +194,11 @@ impl Sku {
                 client.create_sku(&NewSku { store_id: store, item_id: item, available }).await?
             }
             Self::Get(row) => client.row(&row.store, &row.item).await?,
-            Self::Adjust { row, reason, reference, expected_version } => {
-                let body = Adjust { delta: row.rest.0, reason, reference, expected_version };
-                client.adjust(&row.store, &row.item, &body).await?
+            Self::Adjust { row, reason, reference, expected_version, occurred } => {
+                let mut body = Adjustment::new(row.rest.0, reason);
+                (body.reference, body.expected_version, body.occurred_at) =
+                    (reference, expected_version, occurred.at);
+                client.report_adjustment(&row.store, &row.item, &body).await?
             }
             Self::Count { row, as_of_seq, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;

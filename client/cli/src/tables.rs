@@ -206,6 +206,7 @@ pub fn records(records: &[Record]) -> Table {
                 movement.signals.join(" "),
                 String::new(),
                 or_blank(movement.reference.as_ref()),
+                or_blank(movement.reverses_seq),
             ]
         }
         Record::Order(event) => {
@@ -217,11 +218,11 @@ pub fn records(records: &[Record]) -> Table {
                 or_blank(event.reason.as_ref()),
             ]);
             cells.resize(17, String::new());
-            cells.extend([or_blank(order_part(event)), or_blank(event.reference.as_ref())]);
+            cells.extend([or_blank(order_part(event)), or_blank(event.reference.as_ref()), String::new()]);
             cells
         }
     };
-    let optional = ["committed", "blocked", "signals", "part", "reference"];
+    let optional = ["committed", "blocked", "signals", "part", "reference", "reverses"];
     sparse_table(&always, &optional, records.iter().map(line).collect())
 }
 

@@ -1,11 +1,12 @@
 //! `holdfast transfer`: moves stock between stores, and announces deliveries from suppliers.
 
 use clap::{Args, Subcommand, ValueEnum};
-use holdfast_sdk::api::{Cancel, Close, NewShipment, ReceiveTransfer, Transfer, time};
-use holdfast_sdk::model::{ItemId, Quantity, Reason, Reference, StoreId, TransferId};
+use holdfast_sdk::api::{Close, NewShipment, Transfer, TransferCancellation, TransferReceipt, time};
+use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
 use uuid::Uuid;
 
+use crate::occurred::Occurred;
 use crate::output::Output;
 use crate::row_args::{ITEM, Operands, Positional, RowArgs, value};
 use crate::row_name::{self, RowId};
@@ -24,6 +25,11 @@ pub enum TransferCommand {
         /// Record the receipt at the destination in the same step
         #[arg(long, conflicts_with = "expected_at")]
         at_once: bool,
+        /// Ship units of this block. They are not incoming, and arrive in a new block
+        #[arg(long, value_name = "BLOCK")]
+        from_block: Option<HoldId>,
+        #[command(flatten)]
+        occurred: Occurred,
         #[command(flatten)]
         details: ShipmentArgs,
     },
@@ -55,6 +61,8 @@ pub enum TransferCommand {
         /// Units received. Defaults to everything still in transit
         #[arg(value_parser = quantity)]
         qty: Option<Quantity>,
+        #[command(flatten)]
+        occurred: Occurred,
     },
     /// Close a transfer whose remaining units will not arrive
     Close {
@@ -71,6 +79,8 @@ pub enum TransferCommand {
         /// Reason to record in the ledger
         #[arg(long)]
         reason: Option<Reason>,
+        #[command(flatten)]
+        occurred: Occurred,
     },
 }
 
@@ -215,9 +225,10 @@ impl TransferCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let transfer = match self {
             Self::List(args) => return args.run(client, out).await,
-            Self::Ship { source, at_once, details } => {
+            Self::Ship { source, at_once, from_block, occurred, details } => {
                 let mut body = NewShipment::new(source.item, source.rest.to, source.rest.qty);
                 (body.from_store_id, body.at_once) = (Some(source.store), at_once);
+                (body.from_block_id, body.occurred_at) = (from_block, occurred.at);
                 details.send(client, body).await?
             }
             Self::Expect { destination, supplier, details } => {
@@ -226,11 +237,17 @@ impl TransferCommand {
                 details.send(client, body).await?
             }
             Self::Get { transfer } => client.get_transfer(transfer).await?,
-            Self::Receive { transfer, qty } => {
-                client.receive_transfer(transfer, &ReceiveTransfer { qty }).await?
+            Self::Receive { transfer, qty, occurred } => {
+                let mut body = TransferReceipt::new();
+                (body.qty, body.occurred_at) = (qty, occurred.at);
+                client.report_transfer_receipt(transfer, &body).await?
             }
             Self::Close { transfer, reason } => client.close_transfer(transfer, &Close { reason }).await?,
-            Self::Cancel { transfer, reason } => client.cancel_transfer(transfer, &Cancel { reason }).await?,
+            Self::Cancel { transfer, reason, occurred } => {
+                let mut body = TransferCancellation::new();
+                (body.reason, body.occurred_at) = (reason, occurred.at);
+                client.report_transfer_cancellation(transfer, &body).await?
+            }
         };
         out.print(&transfer, |transfer| tables::transfers(std::slice::from_ref(transfer)))
     }

@@ -121,13 +121,14 @@ fn line(cursor: &Cursor, record: &Record) -> String {
     format!("{}\n", printable(&line))
 }
 
-/// Returns a movement's committed and blocked balances and its signals, or the part of an order that an event records.
+/// Returns what a movement reverses, its committed and blocked balances and its signals, or the part of an order that an event records.
 fn annotations(record: &Record) -> Vec<String> {
     match record {
         Record::Movement(movement) => {
             let balances = [("committed", movement.committed), ("blocked", movement.blocked)];
             let balances = balances.into_iter().filter_map(|(name, qty)| Some(format!("{name} {}", qty?)));
-            balances.chain(movement.signals.iter().cloned()).collect()
+            let reversed = movement.reverses_seq.map(|seq| format!("reverses {seq}"));
+            reversed.into_iter().chain(balances).chain(movement.signals.iter().cloned()).collect()
         }
         Record::Order(event) => {
             order_part(event).map(|id| format!("{id}: {}", units(&event.lines))).into_iter().collect()

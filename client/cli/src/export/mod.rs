@@ -107,6 +107,9 @@ const RECORD: &[Column] = &[
     ("refundId", Text),
     ("returnId", Text),
     ("lines", Json),
+    ("reversesSeq", Number),
+    ("reversedKind", Text),
+    ("alreadyCounted", Flag),
 ];
 
 /// The columns of one line of an open hold.
