@@ -220,14 +220,14 @@ pub(super) fn describe_transfers(document: &mut Document) {
                     Code::UnknownItem,
                     Code::TransferConflict,
                     Code::OverReceipt,
- Code::RecordChanged,
+                    Code::RecordChanged,
                     Code::IdempotencyKeyRequired,
                 ]),
             TransferRoute::Close => document
                 .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
                 .takes::<TransferClosure>()
                 .changes()
-.refuses(&[Code::RecordChanged])
+                .refuses(&[Code::RecordChanged])
                 .answers::<Transfer>(200, "The transfer.")
                 .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
             TransferRoute::Cancel => document

@@ -3,7 +3,7 @@
 
 use super::Inventory;
 use crate::key::{event_key, payment_refund_id, reversal_id};
-use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, OrderStatus, Request, Seq};
+use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, Request, Seq};
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
 const DEDUP_ACCOUNTED_BYTES: u64 = 80;
@@ -75,18 +75,11 @@ impl Inventory {
     /// The records in the table of store events that a command consults besides its own event.
     fn markers_of(&self, command: &Command) -> impl Iterator<Item = u128> {
         let payment = match command.plain() {
-            // Most payments buy an open order, and must not wait for the archive.
+            // Any payment can end up due for a refund, because its order may change before the entry is applied.
             Command::Order {
-                order,
                 action: OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. },
-            } if self.has_version_7()
-                && self
-                    .orders
-                    .find(*order)
-                    .is_none_or(|ix| self.orders.get(ix).status != OrderStatus::Placed) =>
-            {
-                Some(payment_refund_id(payment))
-            }
+                ..
+            } if self.has_version_7() => Some(payment_refund_id(payment)),
             _ => None,
         };
         let reversals = command.originals().iter().map(|original| reversal_id(original.seq));

@@ -106,7 +106,15 @@ impl ReversalQuery {
     ) -> Result<Vec<Movement>, Stop<E>> {
         Ok(match read(seq)? {
             Record::Movement(correction) if correction.is_already_counted_correction() => {
-                read(correction.prev_seq)?.into_movement().into_iter().collect()
+                // The block of goods that arrived blocked lies between their receipt and its correction.
+                match read(correction.prev_seq)?.into_movement() {
+                    Some(block) if block.kind == MovementKind::Blocked => {
+                        read(block.prev_seq)?.into_movement()
+                    }
+                    original => original,
+                }
+                .into_iter()
+                .collect()
             }
             Record::Movement(movement) => vec![movement],
             Record::Order(event) => {
