@@ -55,7 +55,7 @@ async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own(
 
     let seen = node.seen();
     let [batch] = &seen[..] else { panic!("one request for all: {seen:?}") };
-    assert_eq!(batch.path, "/batch?details=true");
+    assert_eq!(batch.path, "/batch?details=true&modelVersion=7");
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&batch.body).unwrap();
     let Command::Reserve { hold, .. } = &sent[0].command else { panic!("{sent:?}") };
     assert!(!hold.uuid().is_nil());
@@ -71,7 +71,7 @@ async fn what_is_refused_of_all_is_asked_for_one_by_one() {
         let node = Node::start([trouble, no_calls(), Act::json(&held())]).await;
         client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
-        assert_eq!(paths, ["/batch?details=true", CALLS_PATH, "/holds"]);
+        assert_eq!(paths, ["/batch?details=true&modelVersion=7", CALLS_PATH, "/holds"]);
     }
 }
 

@@ -66,6 +66,7 @@ mod rust_sdk_guide;
 mod security;
 mod setting_files;
 mod shelves;
+mod shop_floor;
 mod sinks;
 mod sinks_cursor;
 mod sinks_scram;

@@ -92,13 +92,16 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
     let refunder = Refunder::start(204).await;
     let service = OrderService::start(&cluster, &["--refund-url", &refunder.url]).await;
     let shop = service.http();
-    let order = paid_order(&shop, 4).await;
+    let order = paid_order(&shop, 2).await;
     let cancel = format!("{order}/cancel");
 
     let priced = json!({"lines": lines(1), "refundId": "Köln 7", "amountMinor": 225, "currency": "EUR"});
     shop.post(&cancel, priced.clone()).await.expect(200);
-    settled(&shop, &order).await;
+    let first = settled(&shop, &order).await;
     assert_eq!(shop.post(&cancel, priced).await.expect(200).header("idempotency-replayed"), "true");
+
+    let order = paid_order(&shop, 3).await;
+    let cancel = format!("{order}/cancel");
     for _ in 0..2 {
         shop.post_with_key(&cancel, "short-pick", json!({"lines": lines(1)})).await.expect(200);
     }
@@ -106,16 +109,17 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
     shop.post_with_key(&cancel, "second-short-pick", json!({"lines": lines(1)})).await.expect(200);
     let state = settled(&shop, &order).await;
     assert_eq!((&state["status"], &state["payments"][0]["status"]), (&json!("PAID"), &json!("ACCEPTED")));
-    assert_eq!(stock(&node).await, [5, 1, 1, 0]);
+    assert_eq!(stock(&node).await, [5, 2, 2, 0]);
 
     let asked = refunder.asked();
-    assert_eq!((asked.len(), state["refunds"].as_array().unwrap().len()), (3, 3), "{asked:?}");
-    let part_of = json!({"orderId": state["orderId"], "paymentId": "p1", "reference": "web 7"});
-    let expected = json!({"refundId": "Köln 7", "lines": lines(1), "amountMinor": 225, "currency": "EUR", "partOf": part_of});
-    assert_eq!(asked["K%C3%B6ln%207"], [expected]);
-    for refund in &state["refunds"].as_array().unwrap()[1..] {
+    assert_eq!((asked.len(), state["refunds"].as_array().unwrap().len()), (3, 2), "{asked:?}");
+    let part_of =
+        |order: &Value| json!({"orderId": order["orderId"], "paymentId": "p1", "reference": "web 7"});
+    let expected = json!({"refundId": "Köln 7", "lines": lines(1), "amountMinor": 225, "currency": "EUR", "partOf": part_of(&first)});
+    assert_eq!(asked[first["refunds"][0]["idempotencyKey"].as_str().unwrap()], [expected]);
+    for refund in state["refunds"].as_array().unwrap() {
         let id = refund["refundId"].as_str().unwrap();
-        let unpriced = json!({"refundId": id, "lines": lines(1), "amountMinor": null, "currency": null, "partOf": part_of});
+        let unpriced = json!({"refundId": id, "lines": lines(1), "amountMinor": null, "currency": null, "partOf": part_of(&state)});
         assert_eq!(asked[id], [unpriced]);
     }
     cluster.audit().await;

@@ -127,3 +127,23 @@ async fn dead_letters_are_kept_whole_until_they_are_removed() {
     cluster.equal_digests().await;
     cluster.audit().await;
 }
+
+#[tokio::test]
+async fn the_times_of_dead_letters_and_api_keys_survive_downtime() {
+    let mut cluster = Cluster::start_asking(1, &[]).await;
+    let http = cluster.leader_http().await;
+    let letter = json!({"deadLetterId": id("D"), "storeId": "S1", "direction": "FROM_STORE", "reason": "r", "bodyBase64": ""});
+    http.post("/dead-letters", letter).await.expect(201);
+    crate::security::key(&http, "till", &["sell"], None).await;
+    let lists = async |http: &holdfast_e2e::Http| {
+        [http.get("/dead-letters").await.expect(200).body, http.get("/keys").await.expect(200).body]
+    };
+    let before = lists(&http).await;
+
+    cluster.nodes[0].kill().await;
+    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+    cluster.start_node(0);
+    let http = cluster.leader_http().await;
+    http.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 1})).await.expect(201);
+    assert_eq!(lists(&http).await, before);
+}

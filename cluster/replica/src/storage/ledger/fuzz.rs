@@ -111,5 +111,9 @@ fn a_read_fails_instead_of_skipping_a_missing_block() {
     for after in [0, 2] {
         let error = ledger.movements(Seq(after), 10).unwrap_err();
         assert!(error.to_string().contains("record 3 is missing"), "{error}");
+        let error = ledger.blocks(Seq(after), Seq(5), usize::MAX).unwrap_err();
+        assert!(error.to_string().contains("record 3 is missing"), "{error}");
     }
+    assert_eq!(ledger.blocks(Seq(0), Seq(2), usize::MAX).unwrap().len(), 2);
+    assert_eq!(ledger.blocks(Seq(3), Seq(5), usize::MAX).unwrap().len(), 2);
 }

@@ -1,0 +1,72 @@
+//! Store events that name an order, a delivery or another event, through the sync service.
+
+use holdfast_e2e::Sync;
+use serde_json::{Value, json};
+
+use super::Shop;
+
+fn event(id: &str, at: &Value, kind: &str, mut members: Value) -> Value {
+    (members["eventId"], members["occurredAt"], members["type"]) = (id.into(), at.clone(), kind.into());
+    members
+}
+
+async fn report(sync: &Sync, event: &Value) -> Value {
+    sync.http().post("/stores/S1/events", event.clone()).await.expect(200).body["results"][0].take()
+}
+
+#[tokio::test]
+async fn events_settle_their_documents_in_any_order() {
+    let mut shop = Shop::start(3, 5).await;
+    let sync = Sync::start(&shop.cluster, &[]).await;
+    let order = shop.paid_order(2).await;
+    let before = shop.now().await;
+    let delivery = shop.expect_delivery(12).await;
+    let after = shop.now().await;
+    let events = [
+        event("count", &after, "COUNT", json!({"itemId": "A", "counted": 14})),
+        event("void", &after, "VOID", json!({"voidsEventId": "sale"})),
+        event("sale", &before, "SALE", json!({"itemId": "A", "qty": 3})),
+        event("waste", &before, "WASTE", json!({"itemId": "A", "qty": 1})),
+        event("in", &before, "RECEIPT", json!({"itemId": "A", "qty": 12, "transferId": delivery})),
+        event("out", &before, "FULFILLMENT", json!({"orderId": order, "lines": [{"itemId": "A", "qty": 2}]})),
+    ];
+    for event in events.iter().chain(events.iter().rev()) {
+        let result = report(&sync, event).await;
+        assert!(result["deadLetterId"].is_null(), "{result}");
+    }
+    assert_eq!(shop.row("S1", ["onHand", "available", "sold", "incoming"]).await, [14, 14, 2, 0]);
+    assert_eq!(shop.get(&format!("/orders/{order}")).await["status"], "FULFILLED");
+    assert_eq!(shop.get(&format!("/transfers/{delivery}")).await["status"], "RECEIVED");
+    shop.cluster.equal_digests().await;
+    shop.cluster.audit().await;
+}
+
+#[tokio::test]
+async fn a_voided_sale_leaves_a_later_count_alone() {
+    let mut shop = Shop::start(1, 15).await;
+    let (sync, at) = (Sync::start(&shop.cluster, &[]).await, shop.now().await);
+    report(&sync, &event("sale", &at, "SALE", json!({"itemId": "A", "qty": 3}))).await;
+    shop.count(15).await;
+    report(&sync, &event("void", &shop.now().await, "VOID", json!({"voidsEventId": "sale"}))).await;
+    assert_eq!(shop.row("S1", ["onHand", "sold"]).await, [15, 0]);
+    shop.cluster.audit().await;
+}
+
+#[tokio::test]
+async fn a_handover_of_a_cancelled_order_is_booked_with_one_dead_letter() {
+    let mut shop = Shop::start(1, 5).await;
+    let (sync, order) = (Sync::start(&shop.cluster, &[]).await, shop.paid_order(2).await);
+    shop.post(&format!("/orders/{order}/cancel"), json!({})).await;
+    let members = json!({"orderId": order, "lines": [{"itemId": "A", "qty": 2}]});
+    let handover = event("out", &shop.now().await, "FULFILLMENT", members);
+
+    let (first, again) = (report(&sync, &handover).await, report(&sync, &handover).await);
+    assert_eq!((&first["status"], &again["status"]), (&json!("APPLIED"), &json!("REPEATED")));
+    assert!(
+        first["deadLetterId"].is_string() && first["deadLetterId"] == again["deadLetterId"],
+        "{first} {again}"
+    );
+    assert_eq!(shop.get("/cluster").await["deadLetters"], 1);
+    assert_eq!(shop.row("S1", ["onHand", "sold"]).await, [3, 2]);
+    shop.cluster.audit().await;
+}

@@ -1,0 +1,55 @@
+//! Refunds are neither lost nor larger than their payment.
+
+use holdfast_e2e::{OrderService, Refunder, eventually};
+use serde_json::json;
+
+use super::{Shop, lines, text};
+
+#[tokio::test]
+async fn two_orders_with_one_refund_id_are_both_refunded() {
+    let (shop, refunder) = (Shop::start(1, 5).await, Refunder::start(204).await);
+    let _service = OrderService::start(&shop.cluster, &["--refund-url", &refunder.url]).await;
+    let mut keys = Vec::new();
+    for _ in 0..2 {
+        let cancel = format!("/orders/{}/cancel", shop.paid_order(2).await);
+        let cancelled = shop.post(&cancel, json!({"refundId": "R1"})).await;
+        keys.push(text(&cancelled["refunds"][0]["idempotencyKey"]));
+        shop.node.post(&cancel, json!({"refundId": "R2"})).await.expect_problem(409, "order_conflict");
+    }
+    let asked =
+        eventually("both refunds are sent", || async { Some(refunder.asked()).filter(|it| it.len() == 2) })
+            .await;
+    keys.sort();
+    assert_eq!(Vec::from_iter(asked.into_keys()), keys);
+}
+
+#[tokio::test]
+async fn refunds_with_and_without_amounts_stay_within_the_payment() {
+    let shop = Shop::start(1, 10).await;
+    let priced = |id, amount| json!({"refundId": id, "lines": lines("S1", 1), "amountMinor": amount, "currency": "EUR"});
+    let cancel = format!("/orders/{}/cancel", shop.paid_order(4).await);
+    shop.post(&cancel, json!({"refundId": "R1", "lines": lines("S1", 3)})).await;
+    shop.node.post(&cancel, priced("R2", 4000)).await.expect_problem(409, "refund_exceeds_payment");
+
+    let cancel = format!("/orders/{}/cancel", shop.paid_order(4).await);
+    shop.post(&cancel, priced("R1", 3000)).await;
+    assert_eq!(shop.post(&cancel, json!({})).await["refunds"][1]["amountMinor"], 1000);
+}
+
+#[tokio::test]
+async fn a_payment_after_cancelling_an_expired_order_is_due_for_a_refund() {
+    let mut shop = Shop::start(1, 5).await;
+    let placed = shop.post("/orders", json!({"lines": lines("S1", 2), "ttlSeconds": 1})).await;
+    let path = format!("/orders/{}", text(&placed["orderId"]));
+    eventually("the order expires", || async {
+        (shop.get(&path).await["status"] == "EXPIRED").then_some(())
+    })
+    .await;
+    assert_eq!(shop.post(&format!("{path}/cancel"), json!({})).await["status"], "CANCELLED");
+
+    let payment = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "reacquire": true});
+    shop.node.post(&format!("{path}/payment"), payment).await;
+    assert_eq!(shop.get(&path).await["payments"][0]["status"], "REFUND_DUE");
+    assert_eq!(shop.row("S1", ["onHand", "sold"]).await, [5, 0]);
+    shop.cluster.audit().await;
+}
