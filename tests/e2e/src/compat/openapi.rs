@@ -3,6 +3,9 @@
 //! Descriptions, examples, formats and patterns are not compared: whether one pattern accepts all that another does cannot
 //! be decided here.
 
+use std::cell::RefCell;
+use std::collections::HashSet;
+
 use serde_json::{Value, json};
 
 const METHODS: [&str; 7] = ["get", "put", "post", "delete", "patch", "head", "options"];
@@ -10,7 +13,7 @@ const METHODS: [&str; 7] = ["get", "put", "post", "delete", "patch", "head", "op
 /// Stops the comparison of a schema that refers to itself. No body nests this deeply.
 const MAX_DEPTH: usize = 16;
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Direction {
     Request,
     Response,
@@ -19,7 +22,7 @@ enum Direction {
 /// Lists what a client of `released` would miss in `current`.
 #[must_use]
 pub fn breaking_changes(released: &Value, current: &Value) -> Vec<String> {
-    let documents = Documents { released, current };
+    let documents = Documents { released, current, compatible: RefCell::default() };
     let mut changes = Vec::new();
     for (path, old_item) in members(&released["paths"]) {
         let new_item = &current["paths"][path];
@@ -47,6 +50,8 @@ pub fn values_of(document: &Value, name: &str) -> Vec<String> {
 struct Documents<'a> {
     released: &'a Value,
     current: &'a Value,
+    /// The comparisons of schemas that found no change. Every error response has the same large schema.
+    compatible: RefCell<HashSet<(String, String, Direction, usize)>>,
 }
 
 impl Documents<'_> {
@@ -105,6 +110,10 @@ impl Documents<'_> {
         if old.is_null() || depth > MAX_DEPTH {
             return Vec::new();
         }
+        let comparison = (old.to_string(), new.to_string(), direction, depth);
+        if self.compatible.borrow().contains(&comparison) {
+            return Vec::new();
+        }
         let (old, new) = (alternatives(self.released, old), alternatives(self.current, new));
         let is_null = |one: &Value| one["type"] == "null";
         let mut changes = Vec::new();
@@ -120,6 +129,9 @@ impl Documents<'_> {
                 candidates.map(|new| self.alternative(at, old, new, direction, depth)).min_by_key(Vec::len);
             let what = old.get("const").unwrap_or(&old["type"]);
             changes.extend(closest.unwrap_or_else(|| vec![format!("{at}: {what} removed")]));
+        }
+        if changes.is_empty() {
+            self.compatible.borrow_mut().insert(comparison);
         }
         changes
     }
