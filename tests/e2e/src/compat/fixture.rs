@@ -38,10 +38,26 @@ impl Fixture {
     #[must_use]
     pub fn unpack(source: &Path) -> Self {
         let mut fixture = Self { expected: read_json(&source.join(EXPECTED)), dir: work_dir() };
-        correct_sellable(&mut fixture.expected);
-        list_undated_holds(&mut fixture.expected["contents"]);
+        if fixture.expected["modelVersion"].as_u64() <= Some(2) {
+            correct_sellable(&mut fixture.expected);
+            list_undated_holds(&mut fixture.expected["contents"]);
+        }
         tar(fixture.dir(), "-xzf", &source.join(ARCHIVE), &["--no-same-owner"]);
         fixture
+    }
+
+    /// The contents and the audit once every request has been retried. Retries bring archived records back into memory, which
+    /// changes the lists and the digest.
+    #[must_use]
+    pub fn state_after_retries(&self) -> Value {
+        let mut state = json!({"contents": self.expected["contents"], "audit": self.expected["audit"]});
+        if let Some(after) = self.expected.get("afterRetries") {
+            state["audit"] = after["audit"].clone();
+            for (path, response) in after["changedContents"].as_object().into_iter().flatten() {
+                state["contents"][path] = response.clone();
+            }
+        }
+        state
     }
 
     /// The directory with `node`, `sync` and the backups.
@@ -84,11 +100,17 @@ pub async fn retry(http: &Http, request: &Value) -> Value {
     let response = http.send(method, text("path"), &headers, Some(request["body"].clone())).await;
     let replayed = response.header("idempotency-replayed") == "true";
     let mut body = without_clock(response.body);
-    if let Some(problem) = body.as_object_mut().filter(|_| response.status >= 400) {
-        // The wording of an error is not part of the contract.
-        problem.retain(|name, _| name != "title" && name != "detail");
+    if response.status >= 400 {
+        remove_wording(&mut body);
     }
     json!({"status": response.status, "replayed": replayed, "body": body})
+}
+
+/// The wording of an error is not part of the contract.
+fn remove_wording(problem: &mut Value) {
+    let Some(members) = problem.as_object_mut() else { return };
+    members.retain(|name, _| name != "title" && name != "detail");
+    members.get_mut("failures").and_then(Value::as_array_mut).into_iter().flatten().for_each(remove_wording);
 }
 
 /// Waits until a sync service has applied everything that the node has.
@@ -113,8 +135,11 @@ pub async fn record(bin: &Path, out: &Path) {
     cluster.start_node(0);
     let node = cluster.leader_http().await;
     let cli = Cli::new(bin, &cluster, work.path());
-    let mut history = History::new(node.clone());
+    let mut history = History::new(node.clone()).await;
     history.widen_windows().await;
+    if history.has_archive() {
+        history.archive_first_records().await;
+    }
 
     // The sync service stops before the first subscription exists, so it never posts to a webhook.
     let mut sync = prepare_sync(work.path(), &cluster, authenticated);
@@ -129,16 +154,15 @@ pub async fn record(bin: &Path, out: &Path) {
     let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
     cli.json(&["backup", "full.backup"]).await;
 
+    if history.has_archive() {
+        history.archive_again().await;
+    }
     if authenticated {
         history.api_keys().await;
     }
     history.trade(TAIL_STORE).await;
     history.administer(3).await;
     history.read_ledger_from(3);
-    let mut retries = Vec::new();
-    for request in &history.retries {
-        retries.push(json!({"request": request, "response": retry(&node, request).await}));
-    }
     cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
     let status = node.get("/cluster").await.expect(200).body;
     assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
@@ -149,9 +173,11 @@ pub async fn record(bin: &Path, out: &Path) {
         "modelVersion": status["modelVersion"],
         "audit": node.get("/audit").await.expect(200).body,
         "contents": read_all(&node, &history.reads).await,
-        "retries": retries,
         "view": view,
     });
+    if history.has_archive() {
+        expected["archive"] = history.archive_bounds().await;
+    }
     // A crash leaves the tail in the log, whatever a release does on a clean shutdown.
     cluster.nodes[0].kill().await;
     let copied =
@@ -166,11 +192,29 @@ pub async fn record(bin: &Path, out: &Path) {
         backups.push(cli.json(&[&["backup", "verify"], chain].concat()).await);
     }
     expected["backups"] = json!(backups);
+    // This comes after the last copy of the data, in which the archived records must still be only in the archive.
+    record_retries(&node, &history, &mut expected).await;
 
     std::fs::rename(&sync.dir, work.path().join("sync")).expect("the view moves");
     let options = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "node", "sync"];
     tar(work.path(), "-czf", &out.join(ARCHIVE), &[&options[..], &BACKUP_CHAINS.concat()].concat());
     std::fs::write(out.join(EXPECTED), lines_of_json(&expected, 0) + "\n").expect("the record is written");
+}
+
+/// Adds the response to each retry to `expected`, and what the retries have changed.
+async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
+    let mut retries = Vec::new();
+    for request in &history.retries {
+        retries.push(json!({"request": request, "response": retry(node, request).await}));
+    }
+    expected["retries"] = json!(retries);
+
+    let audit = node.get("/audit").await.expect(200).body;
+    assert_eq!(audit["seq"], expected["audit"]["seq"], "a retry took effect again");
+    let mut contents = read_all(node, &history.reads).await;
+    let responses = contents.as_object_mut().expect("responses by path");
+    responses.retain(|path, response| *response != expected["contents"][path]);
+    expected["afterRetries"] = json!({"audit": audit, "changedContents": contents});
 }
 
 /// Compacts everything applied so far, so that neither a restart nor a backup can do without a snapshot.
@@ -247,7 +291,9 @@ fn without_clock(value: Value) -> Value {
 fn lines_of_json(value: &Value, depth: usize) -> String {
     let (open, members, close): (_, Vec<String>, _) = match value {
         Value::Array(items) if !items.is_empty() => ('[', items.iter().map(Value::to_string).collect(), ']'),
-        Value::Object(fields) if depth < 2 || fields.contains_key("next") => {
+        Value::Object(fields)
+            if depth < 2 || fields.contains_key("next") || fields.contains_key("/orders") =>
+        {
             let field = |(name, value)| format!("{}: {}", json!(name), lines_of_json(value, depth + 1));
             ('{', fields.iter().map(field).collect(), '}')
         }
@@ -257,7 +303,7 @@ fn lines_of_json(value: &Value, depth: usize) -> String {
     format!("{open}\n{indent} {}\n{indent}{close}", members.join(&format!(",\n{indent} ")))
 }
 
-/// The recorded releases show a retired row's stock as `sellable`. The value is derived, not stored, and the correct one is 0.
+/// The releases up to model version 2 show a retired row's stock as `sellable`. The value is derived, not stored, and the correct one is 0.
 fn correct_sellable(recorded: &mut Value) {
     match recorded {
         Value::Object(row) if row.get("retired") == Some(&Value::Bool(true)) => row["sellable"] = 0.into(),
@@ -267,8 +313,8 @@ fn correct_sellable(recorded: &mut Value) {
     }
 }
 
-/// The recorded releases count open holds without a deadline in `total`, but do not list them. Each was also recorded under its own
-/// path, and is expected after the dated ones, in creation order.
+/// The releases up to model version 2 count open holds without a deadline in `total`, but do not list them. Each was also recorded
+/// under its own path, and is expected after the dated ones, in creation order.
 fn list_undated_holds(contents: &mut Value) {
     let responses = contents.as_object().expect("responses by path");
     let records: Vec<&Value> =

@@ -1,27 +1,37 @@
 //! The requests from which a fixture is recorded. They reach every command and action of the model.
+//!
+//! This file has those of model versions 1 and 2, and the helpers. The modules have those of later versions.
+
+mod archive;
+mod facts;
+mod fulfillment;
+mod supply;
+mod version_6_defects;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
-use holdfast_model::UtcMillis;
+use holdfast_model::{ARCHIVE_VERSION, UtcMillis};
 use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::{Http, eventually};
 
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+const YEAR_MS: u64 = 365 * 24 * 60 * 60 * 1000;
 /// Open holds outlive any test run by far, so that none expires while a fixture is compared.
 const LONG_TTL_SECONDS: u64 = 365 * 24 * 60 * 60;
 
 /// Sends requests to one node and notes what a later build must read and retry.
 pub struct History {
     node: Http,
+    /// The model version at which the release starts a cluster.
+    model_version: u32,
     /// The store that the current round uses.
     store: String,
     last_id: u64,
     /// The paths whose responses make up the contents of the cluster.
     pub reads: Vec<String>,
-    /// The requests that carry an idempotency key or an event id.
+    /// The requests that carry an idempotency key, an event id or the id of a record.
     pub retries: Vec<Value>,
 }
 
@@ -32,20 +42,36 @@ fn minutes_ago(minutes: i64) -> String {
 }
 
 impl History {
-    pub fn new(node: Http) -> Self {
-        let reads = ["/holds", "/orders", "/orders?status=REFUND_DUE"].into_iter().chain([
-            "/subscriptions?secrets=1",
-            "/dead-letters",
-            "/config",
-        ]);
-        let reads = reads.map(str::to_owned).collect();
-        Self { node, store: String::new(), last_id: 0, reads, retries: Vec::new() }
+    pub async fn new(node: Http) -> Self {
+        let version = node.get("/cluster").await.expect(200).body["modelVersion"].clone();
+        // The earliest releases report no version.
+        let model_version = serde_json::from_value(version).unwrap_or(1);
+        let mut history = Self {
+            node,
+            model_version,
+            store: String::new(),
+            last_id: 0,
+            reads: Vec::new(),
+            retries: Vec::new(),
+        };
+        let lists =
+            ["/holds", "/orders", "/orders?status=REFUND_DUE", "/subscriptions?secrets=1", "/dead-letters"];
+        history.reads.extend(lists.into_iter().chain(["/config"]).map(str::to_owned));
+        if history.has_archive() {
+            let lists = ["/groups", "/transfers", "/holds?kind=BLOCK", "/orders?status=AWAITING_FULFILLMENT"];
+            history.reads.extend(lists.map(str::to_owned));
+        }
+        history
+    }
+
+    /// Whether the release has model version 6. Versions 3 to 5 were released together with it.
+    pub const fn has_archive(&self) -> bool {
+        self.model_version >= ARCHIVE_VERSION
     }
 
     /// Runs every command that changes stock, holds, transfers or orders, in a store of its own.
     pub async fn trade(&mut self, store: &str) {
-        store.clone_into(&mut self.store);
-        self.reads.extend([format!("/inventory/{store}/items"), format!("/inventory/{store}-2/items")]);
+        self.enter(store);
         self.rows().await;
         self.holds().await;
         self.transfers().await;
@@ -53,6 +79,22 @@ impl History {
         self.expiry().await;
         self.counts_with_a_basis().await;
         self.events_out_of_order().await;
+        if self.has_archive() {
+            self.timed_facts().await;
+            self.reactivation().await;
+            self.unicode_ids().await;
+            self.groups().await;
+            self.carts().await;
+            self.blocks().await;
+            self.incoming_stock().await;
+            self.signals().await;
+            self.deferred_order().await;
+            self.orders_in_other_states().await;
+            self.atomic_batches().await;
+        }
+        if self.model_version == 6 {
+            self.version_6_defects().await;
+        }
     }
 
     /// Store events of every type, for the sync service of the current store.
@@ -77,6 +119,11 @@ impl History {
             self.post("/subscriptions", body).await;
         }
         self.keyed(Method::DELETE, &format!("/subscriptions/{removed}"), json!({})).await;
+        if self.has_archive() {
+            let body = json!({"subscriptionId": self.id("W"), "storeId": self.store, "secret": secrets[0],
+                "url": "https://store.invalid/signals", "signals": ["LOW_STOCK", "OUT_OF_STOCK"]});
+            self.unkeyed("/subscriptions", body).await;
+        }
 
         let letters = [self.id("D"), self.id("D"), self.id("D")];
         for (id, direction) in letters.iter().zip(["TO_STORE", "FROM_STORE", "FROM_STORE"]) {
@@ -97,9 +144,12 @@ impl History {
 
     /// Widens the windows after which keys, events and ended records are forgotten.
     pub async fn widen_windows(&self) {
-        let year = 365 * DAY_MS;
-        let body =
-            json!({"keyWindowMs": year, "endedWindowMs": year, "eventWindowMs": year, "maxTtlMs": 10 * year});
+        self.set_windows(YEAR_MS).await;
+    }
+
+    async fn set_windows(&self, window_ms: u64) {
+        let body = json!({"keyWindowMs": window_ms, "endedWindowMs": window_ms, "eventWindowMs": window_ms,
+            "maxTtlMs": 10 * YEAR_MS});
         self.node.send(Method::PUT, "/config", &[], Some(body)).await.expect(200);
     }
 
@@ -136,10 +186,7 @@ impl History {
         self.keyed(Method::DELETE, &self.row("REMOVED"), json!({})).await;
 
         // A refusal is remembered under its key as well.
-        let (path, body) = (self.row("B/adjust"), json!({"delta": -1000, "reason": "typo"}));
-        let key = self.id("K");
-        self.node.post_with_key(&path, &key, body.clone()).await.expect(409);
-        self.retries.push(json!({"method": "POST", "path": path, "key": key, "body": body}));
+        self.refused(&self.row("B/adjust"), json!({"delta": -1000, "reason": "typo"}), "below_zero").await;
     }
 
     async fn holds(&mut self) {
@@ -167,7 +214,7 @@ impl History {
     }
 
     async fn transfers(&mut self) {
-        let row = json!({"storeId": format!("{}-2", self.store), "itemId": "A", "available": 0});
+        let row = json!({"storeId": self.other_store(), "itemId": "A", "available": 0});
         self.post("/admin/newSKU", row).await;
         self.transfer(true).await;
         self.transfer(false).await;
@@ -237,7 +284,7 @@ impl History {
             {"op": "sale", "storeId": store, "itemId": "BATCH-UNTIMED", "qty": 3,
                 "idempotencyKey": format!("{store}-batch-4")},
         ]});
-        self.event("/batch", batch).await;
+        self.unkeyed("/batch", batch).await;
     }
 
     /// Model versions 1 and 2 apply events in order of arrival, although the second one occurred first.
@@ -255,9 +302,19 @@ impl History {
             for ((action, mut body), age_minutes) in events.into_iter().zip([10, 24 * 60]) {
                 body["eventId"] = json!(format!("{item}-{age_minutes}"));
                 body["occurredAt"] = json!(minutes_ago(age_minutes));
-                self.event(&self.row(&format!("{item}/{action}")), body).await;
+                self.unkeyed(&self.row(&format!("{item}/{action}")), body).await;
             }
         }
+    }
+
+    /// Makes `store` the store of the requests that follow.
+    fn enter(&mut self, store: &str) {
+        store.clone_into(&mut self.store);
+        self.reads.extend([store, &self.other_store()].map(|store| format!("/inventory/{store}/items")));
+    }
+
+    fn other_store(&self) -> String {
+        format!("{}-2", self.store)
     }
 
     fn id(&mut self, prefix: &str) -> String {
@@ -273,6 +330,17 @@ impl History {
         json!({"storeId": self.store, "itemId": item, "qty": qty})
     }
 
+    /// A line for the group of both stores, which has the id of the first.
+    fn group_line(&self, item: &str, qty: u64) -> Value {
+        json!({"groupId": self.store, "itemId": item, "qty": qty})
+    }
+
+    async fn create_in_both_stores(&mut self, item: &str, available: u64) {
+        self.create(item, available).await;
+        let row = json!({"storeId": self.other_store(), "itemId": item, "available": available});
+        self.post("/admin/newSKU", row).await;
+    }
+
     /// Creates a row and returns the sequence of its first movement.
     async fn create(&mut self, item: &str, available: u64) -> Value {
         let body = json!({"storeId": self.store, "itemId": item, "available": available});
@@ -284,7 +352,7 @@ impl History {
     }
 
     async fn transfer(&mut self, at_once: bool) -> String {
-        let body = json!({"itemId": "A", "fromStoreId": self.store, "toStoreId": format!("{}-2", self.store),
+        let body = json!({"itemId": "A", "fromStoreId": self.store, "toStoreId": self.other_store(),
             "qty": 4, "atOnce": at_once, "reason": "rebalancing", "reference": "note 9"});
         self.create_at("/transfers", ("transferId", "T"), body).await
     }
@@ -295,19 +363,31 @@ impl History {
         self.create_at("/orders", ("orderId", "O"), body).await
     }
 
-    /// Creates a hold, a transfer or an order under a new id, and returns its path.
-    async fn create_at(
-        &mut self,
-        collection: &str,
-        (field, prefix): (&str, &str),
-        mut body: Value,
-    ) -> String {
+    /// Creates a hold, a transfer or an order under a new id and a key, and returns its path.
+    async fn create_at(&mut self, collection: &str, id: (&str, &str), mut body: Value) -> String {
+        let path = self.assign_id(collection, id, &mut body);
+        self.keyed(Method::POST, collection, body).await;
+        path
+    }
+
+    /// Like [`Self::create_at`], but only the id identifies a retry.
+    async fn create_by_id(&mut self, collection: &str, id: (&str, &str), mut body: Value) -> String {
+        let path = self.assign_id(collection, id, &mut body);
+        self.unkeyed(collection, body).await;
+        path
+    }
+
+    /// Puts a new id into `body`, and notes and returns the path of the record.
+    fn assign_id(&mut self, collection: &str, (field, prefix): (&str, &str), body: &mut Value) -> String {
         let id = self.id(prefix);
         let path = format!("{collection}/{id}");
         body[field] = json!(id);
-        self.keyed(Method::POST, collection, body).await;
         self.reads.push(path.clone());
         path
+    }
+
+    async fn read(&self, path: &str) -> Value {
+        self.node.get(path).await.expect(200).body
     }
 
     async fn post(&self, path: &str, body: Value) {
@@ -315,15 +395,27 @@ impl History {
         assert!(matches!(response.status, 200 | 201), "POST {path}: {response:?}");
     }
 
-    async fn event(&mut self, path: &str, body: Value) {
-        self.post(path, body.clone()).await;
-        self.retries.push(json!({"method": "POST", "path": path, "body": body}));
+    /// Posts a request whose retry is recognised by an id in it, or by the state that it left.
+    async fn unkeyed(&mut self, path: &str, body: Value) -> Value {
+        self.write(Method::POST, path, None, body).await
     }
 
     async fn keyed(&mut self, method: Method, path: &str, body: Value) -> Value {
         let key = self.id("K");
+        self.write(method, path, Some(&key), body).await
+    }
+
+    async fn refused(&mut self, path: &str, body: Value, code: &str) {
+        let key = self.id("K");
+        self.node.post_with_key(path, &key, body.clone()).await.expect_problem(409, code);
+        self.retries.push(json!({"method": "POST", "path": path, "key": key, "body": body}));
+    }
+
+    /// Sends a request that must succeed, and notes it as one to retry.
+    async fn write(&mut self, method: Method, path: &str, key: Option<&str>, body: Value) -> Value {
         self.retries.push(json!({"method": method.as_str(), "path": path, "key": key, "body": body}));
-        let response = self.node.send(method, path, &[("Idempotency-Key", &key)], Some(body)).await;
+        let headers = Vec::from_iter(key.map(|key| ("Idempotency-Key", key)));
+        let response = self.node.send(method, path, &headers, Some(body)).await;
         assert!(matches!(response.status, 200 | 201), "{path}: {response:?}");
         response.body
     }

@@ -12,9 +12,10 @@ pub mod surface;
 
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use reqwest::Method;
+use serde_json::{Value, json};
 
-use crate::{Http, binary};
+use crate::{Http, binary, eventually};
 
 /// The directory that holds the programs of this build.
 #[must_use]
@@ -37,7 +38,37 @@ pub fn read_json(path: &Path) -> Value {
 /// # Panics
 /// When the service does not report it.
 pub async fn view_rebuilds(sync: &Http) -> u64 {
-    let metrics = sync.get("/metrics").await.expect(200).text;
-    let value = metrics.lines().find_map(|line| line.strip_prefix("holdfast_sync_rebuilds_total "));
-    value.and_then(|value| value.parse().ok()).expect("the sync service counts rebuilds")
+    metric(sync, "holdfast_sync_rebuilds_total").await
+}
+
+/// The value of one series in `/metrics`.
+///
+/// # Panics
+/// When the server does not report it.
+pub async fn metric(server: &Http, series: &str) -> u64 {
+    let text = server.get("/metrics").await.expect(200).text;
+    let value = text.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok());
+    value.unwrap_or_else(|| panic!("/metrics has no {series}"))
+}
+
+/// Moves all ended records to the archive, and drops them from memory. Orders with a refund due stay. The limit on memory is
+/// restored afterwards.
+pub async fn archive_everything(leader: &Http) {
+    let limit = leader.get("/config").await.expect(200).body["recentHistoryBytes"].clone();
+    set_recent_history(leader, &json!(0)).await;
+    eventually("every ended record is only in the archive", || async {
+        let before = leader.get("/archive").await.expect(200).body;
+        // Repeated, because only a new log entry evicts more records and drops the indexed ones from memory.
+        set_recent_history(leader, &json!(0)).await;
+        let after = leader.get("/archive").await.expect(200).body;
+        (after["last"] != 0 && after["last"] == before["last"] && after["covered"] == after["last"])
+            .then_some(())
+    })
+    .await;
+    set_recent_history(leader, &limit).await;
+}
+
+/// Sets the limit on memory beyond which ended records are archived.
+pub async fn set_recent_history(leader: &Http, bytes: &Value) {
+    leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
 }

@@ -1,6 +1,7 @@
 //! An order, a store event and an idempotency key that the release wrote, and that must keep their one effect in the archive.
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_e2e::compat::{archive_everything, metric};
+use holdfast_e2e::{Cluster, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -40,24 +41,15 @@ impl ReleasedWrites {
         writes
     }
 
-    /// Moves all ended records to the archive, and drops them from memory. The limit on memory is restored afterwards.
-    async fn archive(leader: &Http) {
-        let limit = leader.get("/config").await.expect(200).body["recentHistoryBytes"].clone();
-        eventually("every ended record is only in the archive", || async {
-            // Repeated, because only a new log entry drops the indexed records from memory.
-            set_recent_history(leader, &json!(0)).await;
-            let recent = metric(leader, "holdfast_recent_history_bytes").await;
-            let status = leader.get("/archive").await.expect(200).body;
-            (recent == 0 && status["last"] != 0 && status["covered"] == status["last"]).then_some(())
-        })
-        .await;
-        set_recent_history(leader, &limit).await;
-    }
-
     /// Archives everything. Every node must then find the order, and the leader must recognise each retry by its archive.
     pub async fn check(&self, cluster: &mut Cluster) {
         let leader = cluster.leader_http().await;
-        Self::archive(&leader).await;
+        archive_everything(&leader).await;
+        assert_eq!(
+            metric(&leader, "holdfast_recent_history_bytes").await,
+            0,
+            "ended records are still in memory"
+        );
         for node in &cluster.nodes {
             let order = node.http().get(&format!("/orders/{}", self.order)).await.expect(200).body;
             assert_eq!(order["status"], "PAID", "node {}: {order}", node.id);
@@ -84,10 +76,6 @@ impl ReleasedWrites {
     }
 }
 
-async fn set_recent_history(leader: &Http, bytes: &Value) {
-    leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
-}
-
 /// The archive hits of all nodes, since any of them may have become the leader.
 async fn hits(cluster: &Cluster) -> u64 {
     let mut total = 0;
@@ -95,10 +83,4 @@ async fn hits(cluster: &Cluster) -> u64 {
         total += metric(&node.http(), "holdfast_archive_lookups_total{result=\"hit\"}").await;
     }
     total
-}
-
-async fn metric(node: &Http, series: &str) -> u64 {
-    let text = node.get("/metrics").await.expect(200).text;
-    let value = text.lines().find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok());
-    value.unwrap_or_else(|| panic!("/metrics has no {series}"))
 }

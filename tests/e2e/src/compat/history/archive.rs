@@ -1,0 +1,66 @@
+//! Model version 6: records that move to the archive, come back from it, and are trimmed from it.
+
+use std::time::Duration;
+
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::{History, minutes_ago};
+use crate::compat::archive_everything;
+use crate::compat::fixture::retry;
+use crate::eventually;
+
+/// The store whose ended records are already archived when the snapshot is taken.
+const ARCHIVED_STORE: &str = "OLD";
+
+/// The least that the windows for keys, events and ended records can be set to.
+const SHORTEST_WINDOW: Duration = Duration::from_secs(60);
+
+impl History {
+    /// Archives one key that [`Self::archive_again`] trims, and then a record of each kind. This must start the history.
+    pub async fn archive_first_records(&mut self) {
+        self.enter(ARCHIVED_STORE);
+        let row = json!({"storeId": ARCHIVED_STORE, "itemId": "A", "available": 50});
+        self.node.post_with_key("/admin/newSKU", "trimmed", row).await.expect(201);
+        archive_everything(&self.node).await;
+
+        self.create("B", 10).await;
+        let sale = json!({"qty": 1, "eventId": "archived", "occurredAt": minutes_ago(0)});
+        self.unkeyed(&self.row("A/sale"), sale).await;
+        let hold = self.create_by_id("/holds", ("holdId", "H"), json!({"lines": [self.line("A", 1)]})).await;
+        self.unkeyed(&format!("{hold}/confirm"), json!({})).await;
+        self.groups().await;
+        self.blocks().await;
+        self.incoming_stock().await;
+        self.deferred_order().await;
+        self.atomic_batches().await;
+        archive_everything(&self.node).await;
+        let limits = json!({"ledgerRetentionMs": 3_000_000_000_000_u64, "ledgerRetentionBytes": 1_u64 << 40});
+        self.keyed(Method::PUT, "/config", limits).await;
+    }
+
+    /// Brings the archived records back, archives them again with all that ended since, and trims the oldest record.
+    /// The ledger must have been trimmed past its first record.
+    pub async fn archive_again(&mut self) {
+        for request in &self.retries {
+            retry(&self.node, request).await;
+        }
+        archive_everything(&self.node).await;
+
+        // Nothing is in memory for the short windows to evict, and the archive is only trimmed as far as the ledger.
+        self.set_windows(SHORTEST_WINDOW.as_millis().try_into().expect("a minute fits")).await;
+        tokio::time::sleep(SHORTEST_WINDOW).await;
+        eventually("the archive is trimmed", || async {
+            (self.read("/archive").await["start"] == 2).then_some(())
+        })
+        .await;
+        self.widen_windows().await;
+    }
+
+    /// The positions of the archive's oldest and newest records.
+    pub async fn archive_bounds(&self) -> Value {
+        let status = self.read("/archive").await;
+        assert_eq!(status["covered"], status["last"], "the next entry would change the digest");
+        json!({"start": status["start"], "last": status["last"]})
+    }
+}
