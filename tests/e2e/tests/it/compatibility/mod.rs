@@ -6,8 +6,13 @@ mod stored_data;
 #[rustfmt::skip]
 #[allow(deprecated, clippy::all, clippy::pedantic)]
 #[path = "../../../../fixtures/42a3f96/sdk_program.rs"]
-mod sdk_program;
+mod sdk_program_42a3f96;
 
+#[allow(deprecated)]
+#[path = "../../../../fixtures/6adace1/sdk_program.rs"]
+mod sdk_program_6adace1;
+
+use std::error::Error;
 use std::path::{Path, PathBuf};
 
 use holdfast_e2e::compat::current_bin;
@@ -19,17 +24,32 @@ fn fixture_dir(commit: &str) -> PathBuf {
 }
 
 #[tokio::test]
-async fn the_surface_contains_that_of_42a3f96() {
+async fn the_surface_contains_that_of_every_release() {
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
     let current = Surface::capture(&current_bin(), &scripts).await;
-    let changes = current.breaking_changes(&Surface::read(&fixture_dir("42a3f96")));
-    assert!(changes.is_empty(), "programs written against 42a3f96 would break:\n{}", changes.join("\n"));
+    for release in ["42a3f96", "6adace1"] {
+        let changes = current.breaking_changes(&Surface::read(&fixture_dir(release)));
+        assert!(
+            changes.is_empty(),
+            "programs written against {release} would break:\n{}",
+            changes.join("\n")
+        );
+    }
 }
 
 #[tokio::test]
 async fn a_program_written_against_the_sdk_of_42a3f96_runs_unchanged() {
+    run_on_a_new_cluster(sdk_program_42a3f96::run).await;
+}
+
+#[tokio::test]
+async fn a_program_written_against_the_sdk_of_6adace1_runs_unchanged() {
+    run_on_a_new_cluster(sdk_program_6adace1::run).await;
+}
+
+async fn run_on_a_new_cluster(program: impl AsyncFnOnce(Vec<String>, &str) -> Result<(), Box<dyn Error>>) {
     let mut cluster = Cluster::start_asking(3, &[]).await;
-    let program = sdk_program::run(cluster.endpoints(), ADMIN_KEY);
+    let program = program(cluster.endpoints(), ADMIN_KEY);
     tokio::time::timeout(PATIENCE, program).await.expect("the program ends").expect("the program succeeds");
     cluster.equal_digests().await;
     cluster.audit().await;

@@ -19,6 +19,11 @@ macro_rules! releases {
             }
 
             #[tokio::test]
+            async fn retries_are_recognised_if_the_model_version_is_raised_first() {
+                super::retries_after_raise($commit).await;
+            }
+
+            #[tokio::test]
             async fn the_backups_verify_and_restore() {
                 super::backups($commit).await;
             }
@@ -34,6 +39,7 @@ macro_rules! releases {
 releases! {
     written_by_9c8d1cd = "9c8d1cd",
     written_by_42a3f96 = "42a3f96",
+    written_by_6adace1 = "6adace1",
 }
 
 async fn data_directory(commit: &str) {
@@ -44,18 +50,35 @@ async fn data_directory(commit: &str) {
     assert_eq!(status["snapshotIndex"], expected["snapshotIndex"], "the state must come from the log tail");
     assert_eq!(status["modelVersion"], expected["modelVersion"], "starting must not change the rules");
     check_state(&node, expected).await;
+    check_archive(&node, expected).await;
+    let retried = fixture.state_after_retries();
     check_retries(&node, expected).await;
-    check_state(&node, expected).await;
+    check_state(&node, &retried).await;
+    assert_eq!(
+        node.get("/cluster").await.body["modelVersion"],
+        expected["modelVersion"],
+        "a retry changed the rules"
+    );
 
     raise_model_version(&fixture, &cluster).await;
     check_retries(&node, expected).await;
-    check_state(&node, expected).await;
+    check_state(&node, &retried).await;
 
     // What this build writes of the old state must load as the same state.
     node.post("/cluster/snapshot", json!({})).await.expect(200);
     cluster.nodes[0].kill().await;
     cluster.start_node(0);
-    check_state(&cluster.leader_http().await, expected).await;
+    check_state(&cluster.leader_http().await, &retried).await;
+}
+
+/// No earlier retry has brought the archived records back, so the newest rules must find them in the archive.
+async fn retries_after_raise(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    raise_model_version(&fixture, &cluster).await;
+    check_state(&node, &fixture.expected).await;
+    check_retries(&node, &fixture.expected).await;
+    check_state(&node, &fixture.state_after_retries()).await;
 }
 
 async fn backups(commit: &str) {
@@ -71,6 +94,7 @@ async fn backups(commit: &str) {
             .await;
         let (_cluster, node) = start(&fixture, cluster, "restored/node-1").await;
         check_state(&node, &fixture.expected).await;
+        check_archive(&node, &fixture.expected).await;
         check_retries(&node, &fixture.expected).await;
     }
 }
@@ -117,6 +141,12 @@ async fn check_state(node: &Http, expected: &Value) {
     let mut audit = expected["audit"].clone();
     audit["digest"].as_object_mut().expect("a digest").retain(|part, _| part != "config" && part != "total");
     assert_contains("the audit", &audit, &node.get("/audit").await.expect(200).body);
+}
+
+/// A release without an archive must open with an empty one.
+async fn check_archive(node: &Http, expected: &Value) {
+    let bounds = expected.get("archive").cloned().unwrap_or_else(|| json!({"last": 0}));
+    assert_contains("the archive", &bounds, &node.get("/archive").await.expect(200).body);
 }
 
 async fn check_retries(node: &Http, expected: &Value) {
