@@ -33,14 +33,14 @@ impl DeferredOrder {
         }
     }
 
-    /// Checks that a leader of this build refuses the order and changes nothing, while a member runs the release.
+    /// Checks that a leader of this build refuses the order and changes nothing, while a member runs a release without deferred orders.
     pub async fn expect_refusal(&self, leader: &Http) {
         leader.post("/orders", self.body()).await.expect_problem(422, "model_version");
         leader.get(&format!("/orders/{}", self.order)).await.expect(404);
         self.check_row(leader, 0, 0).await;
     }
 
-    /// Places and pays the order that was refused before, and blocks more units of its row.
+    /// Places and pays the order, and blocks more units of its row.
     pub async fn commit_and_block(&self, leader: &Http) {
         let placed = leader.post("/orders", self.body()).await.expect(201).body;
         let payment = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "holdId": placed["holdId"]});
@@ -51,7 +51,7 @@ impl DeferredOrder {
         self.check_row(leader, ORDERED, BLOCKED).await;
     }
 
-    /// Sells, adjusts, counts and reads the row. The released CLI sees committed and blocked units as reserved.
+    /// Sells, adjusts, counts and reads the row. `reserved` includes committed and blocked units.
     pub async fn change_with_released_cli(&mut self, cli: &Cli, leader: &Http) {
         let size = BATCH_SIZE.to_string();
         let load = ["--connections", "1", "--rate", "10", "--seconds", "1"];

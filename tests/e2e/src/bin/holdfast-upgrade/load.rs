@@ -10,6 +10,8 @@ use holdfast_model::UtcMillis;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
+use crate::shop::Shop;
+
 /// Concurrent customers that call the nodes directly.
 const CUSTOMERS: usize = 4;
 
@@ -43,6 +45,8 @@ pub struct Load {
     nodes: Vec<Http>,
     order: Http,
     sync: Http,
+    /// Absent if the release has no deferred orders.
+    shop: Option<Shop>,
     sold_directly: Shelf,
     ordered: Shelf,
     reported: Shelf,
@@ -56,11 +60,12 @@ pub struct Load {
 
 impl Load {
     /// Creates the rows.
-    pub async fn new(nodes: Vec<Http>, order: Http, sync: Http) -> Self {
+    pub async fn new(nodes: Vec<Http>, order: Http, sync: Http, shop: Option<Shop>) -> Self {
         let load = Self {
             nodes,
             order,
             sync,
+            shop,
             sold_directly: Shelf::new("DIRECT"),
             ordered: Shelf::new("ORDERED"),
             reported: Shelf::new("REPORTED"),
@@ -89,6 +94,7 @@ impl Load {
             join_all(customers),
             repeat(done, async || self.order().await),
             repeat(done, async || self.report().await),
+            join_all(self.shop.iter().map(|shop| repeat(done, async || shop.round().await))),
         );
     }
 
@@ -99,11 +105,17 @@ impl Load {
             assert_eq!((&row["onHand"], &row["reserved"]), (&json!(shelf.on_hand.get()), &json!(0)), "{row}");
         }
         assert_eq!(node.get("/dead-letters").await.expect(200).body["deadLetters"], json!([]));
+        if let Some(shop) = &self.shop {
+            shop.check(node).await;
+        }
     }
 
     pub fn summary(&self) -> String {
         let (purchases, orders, events) = (self.purchases.get(), self.orders.get(), self.events.get());
-        format!("{purchases} purchases, {orders} paid orders, {events} store events")
+        let deferred = self.shop.as_ref().map_or(0, Shop::orders);
+        format!(
+            "{purchases} purchases, {orders} paid orders, {deferred} deferred orders, {events} store events"
+        )
     }
 
     fn shelves(&self) -> [&Shelf; 5] {
@@ -188,7 +200,7 @@ async fn repeat(done: &Cell<bool>, work: impl AsyncFn()) {
 }
 
 /// Sends an idempotent write to one server after another. It retries only what the API tells clients to retry.
-async fn post(servers: &[Http], path: &str, body: Value) -> Value {
+pub async fn post(servers: &[Http], path: &str, body: Value) -> Value {
     let mut servers = servers.iter().cycle();
     eventually(&format!("a response to POST {path}"), || {
         let request = servers.next().expect("there is a server").post(path, body.clone());

@@ -6,11 +6,13 @@ mod archived;
 mod deferred;
 mod load;
 mod migration;
+mod release;
 mod released_cli;
 mod rollout;
+mod shop;
 
 use std::panic::AssertUnwindSafe;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Instant;
 
@@ -20,11 +22,8 @@ use serde_json::json;
 
 use crate::archived::ReleasedWrites;
 use crate::deferred::DeferredOrder;
-use crate::migration::SledLedger;
+use crate::migration::EarlierLedger;
 use crate::rollout::{Build, CatchUp, Rollout};
-
-/// The newest model version that the released nodes support.
-const RELEASED_MODEL_VERSION: u32 = 2;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
@@ -45,8 +44,18 @@ async fn main() -> ExitCode {
 }
 
 async fn upgrade(released: PathBuf) -> String {
-    let mut rollout = start(&released).await;
-    let released_writes = ReleasedWrites::write(&rollout.cluster.leader_http().await).await;
+    step("every program is the released one");
+    let mut rollout = Rollout::start(&released).await;
+    let release = rollout.release;
+    println!("the release supports model version {}, and this build {MODEL_VERSION}", release.model_version);
+    rollout.exercise().await;
+    let leader = rollout.cluster.leader_http().await;
+    let released_writes = ReleasedWrites::write(&leader).await;
+    let mut deferred = DeferredOrder::prepare(&leader).await;
+    if release.has_archive() {
+        deferred.commit_and_block(&leader).await;
+        released_writes.check(&mut rollout.cluster).await;
+    }
 
     step("each release sends the other a snapshot, and leads it");
     rollout.restart(0, Build::Current, CatchUp::Snapshot).await;
@@ -56,7 +65,7 @@ async fn upgrade(released: PathBuf) -> String {
     step("a mixed cluster stays at a model version that the released nodes support");
     rollout.lead(0).await;
     let leader = rollout.cluster.http(0);
-    if MODEL_VERSION > RELEASED_MODEL_VERSION {
+    if MODEL_VERSION > release.model_version {
         let refused =
             leader.post("/cluster/model-version", json!({})).await.expect_problem(422, "model_version");
         for member in ["member 2", "member 3"] {
@@ -65,29 +74,32 @@ async fn upgrade(released: PathBuf) -> String {
     }
     // API keys need version 2, which every member supports.
     leader.post("/keys", json!({"name": "mixed", "roles": ["sell"]})).await.expect(201);
-    let mut deferred = DeferredOrder::prepare(&leader).await;
-    deferred.expect_refusal(&leader).await;
+    if release.has_archive() {
+        released_writes.check(&mut rollout.cluster).await;
+    } else {
+        deferred.expect_refusal(&leader).await;
+    }
     rollout.exercise().await;
-    rollout.expect_model_version(RELEASED_MODEL_VERSION).await;
+    rollout.expect_model_version(release.model_version).await;
 
     step("the other nodes start from the files of the release");
     rollout.restart(1, Build::Current, CatchUp::Log).await;
     rollout.lead(2).await;
-    rollout.expect_model_version(RELEASED_MODEL_VERSION).await;
+    rollout.expect_model_version(release.model_version).await;
     rollout.restart(2, Build::Current, CatchUp::Log).await;
 
     step("every node runs this build");
     rollout.exercise().await;
 
     step("the released CLI raises the model version");
-    let sled_ledger = SledLedger::read(&mut rollout.cluster).await;
+    let ledger = EarlierLedger::read(&mut rollout.cluster, release).await;
     rollout.cli.raise_model_version().await;
     rollout.exercise().await;
     rollout.expect_model_version(MODEL_VERSION).await;
     rollout.cluster.http(1).post("/keys", json!({"name": "upgraded", "roles": ["sell"]})).await.expect(201);
 
-    step("the ledger moves from sled to segment files");
-    sled_ledger.check_migrated(&rollout.cluster).await;
+    step("the ledger is in segment files, and serves the same feed");
+    ledger.check_migrated(&rollout.cluster).await;
     rollout.exercise().await;
 
     step("the release's order, event and key are archived, and keep their one effect");
@@ -95,7 +107,9 @@ async fn upgrade(released: PathBuf) -> String {
 
     step("a deferred order works, and the released CLI changes a row with committed and blocked units");
     let leader = rollout.cluster.leader_http().await;
-    deferred.commit_and_block(&leader).await;
+    if !release.has_archive() {
+        deferred.commit_and_block(&leader).await;
+    }
     deferred.change_with_released_cli(rollout.cli.released(), &leader).await;
     rollout.exercise().await;
 
@@ -105,15 +119,8 @@ async fn upgrade(released: PathBuf) -> String {
     let leader = rollout.cluster.leader_http().await;
     deferred.complete(rollout.cli.released(), &leader).await;
     released_writes.check(&mut rollout.cluster).await;
-    sled_ledger.check_migrated(&rollout.cluster).await;
+    ledger.check_migrated(&rollout.cluster).await;
     rollout.finish().await
-}
-
-async fn start(released: &Path) -> Rollout {
-    step("every program is the released one");
-    let mut rollout = Rollout::start(released).await;
-    rollout.exercise().await;
-    rollout
 }
 
 fn step(text: &str) {

@@ -1,21 +1,29 @@
-//! The ledger's move from sled, in which the release stores it, to segment files.
+//! The ledger across the raise of the model version, which moves that of 42a3f96 from sled to segment files.
 
 use holdfast_e2e::{Cluster, Http, Node, eventually};
 use serde_json::Value;
+
+use crate::release::Release;
 
 /// The files by which a directory is a sled database.
 const SLED_FILES: [&str; 2] = ["db", "conf"];
 
 const PAGE_RECORDS: usize = 1000;
 
-/// The feed as it was read from sled.
-pub struct SledLedger(Vec<Value>);
+/// The feed as it was before the raise.
+pub struct EarlierLedger(Vec<Value>);
 
-impl SledLedger {
+impl EarlierLedger {
     /// Checks that every node could still be downgraded, and reads the whole feed.
-    pub async fn read(cluster: &mut Cluster) -> Self {
+    pub async fn read(cluster: &mut Cluster, release: Release) -> Self {
+        let expected = if release.has_archive() { 0 } else { SLED_FILES.len() };
         for node in &cluster.nodes {
-            assert_eq!(sled_files(node), SLED_FILES.len(), "node {} has left sled too early", node.id);
+            assert_eq!(
+                sled_files(node),
+                expected,
+                "node {} has left the ledger format of the release",
+                node.id
+            );
         }
         let records = feed(&cluster.leader_http().await).await;
         assert!(!records.is_empty(), "the feed is empty");
@@ -27,7 +35,7 @@ impl SledLedger {
         for node in &cluster.nodes {
             eventually("the ledger has left sled", || async { (sled_files(node) == 0).then_some(()) }).await;
             let records = feed(&node.http()).await;
-            assert!(records.starts_with(&self.0), "the migration changed the feed of node {}", node.id);
+            assert!(records.starts_with(&self.0), "the raise changed the feed of node {}", node.id);
         }
     }
 }

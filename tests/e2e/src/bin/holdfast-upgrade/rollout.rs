@@ -3,13 +3,15 @@
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::compat::view_rebuilds;
-use holdfast_e2e::{ADMIN_KEY, Cluster, Http, OrderService, Sync, eventually};
+use holdfast_e2e::compat::{set_recent_history, view_rebuilds};
+use holdfast_e2e::{ADMIN_KEY, Cluster, Http, OrderService, Refunder, Sync, eventually};
 use serde_json::json;
 use tempfile::TempDir;
 
 use crate::load::Load;
+use crate::release::Release;
 use crate::released_cli::ReleasedCli;
+use crate::shop::Shop;
 
 /// How often a leadership transfer is requested at most: it fails while the target lags.
 const TRANSFER_ATTEMPTS: u32 = 50;
@@ -34,6 +36,7 @@ pub enum CatchUp {
 }
 
 pub struct Rollout {
+    pub release: Release,
     pub cli: ReleasedCli,
     order: OrderService,
     sync: Sync,
@@ -57,8 +60,11 @@ impl Rollout {
             cluster.nodes[index].run_program(Some(released_node.clone()));
             cluster.start_node(index);
         }
-        cluster.leader().await;
-        let mut order = OrderService::prepare(&cluster, &["--api-key-file", key_file]);
+        let leader = cluster.leader_http().await;
+        let release = Release::of(&leader).await;
+        let refunder = Refunder::start(200).await;
+        let mut order =
+            OrderService::prepare(&cluster, &["--api-key-file", key_file, "--refund-url", &refunder.url]);
         let mut sync = Sync::prepare(&cluster, &["--api-key-file", key_file]);
         for service in [&mut *order, &mut *sync] {
             service.run_from(bin);
@@ -67,9 +73,16 @@ impl Rollout {
         }
         let nodes = (0..3).map(|index| cluster.http(index)).collect();
         let [order_http, sync_http] = [order.http(), sync.http()].map(|http| http.with_key(Some(ADMIN_KEY)));
-        let load = Load::new(nodes, order_http, sync_http).await;
+        let shop = if release.has_archive() {
+            // Every record is archived as soon as it ends, so both builds write the archive and look ids up in it.
+            set_recent_history(&leader, &json!(0)).await;
+            Some(Shop::open(&leader, &order_http, refunder).await)
+        } else {
+            None
+        };
+        let load = Load::new(nodes, order_http, sync_http, shop).await;
         let cli = ReleasedCli::start(bin, &cluster, dir.path());
-        Self { cli, order, sync, cluster, load, released_node, _dir: dir }
+        Self { release, cli, order, sync, cluster, load, released_node, _dir: dir }
     }
 
     /// Stops a node and starts it again under load.

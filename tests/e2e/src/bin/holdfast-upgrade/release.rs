@@ -1,0 +1,27 @@
+//! What the release that the upgrade starts from supports.
+
+use holdfast_e2e::Http;
+use holdfast_model::ARCHIVE_VERSION;
+
+/// The model version of API keys. 42a3f96 supports it, but starts a cluster at version 1.
+const API_KEY_VERSION: u32 = 2;
+
+#[derive(Clone, Copy)]
+pub struct Release {
+    /// The newest model version that the released nodes support.
+    pub model_version: u32,
+}
+
+impl Release {
+    /// Identifies the release by a cluster that it has just bootstrapped.
+    pub async fn of(node: &Http) -> Self {
+        let version = node.get("/cluster").await.expect(200).body["modelVersion"].clone();
+        let version: u32 = serde_json::from_value(version).expect("the release reports its model version");
+        Self { model_version: version.max(API_KEY_VERSION) }
+    }
+
+    /// Whether it has the archive, and with it deferred orders and a ledger in segment files. All three were released together.
+    pub const fn has_archive(self) -> bool {
+        self.model_version >= ARCHIVE_VERSION
+    }
+}
