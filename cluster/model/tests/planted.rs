@@ -5,6 +5,10 @@
 mod chain;
 #[path = "it/chain_driver.rs"]
 mod driver;
+#[path = "it/floor/mod.rs"]
+mod floor;
+#[path = "it/leader.rs"]
+mod leader;
 
 use holdfast_model::planted::{Bug, plant};
 
@@ -43,4 +47,33 @@ fn a_deferred_order_that_is_sold_at_payment_is_caught() {
 fn units_that_are_returned_twice_are_caught() {
     let violations = violations_with(Bug::ReturnedTwice);
     assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
+}
+
+/// The violations that days on the shop floor show with `bug`, and do not show without it.
+fn floor_violations_with(bug: Bug) -> Vec<String> {
+    let clean = floor::driver::run(1..=200);
+    assert_eq!(clean.violations, [""; 0]);
+    assert_eq!(clean.missing(), [""; 0]);
+    plant(Some(bug));
+    let violations = floor::driver::run(1..=50).violations;
+    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
+    violations
+}
+
+#[test]
+fn a_late_fulfillment_that_is_subtracted_after_a_count_is_caught() {
+    let violations = floor_violations_with(Bug::LateFulfillmentSubtractedAfterCount);
+    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+}
+
+#[test]
+fn a_reversal_that_is_added_after_a_count_is_caught() {
+    let violations = floor_violations_with(Bug::ReversalAddedAfterCount);
+    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+}
+
+#[test]
+fn a_scope_that_only_the_node_checks_is_caught() {
+    let violations = floor_violations_with(Bug::ScopeCheckedOnlyByNode);
+    assert!(violations.iter().any(|it| it.contains("from another store's shelf")), "{violations:#?}");
 }

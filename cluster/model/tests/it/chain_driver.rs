@@ -5,16 +5,15 @@ mod adapter;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use fastrand::Rng;
 use holdfast_model::{
-    ClusterTime, Command, Entry, Event, Fact, FactKind, HoldId, Inventory, Key, Line, Occurred, OrderAction,
-    OrderId, PaymentOutcome, Quantity, ReceiptKind, Record, Replay, Reply, Request, Seq, TransferId,
-    UtcMillis, codec, fingerprint,
+    Command, Event, Fact, FactKind, HoldId, Key, Line, Occurred, OrderAction, OrderId, PaymentOutcome,
+    Quantity, ReceiptKind, Request, Seq, TransferId, UtcMillis, fingerprint,
 };
 use uuid::Uuid;
 
 use crate::chain::operation::Operation;
 use crate::chain::{Central, Chain, Day, Habits, Observed, Report, SITUATIONS, Shelf, Step};
+use crate::leader::{Leader, MIDNIGHT_MS};
 use adapter::line;
 
 /// A trading day of about twelve hours.
@@ -26,9 +25,6 @@ const RUSH: Day = Day { max_gap_ms: 1, ..DAY };
 /// An hour in which most of the trade is online.
 const ONLINE: Day =
     Day { max_gap_ms: 20_000, online: Some(Habits { ttl_seconds: Some(120), damages_shelves: true }), ..DAY };
-
-/// The offset from cluster time to UTC.
-const MIDNIGHT_MS: i64 = 1_798_243_200_000;
 
 /// What a run covered and found.
 #[derive(Debug, Default)]
@@ -81,14 +77,8 @@ fn run_days(seeds: impl Iterator<Item = u64>, usual: Day, rush: Day) -> Findings
 fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
     let mut chain = Chain::new(seed, day);
     chain.wait_until(MIDNIGHT_MS);
-    let mut leader =
-        Leader { inventory: Inventory::new(), ledger: Vec::new(), followed: 0, rng: Rng::with_seed(!seed) };
-    let creates = chain.shelves().iter().map(|shelf| {
-        let Line { store, item, .. } = line(shelf, 1);
-        Command::CreateSku { store, item, opening: shelf.units }
-    });
-    let first = [Command::RaiseModelVersion { to: holdfast_model::MODEL_VERSION }].into_iter().chain(creates);
-    leader.commit_all(first.map(request).collect(), &chain);
+    let (mut leader, mut followed) = (Leader::new(seed), 0);
+    leader.open(chain.shelves().iter().map(|shelf| (line(shelf, 1), shelf.units)));
 
     // Batches that were looked up and are not applied yet, each with the last sequence at its look-up.
     let mut in_flight = VecDeque::new();
@@ -96,32 +86,34 @@ fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
         match step {
             Step::Deliver(reports) => {
                 findings.reports += reports.len() as u64;
-                let batch = reports.iter().map(|report| leader.look_up(request_of(report, &chain), &chain));
+                let batch =
+                    reports.iter().map(|report| leader.look_up(request_of(report, &chain), chain.now_ms()));
                 in_flight.push_back((leader.inventory.last_seq(), batch.collect()));
             }
             Step::Commit(operation) => {
                 let requests = commands_of(operation, chain.shelves()).into_iter().map(request).collect();
-                let reply = leader.commit(requests, &chain).pop().expect("one reply for each command");
+                let reply =
+                    leader.commit(requests, chain.now_ms()).pop().expect("one reply for each command");
                 if reply.result.is_ok() {
                     chain.committed(operation, reply.seq.0, chain.now_ms());
                 }
             }
             Step::Trade(operations) => {
-                in_flight.drain(..).for_each(|(_, batch)| leader.commit_all(batch, &chain));
-                leader.trade(&operations, &mut chain, findings)?;
+                in_flight.drain(..).for_each(|(_, batch)| leader.commit_all(batch, chain.now_ms()));
+                trade(&mut leader, &mut followed, &operations, &mut chain, findings)?;
             }
         }
         while leader.rng.bool()
             && let Some((read_at, batch)) = in_flight.pop_front()
         {
             findings.overtaken_batches += u64::from(read_at < leader.inventory.last_seq());
-            leader.commit_all(batch, &chain);
+            leader.commit_all(batch, chain.now_ms());
         }
     }
-    in_flight.into_iter().for_each(|(_, batch)| leader.commit_all(batch, &chain));
+    in_flight.into_iter().for_each(|(_, batch)| leader.commit_all(batch, chain.now_ms()));
 
     if day.online.is_some() {
-        leader.follow(&mut chain)?;
+        follow(&leader, &mut followed, &mut chain)?;
         findings.count("short pick", chain.short_picks());
         let (front, shelves) = chain.storefront();
         adapter::check(front, shelves, &leader.inventory)?;
@@ -145,81 +137,39 @@ fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
     Ok(())
 }
 
-struct Leader {
-    inventory: Inventory,
-    ledger: Vec<Record>,
-    /// The number of records that the storefront has seen.
-    followed: usize,
-    rng: Rng,
+/// Commits online operations, sometimes twice as after a lost response, and compares the outcome with the goods.
+fn trade(
+    leader: &mut Leader,
+    followed: &mut usize,
+    operations: &[Operation],
+    chain: &mut Chain,
+    findings: &mut Findings,
+) -> Result<(), String> {
+    let requests = adapter::requests(operations, chain.shelves(), leader.rng.bool());
+    let is_retried = leader.rng.u8(0..5) == 0;
+    findings.count("retry", is_retried.into());
+    for _ in 0..=u8::from(is_retried) {
+        let replies = leader.commit(requests.clone(), chain.now_ms());
+        follow(leader, followed, chain)?;
+        let is_aborted = adapter::is_aborted(&replies[0]);
+        findings.count("aborted batch", is_aborted.into());
+        for (operation, reply) in operations.iter().zip(&replies[replies.len() - operations.len()..]) {
+            let verdict = adapter::verdict(reply, is_aborted, chain.shelves());
+            let settled = chain.settle(operation, &verdict, reply.seq.0, chain.now_ms());
+            settled.map_err(|why| format!("{why}, {reply:?}"))?;
+        }
+        let (front, shelves) = chain.storefront();
+        adapter::check(front, shelves, &leader.inventory)
+            .map_err(|why| format!("{why}, after {operations:?}"))?;
+    }
+    Ok(())
 }
 
-impl Leader {
-    /// Commits online operations, sometimes twice as after a lost response, and compares the outcome with the goods.
-    fn trade(
-        &mut self,
-        operations: &[Operation],
-        chain: &mut Chain,
-        findings: &mut Findings,
-    ) -> Result<(), String> {
-        let requests = adapter::requests(operations, chain.shelves(), self.rng.bool());
-        let is_retried = self.rng.u8(0..5) == 0;
-        findings.count("retry", is_retried.into());
-        for _ in 0..=u8::from(is_retried) {
-            let replies = self.commit(requests.clone(), chain);
-            self.follow(chain)?;
-            let is_aborted = adapter::is_aborted(&replies[0]);
-            findings.count("aborted batch", is_aborted.into());
-            for (operation, reply) in operations.iter().zip(&replies[replies.len() - operations.len()..]) {
-                let verdict = adapter::verdict(reply, is_aborted, chain.shelves());
-                let settled = chain.settle(operation, &verdict, reply.seq.0, chain.now_ms());
-                settled.map_err(|why| format!("{why}, {reply:?}"))?;
-            }
-            let (front, shelves) = chain.storefront();
-            adapter::check(front, shelves, &self.inventory)
-                .map_err(|why| format!("{why}, after {operations:?}"))?;
-        }
-        Ok(())
-    }
-
-    fn follow(&mut self, chain: &mut Chain) -> Result<(), String> {
-        let (front, shelves) = chain.storefront();
-        let first = std::mem::replace(&mut self.followed, self.ledger.len());
-        adapter::follow(front, shelves, &self.ledger[first..])
-    }
-
-    fn look_up(&self, mut request: Request, chain: &Chain) -> Request {
-        if let Some(query) = self.inventory.count_query(&request.command, UtcMillis(chain.now_ms())) {
-            let read = |seq: Seq| self.ledger.get(usize::try_from(seq.0).unwrap() - 1).cloned().ok_or(seq);
-            request.command.attach_lookup(query.run(read).expect("only committed records are read"));
-        }
-        request
-    }
-
-    /// Applies one entry as a follower would: from its encoding, and sometimes after restarting from a snapshot.
-    fn commit(&mut self, requests: Vec<Request>, chain: &Chain) -> Vec<Reply> {
-        if self.rng.u8(0..40) == 0 {
-            self.inventory =
-                Inventory::restore(self.inventory.freeze().chunks()).expect("the snapshot is whole");
-        }
-        let stamp = ClusterTime((chain.now_ms() - MIDNIGHT_MS).cast_unsigned());
-        let bytes = codec::encode_fast(&Entry { stamp, utc_offset_ms: Some(MIDNIGHT_MS), requests });
-        let applied = self.inventory.apply(&codec::decode_fast(&bytes).expect("the entry decodes"));
-        self.ledger.extend(applied.records);
-        applied.replies
-    }
-
-    /// The same for commands that must not be refused.
-    fn commit_all(&mut self, requests: Vec<Request>, chain: &Chain) {
-        for reply in self.commit(requests, chain) {
-            assert!(reply.result.is_ok(), "{reply:?}");
-        }
-    }
-
-    fn audit(&self) {
-        let mut replay = Replay::default();
-        self.ledger.iter().for_each(|record| replay.apply(record).expect("the ledger replays"));
-        assert_eq!(self.inventory.freeze().audit_with(&replay).violations, []);
-    }
+/// Shows the storefront the new records. `followed` is the number of records that it has seen.
+fn follow(leader: &Leader, followed: &mut usize, chain: &mut Chain) -> Result<(), String> {
+    let (front, shelves) = chain.storefront();
+    let first = std::mem::replace(followed, leader.ledger.len());
+    adapter::follow(front, shelves, &leader.ledger[first..])
 }
 
 fn request(command: Command) -> Request {

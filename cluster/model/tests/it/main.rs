@@ -3,9 +3,11 @@
 mod archive;
 mod chain;
 mod chain_driver;
+mod floor;
 mod fulfillment_limits;
 mod invariants;
 mod late_counts;
+mod leader;
 mod limits;
 mod mixed;
 mod naive;

@@ -1,9 +1,9 @@
 //! Balances match the physical shelves, however late, duplicated and shuffled the stores' reports arrive. No unit is promised
-//! twice, and no more comes back than left.
+//! twice, no more comes back than left, and every refund is paid once.
 //!
 //! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. There are a fifth as many with online trade.
 
-use crate::chain_driver as driver;
+use crate::{chain_driver as driver, floor};
 
 const DEFAULT_SEEDS: u64 = 10_000;
 
@@ -32,4 +32,19 @@ fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
     );
     assert!(wrong_rows.is_empty(), "{:#?}", &wrong_rows[..wrong_rows.len().min(10)]);
     assert!(overtaken_batches > seeds, "rows must move between look-up and apply");
+}
+
+#[test]
+fn goods_and_money_are_right_after_every_act_is_reported_late_and_mistakes_are_undone() {
+    let seeds = seeds();
+    let findings = floor::driver::run(1..=seeds);
+    let wrong = &findings.violations;
+    println!(
+        "{seeds} seeds on the shop floor, {} reports, {} days wrong: {:#?}",
+        findings.reports,
+        wrong.len(),
+        findings.situations
+    );
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
 }

@@ -4,7 +4,7 @@ use std::fmt::{Debug, Display};
 
 use holdfast_model::{
     HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection, OrderStatus, OrderView,
-    Owed, RefundId, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
+    Owed, PaymentState, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
 };
 
 use super::args::{Args, Failure};
@@ -33,8 +33,13 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
 /// The idempotency keys of an order's refunds. They are storage format: a change would pay refunds twice after an upgrade.
 fn refund_keys(order: &OrderView) -> Vec<String> {
     let refunds = order.detail.iter().flat_map(|detail| &detail.refunds);
-    let key = |id: &RefundId| order.refund_key(&Owed::Refund(id.clone())).unwrap_or_else(|| id.to_string());
-    refunds.map(|refund| format!("refund {} has key {}", refund.id, key(&refund.id))).collect()
+    let partial = refunds.map(|refund| (refund.id.to_string(), Owed::Refund(refund.id.clone())));
+    let payments = order.payments.iter().filter(|payment| payment.state == PaymentState::RefundDue);
+    let whole = payments.map(|payment| (payment.id.to_string(), Owed::Payment(payment.id.clone())));
+    let show = |(id, owed): (String, Owed)| {
+        format!("refund {id} has key {}", order.refund_key(&owed).as_ref().unwrap_or(&id))
+    };
+    whole.chain(partial).map(show).collect()
 }
 
 /// `availability ITEM... store=STORE...` or `availability ITEM... group=GROUP`.

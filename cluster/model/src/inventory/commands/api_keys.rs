@@ -27,7 +27,6 @@ impl Inventory {
     pub(super) fn pin_api_key_times(&mut self) {
         for old in self.api_keys.frozen() {
             let key = ApiKey { at_utc: Some(old.at.to_utc(self.clock.utc().1)), ..old.clone() };
-            self.sums.registry = self.sums.registry.wrapping_sub(old.digest()).wrapping_add(key.digest());
             self.api_keys.insert(key);
         }
     }

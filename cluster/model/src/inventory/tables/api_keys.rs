@@ -17,7 +17,8 @@ pub struct ApiKey {
     pub stores: Option<Vec<StoreId>>,
     pub at: ClusterTime,
     /// `at` in UTC, from model version 7 on. Cluster time stands still during downtime, so a later offset would shift it. A snapshot
-    /// stores this apart from the key, whose encoding predates it.
+    /// stores this apart from the key, whose encoding predates it. The digest omits it, so that raising the version
+    /// changes no digest.
     #[serde(skip)]
     pub at_utc: Option<UtcMillis>,
 }
@@ -26,7 +27,6 @@ impl ApiKey {
     /// The key's contribution to the digest.
     pub fn digest(&self) -> u128 {
         digest::hash(DigestKind::ApiKey, &codec::encode(self))
-            .wrapping_add(digest::creation_time(&self.name, self.at_utc))
     }
 
     /// The key's approximate size in a snapshot, in bytes.

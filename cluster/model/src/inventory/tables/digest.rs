@@ -43,12 +43,6 @@ pub enum DigestKind {
     Retention,
     OrderExtension,
     BlockedGoods,
-    CreationTime,
-}
-
-/// The contribution of the UTC time at which the dead letter or API key `id` was created, or 0 if that time is not stored.
-pub fn creation_time(id: &impl Serialize, at_utc: Option<crate::UtcMillis>) -> u128 {
-    at_utc.map_or(0, |at| hash(DigestKind::CreationTime, &crate::codec::encode(&(id, at))))
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -121,11 +121,6 @@ impl Identified for DeadLetter {
 impl RegistryRecord for DeadLetter {
     const KIND: DigestKind = DigestKind::DeadLetter;
 
-    fn digest(&self) -> u128 {
-        digest::hash(Self::KIND, &codec::encode(self))
-            .wrapping_add(digest::creation_time(&self.id, self.at_utc))
-    }
-
     fn store(&self) -> &StoreId {
         &self.store
     }

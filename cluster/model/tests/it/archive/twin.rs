@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use fastrand::Rng;
 use holdfast_model::{
     ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
-    Inventory, Movement, Record, Refusal, Replay, Reply, Request, Seq, Setting,
+    Inventory, Movement, Record, Refusal, Replay, Reply, Request, SHOP_FLOOR_VERSION, Seq, Setting,
 };
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
@@ -240,12 +240,12 @@ impl<'a> Run<'a> {
     }
 }
 
-fn play_mixed(seed: u64, coverage: &mut Coverage) {
+fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
     let (mut run, mut generator) = (Run::new(seed, coverage), Generator::new(seed));
     generator.has_versioned_ids = true;
     let mut now = ClusterTime(0);
     let entry = |stamp, requests| Entry { stamp, utc_offset_ms: Some(0), requests };
-    let mut setup = Vec::new();
+    let mut setup = vec![Command::RaiseModelVersion { to: version }];
     for store in &STORES[..STORES.len() - 1] {
         setup.extend(ITEMS.map(|item| Command::CreateSku {
             store: parsed(store),
@@ -285,13 +285,21 @@ fn play_mixed(seed: u64, coverage: &mut Coverage) {
 #[test]
 fn evicting_everything_changes_no_reply_record_or_read_of_mixed_commands() {
     let mut coverage = Coverage::default();
-    (0..24).for_each(|seed| play_mixed(seed, &mut coverage));
+    (0..24).for_each(|seed| play_mixed(seed, ARCHIVE_VERSION, &mut coverage));
 
     println!("{coverage:?}");
     assert!(coverage.retries_from_attached > coverage.retries_from_tail, "{coverage:?}");
     assert!(5 * coverage.retries_from_attached > 2 * coverage.retries, "{coverage:?}");
     let cases = [coverage.changes_of_attached, coverage.evicted_in_flight, coverage.stale_lookups];
     assert!(cases.iter().chain(&coverage.attached).all(|&count| count >= 50), "{coverage:?}");
+}
+
+#[test]
+fn evicting_everything_changes_no_reply_record_or_read_of_reversals_and_store_events() {
+    let mut coverage = Coverage::default();
+    (0..24).for_each(|seed| play_mixed(seed, SHOP_FLOOR_VERSION, &mut coverage));
+
+    assert!(coverage.changes_of_attached >= 50 && coverage.retries_from_attached >= 50, "{coverage:?}");
 }
 
 /// These sequences retry under the same key with newly generated ids, so only the key leads to the archived record.

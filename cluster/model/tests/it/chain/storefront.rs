@@ -41,6 +41,8 @@ pub(super) struct Customer {
     pub stage: Stage,
     pub is_immediate: bool,
     pub may_expire: bool,
+    /// Whether the promise has expired, and the customer has not cancelled since.
+    has_expired: bool,
     pub hold: u64,
     pub promised: Goods,
     /// Everything that the customer has ever taken home, by the shelf that it came from.
@@ -113,7 +115,7 @@ impl Storefront {
         let Some(customer) = self.customers.values_mut().find(|it| it.hold == hold && it.may_expire) else {
             return Err(format!("hold {hold} expired although it was paid for or had no deadline"));
         };
-        customer.stage = Stage::Ended;
+        (customer.stage, customer.has_expired) = (Stage::Ended, true);
         customer.promised.clear();
         self.note_if(true, "reservation expired");
         Ok(())
@@ -183,6 +185,11 @@ impl Storefront {
                 customer.collect(shelves, lines)?;
                 let is_partial = customer.stage == Stage::Paid;
                 self.note_if(is_partial, "partial fulfillment");
+            }
+            Action::Cancel { order, lines: None }
+                if self.customers.get(&order).is_some_and(|it| it.has_expired) =>
+            {
+                self.customer(order, &[Stage::Ended])?.has_expired = false;
             }
             Action::Cancel { order, ref lines } => {
                 let customer = self.customer(order, &[Stage::Placed, Stage::Paid])?;

@@ -1,13 +1,15 @@
 //! Draws commands of every model version. It reads the state, so that most commands name a record that exists.
 
+mod shop_floor;
+
 use std::str::FromStr;
 
 use fastrand::Rng;
 use holdfast_model::{
-    Amount, Checkout, Command, Event, Fact, FactKind, FulfillmentMode, Goods, HoldId, HoldLineView,
+    Amount, Checkout, Command, Event, Fact, FactKind, Fetched, FulfillmentMode, Goods, HoldId, HoldLineView,
     Inventory, ItemId, Key, Line, MAX_TOTAL, Occurred, OrderAction, OrderId, Origin, PaymentOutcome,
-    Quantity, ReceiptKind, Record, Request, ReturnRequest, Seq, Source, SourcedLine, StoreId, TransferId,
-    UtcMillis, fingerprint,
+    Quantity, ReceiptKind, Record, Request, ReturnRequest, SHOP_FLOOR_VERSION, Seq, Source, SourcedLine,
+    StoreId, TransferId, UtcMillis, fingerprint,
 };
 use uuid::{Builder, Uuid};
 
@@ -33,13 +35,13 @@ impl Generator {
     pub fn new(seed: u64) -> Self {
         Self {
             rng: Rng::with_seed(seed),
-            is_extreme: seed.is_multiple_of(4),
+            is_extreme: matches!(seed % 8, 0 | 4 | 5),
             last_id: 0,
             has_versioned_ids: false,
         }
     }
 
-    /// A request that an atomic batch may contain. It carries the leader's look-up if it needs one.
+    /// A request on a row, hold, order or transfer. It carries the leader's look-up if it needs one.
     pub fn request(&mut self, views: &Views, inventory: &Inventory, ledger: &[Record]) -> Request {
         let mut command = match self.rng.u8(..20) {
             0..5 => self.row_command(views, inventory),
@@ -48,11 +50,18 @@ impl Generator {
             11..13 => self.new_order(views),
             _ => self.order_command(views),
         };
+        if inventory.model_version() >= SHOP_FLOOR_VERSION {
+            command = self.on_shop_floor(command, views, inventory, ledger);
+        }
         let has_key = if command.properties().idempotent { self.chance(4) } else { !self.chance(4) };
         let key = has_key.then(|| Key { id: self.rng.u128(..), fingerprint: fingerprint(&command) });
+        let read = |seq: Seq| ledger.get(seq.0 as usize - 1).cloned().ok_or(seq);
         if let Some(query) = inventory.count_query(&command, inventory.now().to_utc(0)) {
-            let read = |seq: Seq| ledger.get(seq.0 as usize - 1).cloned().ok_or(seq);
             command.attach_lookup(query.run(read).expect("a look-up reads only committed records"));
+        }
+        if let Some(query) = inventory.history(&Fetched::default()).reversal_query(&command) {
+            let originals = query.run(read, |movement| inventory.row_head(movement));
+            command.attach_originals(originals.expect("a look-up reads only committed records"));
         }
         Request { command, key, actor: None }
     }

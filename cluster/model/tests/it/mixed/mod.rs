@@ -1,8 +1,9 @@
-//! Random sequences that mix the commands of model versions 1 to 5, alone and in atomic batches.
+//! Random sequences that mix the commands of all model versions, alone and in atomic batches. Half of them are raised from
+//! version 5 to version 7 on the way.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
-//! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands at
-//! version 6, where a refusal can bring an archived record back into memory.
+//! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands with
+//! an archive, where a refusal can bring an archived record back into memory.
 
 pub mod generator;
 pub mod views;
@@ -11,20 +12,23 @@ use std::collections::BTreeSet;
 
 use holdfast_model::{
     Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Inventory, MovementDetail,
-    MovementKind, OrderEventKind, Record, Refusal, Replay, Reply, Request, Seq, Setting, Signal, Signals,
-    codec, decode_replies, encode_released_replies, encode_replies,
+    MovementKind, OrderEventKind, Record, Refusal, Replay, Reply, Request, SHOP_FLOOR_VERSION, Seq, Setting,
+    Signal, Signals, codec, decode_replies, encode_released_replies, encode_replies,
 };
 
 use generator::{Generator, ITEMS, STORES, parsed};
 use views::{Consumer, Views};
 
-const SEEDS: u64 = 60;
+const SEEDS: u64 = 80;
 const ENTRIES: usize = 250;
+/// The entry before which a sequence with an odd seed is raised to version 7.
+const RAISED_AT: usize = 40;
 const MAX_REPLIES: usize = 100;
 
-/// The refusals of model version 5 that the sequences must reach. `fulfillment_limits` and the scripts cover the others.
+/// The refusals of model versions 5 and 7 that the sequences must reach. `fulfillment_limits` and the scripts cover the others.
 const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
-    UnknownRefund RefundExceedsPayment BatchAborted";
+    UnknownRefund RefundExceedsPayment BatchAborted OutOfScope StockBlocked WriteOffBelowZero HoldChanged OpenQtyChanged \
+    NotReversible AlreadyReversed";
 
 #[derive(Default)]
 struct Run {
@@ -124,7 +128,9 @@ impl Run {
         let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
         assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
 
-        if request.key.is_some() {
+        // A refusal by a guard or for an outdated look-up is never stored.
+        let is_stored = !matches!(reply.result, Err(Refusal::OutOfScope { .. } | Refusal::StaleLookup));
+        if request.key.is_some() && is_stored {
             let again = self.apply(&entry);
             assert_eq!(self.twin.apply(&entry), again);
             check_retry(request, reply, &again.replies[0]);
@@ -268,7 +274,14 @@ fn play(seed: u64) -> BTreeSet<String> {
     setup.extend((0..6).map(|_| generator.group_command()));
     setup.into_iter().for_each(|command| run.apply_single(keyless(command)));
 
-    for _ in 0..ENTRIES {
+    for entry in 0..ENTRIES {
+        if entry == RAISED_AT && seed % 2 == 1 {
+            // From here on records would be archived, and a refusal could bring one back.
+            let windows = [Setting::KeyWindowMs, Setting::EndedWindowMs];
+            let changes = windows.map(|setting| ConfigChange { setting, value: 86_400_000 }).to_vec();
+            run.apply_single(keyless(Command::Configure { changes }));
+            run.apply_single(keyless(Command::RaiseModelVersion { to: SHOP_FLOOR_VERSION }));
+        }
         let views = Views::of(&run.live);
         assert_eq!(run.twin.digest(), run.live.digest());
         assert_eq!(Views::of(&run.twin), views);
@@ -287,9 +300,9 @@ fn play(seed: u64) -> BTreeSet<String> {
         match generator.rng.u8(..30) {
             0 => run.apply_single(keyless(generator.group_command())),
             1..8 => {
-                let requests = (0..generator.rng.u8(1..6))
-                    .map(|_| generator.request(&views, &run.live, &run.ledger))
-                    .collect();
+                let size = generator.rng.u8(1..6).into();
+                let drawn = std::iter::repeat_with(|| generator.request(&views, &run.live, &run.ledger));
+                let requests = drawn.filter(|request| request.command.can_be_atomic()).take(size).collect();
                 run.apply_batch(requests, generator.chance(8));
             }
             _ => run.apply_single(generator.request(&views, &run.live, &run.ledger)),

@@ -97,7 +97,7 @@ impl Naive {
         if to == self.model_version {
             return Ok((Outcome::ModelVersion(to), Some(Seq(0))));
         }
-        if (self.model_version..=5).contains(&to) {
+        if (self.model_version..=MODEL_VERSION).contains(&to) {
             self.model_version = to;
             return Ok((Outcome::ModelVersion(to), None));
         }

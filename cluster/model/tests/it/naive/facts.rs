@@ -57,8 +57,13 @@ fn units_moved(movement: &Movement) -> i128 {
 impl Naive {
     pub(super) fn timed_fact(&mut self, fact: &Fact, who: Who) -> Decision {
         let row = &key(&fact.store, &fact.item);
-        self.known(row)?;
         let who = &Who { reason: fact.reason.clone(), reference: fact.reference.clone(), ..who };
+        let is_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return));
+        let is_known_item = self.ledger.iter().filter_map(Record::movement).any(|it| it.item == row.item);
+        if self.model_version >= 7 && is_return && is_known_item && self.row(row).is_none() {
+            self.create(row, 0, who.clone())?;
+        }
+        self.known(row)?;
         match fact.kind {
             FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, who)?,
             FactKind::Receipt(qty, kind) => {

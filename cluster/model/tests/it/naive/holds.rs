@@ -91,11 +91,22 @@ fn check_no_order(hold: &Hold) -> Result<(), Refusal> {
 }
 
 impl Naive {
+    pub(super) fn is_same_request(&self, known: &Asked, asked: &Asked) -> bool {
+        self.are_same_lines(&known.lines, &asked.lines)
+            && *known == Asked { lines: known.lines.clone(), ..asked.clone() }
+    }
+
+    /// From model version 7 on, the order of the lines does not matter.
+    pub(super) fn are_same_lines(&self, known: &[(RowKey, u64)], lines: &[(RowKey, u64)]) -> bool {
+        let is_permutation = known.len() == lines.len() && known.iter().all(|line| lines.contains(line));
+        known == lines || (self.model_version >= 7 && is_permutation)
+    }
+
     pub(super) fn find(&self, id: HoldId) -> Result<&Hold, Refusal> {
         self.holds.iter().find(|hold| hold.id == id).ok_or(Refusal::UnknownHold { hold: id })
     }
 
-    fn find_mut(&mut self, id: HoldId) -> &mut Hold {
+    pub(super) fn find_mut(&mut self, id: HoldId) -> &mut Hold {
         self.holds.iter_mut().find(|hold| hold.id == id).expect("the hold was looked up")
     }
 
@@ -239,7 +250,7 @@ impl Naive {
             owner: owner.clone(),
         };
         if let Ok(hold) = self.meet(*id) {
-            return if hold.asked == asked && hold.order.is_none() {
+            return if self.is_same_request(&hold.asked, &asked) && hold.order.is_none() {
                 Ok((self.hold_outcome(*id), Some(hold.made_seq)))
             } else {
                 Err(Refusal::HoldExists { hold: *id, state: hold.status() })

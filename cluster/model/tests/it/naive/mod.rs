@@ -5,8 +5,8 @@
 //! that would make a total too large is made, looked at, and taken back. It knows the model's vocabulary and nothing
 //! else of it.
 //!
-//! It has the commands of model versions 1 to 4, and the details that version 5 adds to their movements. `mixed` tests the
-//! commands of version 5.
+//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules that version 7
+//! changes for them. It has no archive. `mixed` tests the newer commands.
 
 mod admin;
 mod details;

@@ -18,9 +18,18 @@ pub struct Order {
     pub hold: HoldId,
     pub status: OrderStatus,
     payments: Vec<(Payment, Seq)>,
+    replacements: Vec<Replacement>,
     made_seq: Seq,
     status_seq: Seq,
     pub ended_at: Option<ClusterTime>,
+}
+
+/// A request to replace an order's lines. Model version 7 records it, even if it changed nothing.
+#[derive(Clone)]
+struct Replacement {
+    hold: HoldId,
+    lines: Vec<(RowKey, u64)>,
+    seq: Seq,
 }
 
 impl Order {
@@ -154,7 +163,7 @@ impl Naive {
         let merged = merge(lines);
         let asked = Asked { lines: merged.clone().unwrap_or_default(), ttl_ms, allow_partial: false, owner };
         if let Ok(order) = self.meet_order(id) {
-            let is_same = order.asked == asked && order.reference == reference;
+            let is_same = self.is_same_request(&order.asked, &asked) && order.reference == reference;
             return if is_same {
                 self.order_again(id, order.made_seq)
             } else {
@@ -175,6 +184,7 @@ impl Naive {
             hold,
             status,
             payments: Vec::new(),
+            replacements: Vec::new(),
             made_seq: seq,
             status_seq: seq,
             ended_at: None,
@@ -252,16 +262,29 @@ impl Naive {
         let order = self.meet_order(id);
         let merged = merge(lines);
         let (order, merged) = (order?, merged?);
-        let known =
-            self.find(hold).ok().filter(|known| known.order == Some(id) && known.asked.lines == merged);
-        if let Some(known) = known {
+        let is_request =
+            |known: &&Replacement| known.hold == hold && self.are_same_lines(&known.lines, &merged);
+        if let Some(known) = order.replacements.iter().find(is_request) {
+            return self.order_again(id, known.seq);
+        }
+        let known = self.find(hold).ok().filter(|known| known.order == Some(id));
+        if let Some(known) = known.filter(|known| self.are_same_lines(&known.asked.lines, &merged)) {
             return self.order_again(id, known.made_seq.next());
         }
         if order.status != OrderStatus::Placed {
             return Err(order.conflict());
         }
-        let old = self.find(order.hold).expect("an order keeps its hold").clone();
-        if old.asked.lines == merged {
+        let (outcome, repeats) = self.swap_hold(&order, hold, merged.clone(), who)?;
+        if self.model_version >= 7 {
+            let seq = repeats.unwrap_or(self.last_seq());
+            self.change_order(id, |order| order.replacements.push(Replacement { hold, lines: merged, seq }));
+        }
+        Ok((outcome, repeats))
+    }
+
+    fn swap_hold(&mut self, order: &Order, hold: HoldId, merged: Vec<(RowKey, u64)>, who: &Who) -> Decision {
+        let (id, old) = (order.id, self.find(order.hold).expect("an order keeps its hold").clone());
+        if self.are_same_lines(&old.asked.lines, &merged) {
             return self.order_again(id, old.made_seq.next());
         }
         self.check_new_hold(hold)?;
@@ -348,6 +371,13 @@ impl Naive {
     fn cancel_order(&mut self, id: OrderId, who: &Who) -> Decision {
         let order = self.meet_order(id)?;
         match order.status {
+            OrderStatus::Expired if self.model_version >= 7 => {
+                let hold = self.find_mut(order.hold);
+                hold.ended = hold.ended.map(|(_, at)| (EndedBy::Release, at));
+                hold.lines.iter_mut().for_each(|line| line.released += std::mem::take(&mut line.expired));
+                self.turn(id, OrderStatus::Cancelled, OrderEventKind::CancelledAfterExpiry, None, who);
+                self.order_done(id)
+            }
             OrderStatus::Cancelled | OrderStatus::Expired => self.order_again(id, order.status_seq),
             OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
             OrderStatus::Placed => {

@@ -61,7 +61,8 @@ impl Show for MovementDetail {
             if_some("from", self.returned_from.map(|order| order.show())),
             self.signals.show(),
         ];
-        format!("[{}]", joined(parts, ", "))
+        let parts = joined(parts, ", ");
+        if parts.is_empty() { parts } else { format!("[{parts}]") }
     }
 }
 
@@ -110,7 +111,10 @@ impl Show for OrderDetail {
                 " ",
             )
         });
-        joined(fulfillments.chain(refunds).chain(returns).map(|line| format!("    {line}")), "\n")
+        joined(
+            fulfillments.chain(refunds).chain(returns).map(|line| format!("    {}", line.trim_end())),
+            "\n",
+        )
     }
 }
 

@@ -408,7 +408,9 @@ impl Show for Movement {
         let at = format!("at {}", time(self.at.0));
         let detail = self.detail.as_ref().map(|detail| detail.show()).unwrap_or_default();
         let reversal = self.reversal().map(|reversal| reversal.show()).unwrap_or_default();
-        joined([start, after, at, utc, self.cause.show(), reversal, joined(who, " "), detail], " ")
+        let dated = self.fact().filter(|_| !matches!(self.cause, Cause::Fact(_)));
+        let dated = dated.map(|fact| Cause::Fact(fact.clone()).show()).unwrap_or_default();
+        joined([start, after, at, utc, self.cause.show(), dated, reversal, joined(who, " "), detail], " ")
     }
 }
 

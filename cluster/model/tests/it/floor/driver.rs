@@ -1,0 +1,301 @@
+//! Drives a simulated shop floor against the model, in the roles of the leader and the order service, and compares the books with the
+//! goods and the money at the end of each day.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use holdfast_model::{
+    Amount, Command, Line, OrderAction, OrderView, Outcome, Owed, PaymentState, Refusal, Reply, Request,
+};
+
+use super::act::{Decision, Report, Step, Verdict};
+use super::provider::PRICE;
+use super::reports::Response;
+use super::requests::{self, keyless, line};
+use super::{Floor, Kind, STORES, Shelf};
+use crate::leader::{Leader, MIDNIGHT_MS};
+
+/// The number of things that happen in a day.
+const HAPPENINGS: u32 = 300;
+
+/// The acts that a run of many seeds must report twice, after a later count, and by mistake.
+const ACTS: [&str; 11] = [
+    "sale",
+    "delivery",
+    "walk-in return",
+    "waste",
+    "adjustment",
+    "pickup",
+    "handover",
+    "order return",
+    "write-off",
+    "shipment",
+    "arrival",
+];
+
+/// The other situations that it must reach.
+const SITUATIONS: [&str; 10] = [
+    "count after a later count",
+    "undo twice",
+    "void before its event",
+    "conflict",
+    "fulfillment overtaken by a move",
+    "refund with an amount",
+    "refund without an amount",
+    "second payment",
+    "payment after a cancellation",
+    "document compared",
+];
+
+/// What a run covered and found.
+#[derive(Debug, Default)]
+pub struct Findings {
+    pub reports: u64,
+    /// The first violation of each day.
+    pub violations: Vec<String>,
+    pub situations: BTreeMap<String, u64>,
+}
+
+impl Findings {
+    /// The situations that never occurred.
+    pub fn missing(&self) -> Vec<String> {
+        let ways = ["twice", "after a later count", "undone after a later count"];
+        let of_acts = ACTS.into_iter().flat_map(|act| ways.map(|way| format!("{act} {way}")));
+        of_acts
+            .chain(SITUATIONS.map(str::to_owned))
+            .filter(|name| !self.situations.contains_key(name))
+            .collect()
+    }
+}
+
+/// Simulates one day for each seed. A day lasts about two hours, or every fourth time less than a second.
+pub fn run(seeds: impl Iterator<Item = u64>) -> Findings {
+    let mut findings = Findings::default();
+    for seed in seeds {
+        let floor = Floor::new(seed, MIDNIGHT_MS, if seed.is_multiple_of(4) { 1 } else { 50_000 });
+        let mut day = Day { floor, leader: Leader::new(seed), in_flight: VecDeque::new() };
+        if let Err(violation) = day.run() {
+            findings.violations.push(format!("seed {seed}: {violation}"));
+        }
+        findings.reports += day.floor.reports.len() as u64;
+        for (situation, times) in day.floor.situations {
+            *findings.situations.entry(situation).or_default() += times;
+        }
+    }
+    findings
+}
+
+struct Day {
+    floor: Floor,
+    leader: Leader,
+    /// Batches that were looked up and are not applied yet.
+    in_flight: VecDeque<(Vec<Report>, Vec<Request>)>,
+}
+
+impl Day {
+    fn run(&mut self) -> Result<(), String> {
+        let opening = self
+            .floor
+            .shelves
+            .iter()
+            .enumerate()
+            .map(|(index, shelf)| (line(index, 1), shelf.units.cast_unsigned()));
+        self.leader.open(opening);
+        for _ in 0..HAPPENINGS {
+            match self.floor.next_step() {
+                Some(Step::Deliver(reports)) => self.send(reports),
+                Some(Step::Decide(decision)) => self.decide(decision)?,
+                Some(Step::PayRefunds) => self.pay_refunds(true),
+                None => {}
+            }
+            if self.floor.one_in(3) {
+                self.apply_next_batch()?;
+            }
+        }
+        self.floor.close();
+        self.empty_outboxes()?;
+        self.pay_refunds(false);
+        self.leader.audit();
+        self.check_shelves()?;
+        self.check_documents()?;
+        self.floor.provider.check()
+    }
+
+    fn send(&mut self, reports: Vec<Report>) {
+        let request = |report: &Report| {
+            let undone_seq = self.floor.undone(report).and_then(|mistake| mistake.booked);
+            self.leader.look_up(requests::of_report(report, undone_seq), self.floor.now_ms)
+        };
+        let batch = reports.iter().map(request).collect();
+        self.in_flight.push_back((reports, batch));
+    }
+
+    fn apply_next_batch(&mut self) -> Result<(), String> {
+        let Some((reports, batch)) = self.in_flight.pop_front() else { return Ok(()) };
+        let (replies, mut outdated) = (self.leader.commit(batch, self.floor.now_ms), Vec::new());
+        for (report, reply) in reports.into_iter().zip(replies) {
+            let response = match &reply.result {
+                Err(Refusal::StaleLookup) => {
+                    outdated.push(report);
+                    continue;
+                }
+                Err(_) => Response::Refused,
+                Ok(outcome) => {
+                    let has_conflict =
+                        matches!(outcome, Outcome::Booked(booked) if booked.conflict.is_some());
+                    Response::Booked { seq: reply.seq.0, has_conflict }
+                }
+            };
+            self.floor.hear(&report, response).map_err(|why| format!("{why}, {reply:?}"))?;
+        }
+        // The leader repeats a look-up that another entry has overtaken.
+        if !outdated.is_empty() {
+            self.send(outdated);
+        }
+        Ok(())
+    }
+
+    /// Delivers reports until all are booked. A command can be refused until another report has arrived.
+    fn empty_outboxes(&mut self) -> Result<(), String> {
+        let mut idle_rounds = 0;
+        while idle_rounds < 3 {
+            let before = self.leader.inventory.last_seq();
+            for store in 0..STORES {
+                let reports = self.floor.deliver(store, true);
+                self.send(reports);
+            }
+            while !self.in_flight.is_empty() {
+                self.apply_next_batch()?;
+            }
+            let is_idle = before == self.leader.inventory.last_seq() && !self.floor.fall_back_to_events();
+            idle_rounds = if is_idle { idle_rounds + 1 } else { 0 };
+        }
+        self.floor.unbooked().next().map_or(Ok(()), |report| Err(format!("{report:?} is refused for good")))
+    }
+
+    fn order(&self, id: u64) -> Option<OrderView> {
+        self.leader.inventory.order(requests::order(id))
+    }
+
+    /// Commits a decision, sometimes twice as after a lost response.
+    fn decide(&mut self, decision: Decision) -> Result<(), String> {
+        let open = match decision {
+            Decision::Move { order, .. } | Decision::Cancel { order, .. } => {
+                self.order(order).map(|it| open_lines(&it))
+            }
+            _ => None,
+        };
+        let open = open.unwrap_or_default();
+        let batch = requests::of_decision(decision, &open);
+        let replies = self.leader.commit(batch.clone(), self.floor.now_ms);
+        if self.floor.one_in(4) {
+            let before = self.leader.inventory.last_seq();
+            self.leader.commit(batch, self.floor.now_ms);
+            if replies.iter().all(|reply| reply.result.is_ok()) && self.leader.inventory.last_seq() != before
+            {
+                return Err(format!("the retry of {decision:?} had an effect"));
+            }
+        }
+        self.floor
+            .settle(decision, verdict(decision, &open, &replies))
+            .map_err(|why| format!("{why}, {replies:?}"))
+    }
+
+    /// Announces each due refund to the provider, and records it as paid unless the service crashes in between.
+    fn pay_refunds(&mut self, may_crash: bool) {
+        for view in self.leader.inventory.orders_with_refund_due(None, usize::MAX - 1).items {
+            let payments = view.payments.iter().filter(|it| it.state == PaymentState::RefundDue);
+            let whole = payments.map(|it| (Owed::Payment(it.id.clone()), it.amount, 0));
+            let refunds = view.detail.iter().flat_map(|detail| &detail.refunds).filter(|it| it.is_due());
+            let partial = refunds.map(|it| (Owed::Refund(it.id.clone()), it.amount, units(&it.lines)));
+            for (owed, amount, qty) in whole.chain(partial) {
+                let (id, action) = match owed.clone() {
+                    Owed::Payment(payment) => (payment.to_string(), OrderAction::Refund { payment }),
+                    Owed::Refund(refund) => (refund.to_string(), OrderAction::RefundLines { refund }),
+                };
+                let amount = amount.map_or(qty * PRICE, Amount::minor_units);
+                let key = view.refund_key(&owed).unwrap_or(id);
+                self.floor.provider.refund(key, view.order.uuid().as_u64_pair().1, amount);
+                if !(may_crash && self.floor.one_in(3)) {
+                    let settle = keyless(Command::Order { order: view.order, action });
+                    self.leader.commit_all(vec![settle], self.floor.now_ms);
+                }
+            }
+        }
+    }
+
+    fn check_shelves(&self) -> Result<(), String> {
+        for (index, shelf) in self.floor.shelves.iter().enumerate() {
+            let Line { store, item, .. } = line(index, 1);
+            let row = self.leader.inventory.row(&store, &item).expect("the row was created");
+            let has_disputed_bin = self.floor.documents.values().any(|it| {
+                it.is_disputed && it.shelf == index && matches!(it.kind, Kind::Block | Kind::BlockedTransfer)
+            });
+            let booked = Shelf {
+                units: row.on_hand(),
+                sold: row.sold.cast_signed(),
+                arrived: (row.received + row.transferred_in).cast_signed(),
+                shipped: row.transferred_out.cast_signed(),
+                quarantined: if has_disputed_bin {
+                    shelf.quarantined
+                } else {
+                    row.detail.blocked.cast_signed()
+                },
+            };
+            if booked != *shelf {
+                return Err(format!("{store}/{item} is booked as {booked:?}, and is {shelf:?}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Compares the open units of each order, block and transfer that nobody disputes.
+    fn check_documents(&mut self) -> Result<(), String> {
+        let (inventory, mut compared) = (&self.leader.inventory, 0);
+        for (&id, document) in self.floor.documents.iter().filter(|(_, it)| !it.is_disputed) {
+            let open = match document.kind {
+                Kind::Reservation | Kind::UnpaidOrder => continue,
+                Kind::Order => self.order(id).map(|order| units(&open_lines(&order))),
+                Kind::Block => inventory
+                    .hold(requests::hold(id))
+                    .map(|hold| hold.lines.iter().map(|line| line.reserved).sum()),
+                Kind::Transfer | Kind::BlockedTransfer => {
+                    inventory.transfer(requests::transfer(id)).map(|transfer| transfer.in_transit())
+                }
+            };
+            if open != Some(document.open) {
+                return Err(format!("document {id} has {open:?} open units, and is {document:?}"));
+            }
+            compared += 1;
+        }
+        (0..compared).for_each(|_| self.floor.note("document compared"));
+        Ok(())
+    }
+}
+
+fn units(lines: &[Line]) -> u64 {
+    lines.iter().map(|line| line.qty.get()).sum()
+}
+
+fn open_lines(order: &OrderView) -> Vec<Line> {
+    let open = |line: &holdfast_model::HoldLineView| {
+        let qty = line.reserved.try_into().ok()?;
+        Some(Line { store: line.row.store.clone(), item: line.row.item.clone(), qty })
+    };
+    order.hold.lines.iter().filter_map(open).collect()
+}
+
+/// `open` has the units that the decision's order had open before.
+fn verdict(decision: Decision, open: &[Line], replies: &[Reply]) -> Verdict {
+    let is_applied = |reply: &Reply| reply.result.is_ok() && !reply.replayed;
+    match (decision, replies) {
+        (Decision::Move { .. }, [moved, fulfilled]) => {
+            Verdict::Raced { has_moved: is_applied(moved), has_fulfilled: is_applied(fulfilled) }
+        }
+        _ if !replies.iter().all(is_applied) => Verdict::Refused,
+        (Decision::Cancel { .. }, [Reply { result: Ok(Outcome::Order(order)), .. }]) => Verdict::Cancelled {
+            qty: units(open) - units(&open_lines(order)),
+            is_total: order.hold.lines.iter().all(|line| line.reserved + line.confirmed == 0),
+        },
+        _ => Verdict::Accepted,
+    }
+}
