@@ -33,7 +33,11 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::LostLine
         | Bug::RefusedForAHoldThatIsOver
         | Bug::LateSaleSubtractedAfterCount => &["replies"],
-        Bug::DeferredSoldAtPayment | Bug::ReturnedTwice => &["shelf"],
+        Bug::DeferredSoldAtPayment
+        | Bug::ReturnedTwice
+        | Bug::LateFulfillmentSubtractedAfterCount
+        | Bug::ReversalAddedAfterCount
+        | Bug::ScopeCheckedOnlyByNode => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],
         Bug::PurgedBeyondOlderSnapshot => &["recovery"],

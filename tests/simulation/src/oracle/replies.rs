@@ -1,12 +1,9 @@
 //! Replies and records are those of the naive model, which shares no code with the real one, replaying the committed order.
 //!
-//! The naive model stops at model version 5 and has no archive. With unbounded dedup tables it remembers every id for at least a
+//! The naive model has no archive. With unbounded dedup tables it remembers every id for at least a
 //! minute, which is longer than clients run, so the archive must make no difference to any reply.
 
-use holdfast_model::{
-    ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Outcome, Refusal, Reply,
-    Setting,
-};
+use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Outcome, Owed, Reply, Setting};
 
 use crate::naive::Naive;
 
@@ -39,25 +36,29 @@ impl Replies {
     }
 }
 
-/// Lets version 5 stand for version 6, and leaves out the settings that only decide where records are kept.
+/// Leaves out the settings that only decide where records are kept.
 fn to_naive(command: &mut Command) {
-    match command {
-        Command::RaiseModelVersion { to } => *to = to.saturating_sub(ARCHIVE_VERSION - FULFILLMENT_VERSION),
-        Command::Configure { changes } => changes.retain(|&ConfigChange { setting, value }| {
+    if let Command::Configure { changes } = command {
+        changes.retain(|&ConfigChange { setting, value }| {
             let is_for_archive = setting.model_version() == ARCHIVE_VERSION
                 || matches!(setting, Setting::KeyTableCapBytes | Setting::EventTableCapBytes);
             let (min, max) = setting.range();
             !(is_for_archive && (min..=max).contains(&value))
-        }),
-        _ => {}
+        });
     }
 }
 
 /// Undoes [`to_naive`] in a reply. The settings that it left out are taken from the `actual` reply.
 fn from_naive(expected: &mut Reply, actual: &Reply) {
     match (&mut expected.result, &actual.result) {
-        (Ok(Outcome::ModelVersion(version)) | Err(Refusal::ModelVersion { current: version, .. }), _) => {
-            *version += ARCHIVE_VERSION - FULFILLMENT_VERSION;
+        // The naive model has no refund keys, which are all that such a detail holds. The shelf oracle checks them.
+        (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual)))
+            if actual
+                .payments
+                .iter()
+                .any(|it| actual.refund_key(&Owed::Payment(it.id.clone())).is_some()) =>
+        {
+            order.detail.clone_from(&actual.detail);
         }
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
             config.key_table_cap_bytes = actual.key_table_cap_bytes;
