@@ -3,8 +3,10 @@
 //! A cluster at an older model version can refuse a whole batch because of one new type of event or one Unicode ID. That must not
 //! hold up the store's other events.
 
+use std::collections::HashMap;
+
 use holdfast_api::{BatchCommand, ErrorCode, Problem};
-use holdfast_sdk::model::{Command, Reply, SHOP_FLOOR_VERSION, StoreId};
+use holdfast_sdk::model::{Command, EventId, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 use holdfast_service::{is_basic_id, of_cluster};
 
@@ -21,9 +23,8 @@ pub async fn submit(
     requests: Vec<BatchCommand>,
 ) -> Result<Vec<Result<Reply, Problem>>, Problem> {
     let mut pending: Vec<(usize, BatchCommand)> = requests.into_iter().enumerate().collect();
-    // Balances do not depend on the order, but documents do: a return finds nothing to take back before its fulfillment.
     if pending.iter().any(|(_, request)| names_document(request)) {
-        pending.sort_by_key(|(_, request)| request.command.occurred_at());
+        sort_by_occurrence(&mut pending);
     }
     let mut results = Vec::with_capacity(pending.len());
     let replies = loop {
@@ -42,6 +43,29 @@ pub async fn submit(
     results.extend(pending.into_iter().zip(replies).map(|((position, _), reply)| (position, Ok(reply))));
     results.sort_unstable_by_key(|(position, _)| *position);
     Ok(results.into_iter().map(|(_, result)| result).collect())
+}
+
+/// Sorts events by time. Balances do not depend on their order, but documents do: a return finds nothing to take back before its
+/// fulfillment.
+///
+/// A void occurs at the time of its event, so it comes before the correction that a store reports with that same time. It comes right
+/// after its event, or first if the event is not in the batch. It also comes first for a count, which can be voided only until it arrives.
+fn sort_by_occurrence(pending: &mut [(usize, BatchCommand)]) {
+    let mut places: HashMap<EventId, (UtcMillis, usize)> = HashMap::new();
+    for (position, request) in pending.iter().filter(|(_, it)| !matches!(it.command, Command::Count { .. })) {
+        if let Some((_, event)) = request.command.event() {
+            places.entry(event.id.clone()).or_insert((event.occurred_at, *position));
+        }
+    }
+    pending.sort_by_key(|(position, request)| match voided_by(&request.command) {
+        Some(voided) => (places.get(voided).copied(), true),
+        None => (request.command.occurred_at().map(|at| (at, *position)), false),
+    });
+}
+
+fn voided_by(command: &Command) -> Option<&EventId> {
+    let Command::StoreEvent(reported) = command else { return None };
+    if let StoreEventKind::Void { event } = &reported.kind { Some(event) } else { None }
 }
 
 fn names_document(request: &BatchCommand) -> bool {

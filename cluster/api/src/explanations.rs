@@ -7,9 +7,11 @@ use crate::{ErrorCode as Code, Problem, order_status_name};
 
 impl From<Conflict> for Problem {
     fn from(conflict: Conflict) -> Self {
-        const SOLD: &str = "were booked as a plain sale: check the order and its payment";
+        const SOLD: &str = "were booked as a plain sale: check the order and its payment, and void this event before the order \
+                            sells the same units";
         const RETURNED: &str = "were booked as a plain return: check the order";
-        const RECEIVED: &str = "were booked as a plain receipt: check the transfer";
+        const RECEIVED: &str = "were booked as a plain receipt and are on sale: block them if they are damaged, and void this event \
+                                before they are received from a transfer";
         let (code, detail) = match conflict {
             Conflict::UnknownOrder => {
                 (Code::UnknownOrder, "there is no such order, so the units were booked without it".to_owned())
@@ -20,7 +22,7 @@ impl From<Conflict> for Problem {
             }
             Conflict::SoldAtPayment => (
                 Code::OrderConflict,
-                "the order is IMMEDIATE, so its payment has sold its units and they were not booked again: count the item".to_owned(),
+                "the order is IMMEDIATE, so its payment has sold its units, and only units beyond them were booked: count the item".to_owned(),
             ),
             Conflict::ExceedsOrder => (
                 Code::ExceedsOrder,

@@ -375,7 +375,8 @@ impl From<&Refusal> for Problem {
                     OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
                     OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
                 };
-                Self::new(code, format!("the order already has a {what} {id} that differs or was reversed; use a new id"))
+                let cause = if matches!(part, OrderPart::Refund(_)) { "differs" } else { "differs or was reversed" };
+                Self::new(code, format!("the order already has a {what} {id} that {cause}; use a new id only for another {what}"))
             }
             Refusal::UnknownRefund { refund } => {
                 Self::new(Code::UnknownRefund, format!("the order has no refund {refund}"))
@@ -426,7 +427,8 @@ impl From<&Refusal> for Problem {
             }
             Refusal::RefundsMixed { remaining, needs_amount } => {
                 let detail = if *needs_amount {
-                    "the order's earlier refunds have amounts, so this one needs amountMinor too, or they could exceed the payment"
+                    "the order's earlier refunds have amounts, so this one needs amountMinor too, or they could exceed the payment; \
+                     an amount needs an API key for all of the order's stores"
                 } else {
                     "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment"
                 };

@@ -70,3 +70,35 @@ async fn a_handover_of_a_cancelled_order_is_booked_with_one_dead_letter() {
     assert_eq!(shop.row("S1", ["onHand", "sold"]).await, [3, 2]);
     shop.cluster.audit().await;
 }
+
+#[tokio::test]
+async fn a_void_in_a_backlog_comes_before_the_correction_of_its_event() {
+    let mut shop = Shop::start(1, 10).await;
+    let (sync, order) = (Sync::start(&shop.cluster, &[]).await, shop.paid_order(2).await);
+    let before = shop.now().await;
+    let delivery = shop.expect_delivery(10).await;
+    let after = shop.now().await;
+    let handover = |id| {
+        event(id, &before, "FULFILLMENT", json!({"orderId": order, "lines": [{"itemId": "A", "qty": 2}]}))
+    };
+    let receipt = |id, qty: u64| {
+        event(id, &before, "RECEIPT", json!({"itemId": "A", "qty": qty, "transferId": delivery}))
+    };
+    let void = |id: &str| event(&format!("void-{id}"), &after, "VOID", json!({"voidsEventId": id}));
+    report(&sync, &receipt("in-1", 10)).await;
+
+    let miscount = event("count", &after, "COUNT", json!({"itemId": "A", "counted": 100}));
+    let backlog = [
+        handover("out-1"),
+        void("out-1"),
+        handover("out-2"),
+        void("in-1"),
+        receipt("in-2", 8),
+        miscount,
+        void("count"),
+    ];
+    sync.http().post("/stores/S1/events", json!(backlog)).await.expect(200);
+    assert_eq!(shop.row("S1", ["onHand", "committed", "incoming", "sold"]).await, [16, 0, 2, 2]);
+    assert_eq!(shop.get("/cluster").await["deadLetters"], 0);
+    shop.cluster.audit().await;
+}
