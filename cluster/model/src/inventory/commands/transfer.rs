@@ -133,10 +133,12 @@ impl Inventory {
             self.check_sendable(step, from, qty)?;
         }
         self.check_overflow(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
-        if at_once {
+        if let Some(to) = to.filter(|_| at_once) {
             self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
             block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
+        let to =
+            to.unwrap_or_else(|| self.row_or_create(step, by, RowName { store: route.to, item: route.item }));
         self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)), |row| {
             row.available -= signed(qty);
             row.transferred_out += qty;
@@ -331,19 +333,24 @@ impl Inventory {
         Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
 
-    fn rows_of_route(&self, route: Route<'_>, is_fact: bool) -> Result<(u32, u32), Refusal> {
+    /// The source and destination rows. Goods that have left already may be bound for a store that has no row yet.
+    fn rows_of_route(&self, route: Route<'_>, is_fact: bool) -> Result<(u32, Option<u32>), Refusal> {
         if route.from == route.to {
             return Err(Refusal::SameStore);
         }
         let names = [route.from, route.to].map(|store| RowName { store, item: route.item });
-        let [Some(from), Some(to)] = names.map(|name| self.find_row(name.store, name.item)) else {
+        let rows = names.map(|name| self.find_row(name.store, name.item));
+        if let ([Some(from), to], true) = (rows, is_fact) {
+            return Ok((from, to));
+        }
+        let [Some(from), Some(to)] = rows else {
             let missing = names.iter().filter(|name| self.find_row(name.store, name.item).is_none());
             return Err(Refusal::UnknownItem { rows: missing.map(|name| name.key()).collect(), omitted: 0 });
         };
-        if self.rows.get(to).retired && !is_fact {
+        if self.rows.get(to).retired {
             return Err(Refusal::ItemRetired { rows: vec![self.row_key(to)], omitted: 0 });
         }
-        Ok((from, to))
+        Ok((from, Some(to)))
     }
 
     fn check_sendable(&mut self, step: &mut Step, from: u32, qty: u64) -> Result<(), Refusal> {
