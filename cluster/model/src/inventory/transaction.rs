@@ -80,7 +80,9 @@ impl Inventory {
         if replies[1..].iter().all(|reply| reply.result.is_ok()) {
             step.mark_signals();
             replies[0] = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
-            if let Some(key) = key.filter(|_| known.is_none()) {
+            // A batch from before model version 7 has no key on its marker, and its retry must change nothing.
+            let is_retry = replies[1..].iter().all(|reply| reply.replayed);
+            if let Some(key) = key.filter(|_| known.is_none() && !is_retry) {
                 self.store_under_key(key, &replies[0], &marker.command);
             }
             return replies;
