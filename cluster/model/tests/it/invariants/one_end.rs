@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_model::{Cause, HoldId, HoldStatus, HoldView, MovementKind};
+use holdfast_model::{Cause, HoldId, HoldStatus, HoldView, MovementKind, OrderEventKind, Record};
 
 use super::Seen;
 
@@ -28,7 +28,7 @@ impl Ends {
             check_lines(hold);
             check_status(hold);
             if let Some(before) = self.before.get(&hold.hold).filter(|_| !taken.contains(&hold.hold)) {
-                check_kept(before, hold);
+                check_kept(&after_cancellation(before, seen), hold);
             }
         }
         self.before = seen.holds.iter().map(|hold| (hold.hold, hold.clone())).collect();
@@ -55,6 +55,16 @@ fn check_status(hold: &HoldView) {
         HoldStatus::Expired => !reserved && !confirmed && any(|line| line.expired),
     };
     assert!(is_right, "third invariant: status of {hold:?}");
+}
+
+/// Cancelling an expired order turns its expired units into released ones, so that no payment can buy them.
+fn after_cancellation(before: &HoldView, seen: &Seen<'_>) -> HoldView {
+    let cancels = |record: &Record| matches!(record, Record::Order(event) if (event.kind, event.hold) == (OrderEventKind::CancelledAfterExpiry, before.hold));
+    let mut hold = before.clone();
+    if seen.records.iter().any(cancels) {
+        hold.lines.iter_mut().for_each(|line| line.released += std::mem::take(&mut line.expired));
+    }
+    hold
 }
 
 /// Units that ended stay as they ended, and none comes back.

@@ -49,6 +49,10 @@ impl Orders {
             OrderEventKind::LinesReplaced => (Some(OrderStatus::Placed), None),
             OrderEventKind::Paid => (Some(OrderStatus::Paid), Some(PaymentState::Accepted)),
             OrderEventKind::Cancelled => (Some(OrderStatus::Cancelled), None),
+            OrderEventKind::CancelledAfterExpiry => {
+                assert_eq!(told.status, Some(OrderStatus::Expired), "sixth invariant: {event:?}");
+                (Some(OrderStatus::Cancelled), None)
+            }
             OrderEventKind::Expired => (Some(OrderStatus::Expired), None),
             OrderEventKind::PaymentFailed => (told.status, Some(PaymentState::Failed)),
             OrderEventKind::RefundDue => (told.status, Some(PaymentState::RefundDue)),
