@@ -18,7 +18,8 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     };
     let payments = order.payments.iter().map(|payment| {
         let amount = amount(payment.amount_minor, payment.currency.as_deref());
-        format!(", payment {}{amount} {}", payment.payment_id, payment.status)
+        let key = refund_key(payment.idempotency_key.as_deref());
+        format!(", payment {}{amount} {}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;
@@ -30,7 +31,8 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     }
     for part in &order.refunds {
         let amount = amount(part.amount_minor, part.currency.as_deref());
-        out.line(&format!("refund {}{amount} {}: {}", part.refund_id, part.status, units(&part.lines)))?;
+        let key = refund_key(part.idempotency_key.as_deref());
+        out.line(&format!("refund {}{amount} {}: {}{key}", part.refund_id, part.status, units(&part.lines)))?;
     }
     for part in &order.returns {
         let to = part.to_store_id.as_ref().map(|store| format!(" to {store}")).unwrap_or_default();
@@ -42,6 +44,10 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
 
 fn amount(minor_units: Option<u64>, currency: Option<&str>) -> String {
     minor_units.zip(currency).map(|(units, currency)| format!(" {units} {currency}")).unwrap_or_default()
+}
+
+fn refund_key(key: Option<&str>) -> String {
+    key.map(|key| format!(" (idempotency key {key})")).unwrap_or_default()
 }
 
 /// A fulfillment or return that was reversed keeps its id, and has no lines.

@@ -29,7 +29,7 @@ pub struct Cancellation<'a> {
 
 impl Cancellation<'_> {
     /// The hash of the request with its lines in the given order.
-    fn hash(self, lines: &[Line]) -> u64 {
+    pub(super) fn hash(self, lines: &[Line]) -> u64 {
         hash_of(&(self.lines.map(|_| lines), self.amount))
     }
 }
@@ -171,7 +171,9 @@ impl Inventory {
         let payment = paid.id.clone();
         let content = self.content(request.lines.unwrap_or_default(), |lines| request.hash(lines));
         if self.has_version_7() && request.refund.is_some() {
-            self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
+            // The merged lines, so that the key does not depend on how the request spells them.
+            let merged_content = self.content(&lines, |lines| request.hash(lines));
+            self.assign_refund_key(ix, Owed::Refund(id.clone()), merged_content);
         }
 
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;

@@ -50,8 +50,8 @@ pub fn unclaimed(order: &Order, paid: Amount) -> Amount {
 }
 
 impl Inventory {
-    /// An unused refund id, which is also the refund's key. The same cancellation gets the same id after a restore. Two partial
-    /// cancellations of equal lines differ in their idempotency keys.
+    /// An unused refund id, which is also the refund's key. The same request gets the same id after a restore, whichever units
+    /// are open then. Two partial cancellations of equal lines differ in their idempotency keys.
     pub(super) fn generated_refund_id(
         &self,
         order: &Order,
@@ -59,7 +59,7 @@ impl Inventory {
         lines: &[Line],
     ) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
-        let content = self.content(lines, |lines| hash_of(&(lines, request.amount, key)));
+        let content = self.content(lines, |lines| hash_of(&(request.hash(lines), key)));
         let candidates = (0_u64..).map(|attempt| hash_of(&(content, attempt)));
         let mut ids =
             candidates.filter_map(|hash| RefundId::new(format!("R-{}-{hash:016x}", order.id.uuid())).ok());

@@ -53,3 +53,29 @@ async fn a_payment_after_cancelling_an_expired_order_is_due_for_a_refund() {
     assert_eq!(shop.row("S1", ["onHand", "sold"]).await, [5, 0]);
     shop.cluster.audit().await;
 }
+
+/// The second cluster stands for a restored one, which has forgotten the fulfillment and the refunds of the first.
+#[tokio::test]
+async fn a_repeated_cancellation_has_the_same_key_whatever_the_order_has_forgotten() {
+    let (order, mut keys) = ("O-01981c50-0000-7000-8000-000000000001", Vec::new());
+    let two = [lines("S1", 2), json!([lines("S1", 1)[0], lines("S1", 1)[0]])];
+    for (is_restored, lines_of_two) in [false, true].into_iter().zip(two) {
+        let shop = Shop::start(1, 5).await;
+        shop.post("/orders", json!({"orderId": order, "lines": lines("S1", 5), "fulfillment": "DEFERRED"}))
+            .await;
+        shop.post(&format!("/orders/{order}/payment"), json!({"paymentId": "p1", "outcome": "SUCCEEDED"}))
+            .await;
+        if !is_restored {
+            shop.post(
+                &format!("/orders/{order}/fulfillments"),
+                json!({"fulfillmentId": "f1", "lines": lines("S1", 1)}),
+            )
+            .await;
+        }
+        let cancel = format!("/orders/{order}/cancel");
+        shop.post(&cancel, json!({"refundId": "R1", "lines": lines_of_two})).await;
+        let refunds = shop.post(&cancel, json!({})).await["refunds"].take();
+        keys.push([text(&refunds[0]["idempotencyKey"]), text(&refunds[1]["refundId"])]);
+    }
+    assert_eq!(keys[0], keys[1]);
+}
