@@ -84,6 +84,9 @@ impl Storefront {
             Action::Pay { order, .. } | Action::Cancel { order, lines: None } => {
                 customer(order, &open).is_some()
             }
+            Action::Fulfil { lines, .. } if lines.iter().any(|it| shelves[it.shelf].may_seem_blocked()) => {
+                false
+            }
             Action::Fulfil { order, lines } | Action::Cancel { order, lines: Some(lines) } => {
                 customer(order, &[Stage::Paid]).is_some_and(|it| covers(&it.promised, lines))
             }
@@ -93,6 +96,8 @@ impl Storefront {
             Action::Return { order, units, .. } => {
                 self.customers.get(order).is_some_and(|it| covers(&it.at_home, &[*units]))
             }
+            // Without the shelf's undelivered receipts, the centre may have fewer units on hand than the write-off takes.
+            Action::Unblock { units, write_off: true, .. } if shelves[units.shelf].has_news => false,
             Action::Unblock { block, units, .. } => {
                 self.blocks.get(block).is_some_and(|bin| bin.qty >= units.qty)
             }

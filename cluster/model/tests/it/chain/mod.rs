@@ -50,6 +50,11 @@ impl Shelf {
         self.units - self.quarantined
     }
 
+    /// Whether the centre may take the quarantined units for all that is left, because it has not heard of the others.
+    fn may_seem_blocked(&self) -> bool {
+        self.has_news && self.quarantined > 0
+    }
+
     fn pick(&mut self, qty: u64) -> Result<(), String> {
         if qty > self.intact() {
             return Err(format!("a unit was promised twice: {qty} cannot leave {self:?}"));

@@ -143,7 +143,8 @@ impl Traffic {
 
     fn on_unpaid_order(&mut self, front: &Storefront, shelves: &[Shelf]) -> Option<Action> {
         let (order, customer) = self.customer(front, |it| it.stage == Stage::Placed)?;
-        let is_there = customer.promised.iter().all(|(&shelf, &qty)| shelves[shelf].intact() >= qty);
+        let has = |shelf: &Shelf, qty| shelf.intact() >= qty && !shelf.may_seem_blocked();
+        let is_there = customer.promised.iter().all(|(&shelf, &qty)| has(&shelves[shelf], qty));
         Some(match self.rng.u8(0..12) {
             0..3 => Action::ReplaceLines { order, lines: self.lines() },
             3..5 => Action::Extend { order, ttl_seconds: 2 * self.habits.ttl_seconds.unwrap_or(60) },
