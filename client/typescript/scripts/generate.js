@@ -22,6 +22,7 @@ import { Agent, fetch } from "undici";
 const RENAMED = new Map([
   ["Record", "LedgerRecord"],
   ["StoreEvent", "AnyStoreEvent"],
+  ["Events", "AnyEvents"],
 ]);
 
 /** Keywords that only add comment lines to the output. */
@@ -170,6 +171,13 @@ for (const name of used) {
 }
 const storeEvent = releasedStoreEvent(definitions.get("StoreEvent") ?? {});
 schemas.push({ name: "StoreEvent", schema: reduce(storeEvent, () => undefined) });
+// The released `Events` keeps to `StoreEvent`, and the route takes either body.
+for (const entry of [...schemas]) {
+  const json = JSON.stringify(entry.schema);
+  const [released, any] = ["Events", "AnyEvents"].map((name) => JSON.stringify({ $ref: `#/components/schemas/${name}` }));
+  if (entry.name === "AnyEvents") schemas.push({ name: "Events", schema: JSON.parse(json.replaceAll("/AnyStoreEvent", "/StoreEvent")) });
+  if (entry.name === "Routes") entry.schema = JSON.parse(json.replaceAll(`${any}`, `{"oneOf":[${released},${any}]}`));
+}
 schemas.sort((a, b) => (a.name < b.name ? -1 : 1));
 
 const reduced = {

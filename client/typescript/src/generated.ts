@@ -29,6 +29,7 @@ export interface components {
       /** An external reference, such as a document number. */
       reference?: Reference | null;
     };
+    AnyEvents: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
     /** An event reported by a store. */
     AnyStoreEvent: {
       asOfSeq?: number | null;
@@ -333,7 +334,7 @@ export interface components {
     };
     /** The outcome of processing a store event. - `APPLIED`: This request applied the event. - `REPEATED`: The event is a duplicate of one already applied. - `DEAD_LETTERED`: The event cannot be applied and was stored as a dead letter. - `RETRY`: The event was not applied. Send it again. */
     EventStatus: "APPLIED" | "REPEATED" | "DEAD_LETTERED" | "RETRY";
-    Events: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
+    Events: StoreEvent | StoreEvent[] | { events: StoreEvent[]; };
     /** Extends a hold's deadline. */
     Extend: {
       /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
@@ -1602,7 +1603,7 @@ export interface components {
       };
       "POST /stores/{storeId}/events": {
         path: { storeId: StoreId; };
-        body: Events;
+        body: Events | AnyEvents;
         response: EventResults;
       };
       "GET /stores/{storeId}/subscriptions": {
@@ -2133,6 +2134,7 @@ export interface components {
 export type Actor = components['schemas']['Actor'];
 export type AddMember = components['schemas']['AddMember'];
 export type Adjust = components['schemas']['Adjust'];
+export type AnyEvents = components['schemas']['AnyEvents'];
 export type AnyStoreEvent = components['schemas']['AnyStoreEvent'];
 export type ApiKey = components['schemas']['ApiKey'];
 export type ApiKeyList = components['schemas']['ApiKeyList'];
