@@ -300,7 +300,7 @@ async fn the_cli_takes_a_deferred_order_from_cart_to_return() {
     );
     shop.shows("movements", 0, &[&format!("ORDER_RETURNED {order}"), "ret1", "COMMITTED"]).await;
     shop.shows("watch --after 0 --kind ORDER_FULFILLED --count 1", 0, &["f1: S1/A=1"]).await;
-    shop.shows("export movements", 0, &[",fulfillmentId,refundId,returnId,lines ", ",,r1,,\"[{"]).await;
+    shop.shows("export movements", 0, &[",fulfillmentId,refundId,returnId,lines,", ",,r1,,\"[{"]).await;
 
     let stale = shop.json("order place S1/A=1").await;
     let (order, seen) = (id(&stale, "orderId"), id(&stale, "holdId"));

@@ -170,9 +170,10 @@ async fn a_time_needs_no_event_id_and_movements_show_it_with_the_kind_of_receipt
     let feed = shop.cli(&["watch", "--after", "0", "--count", "5", "-o", "json"]);
     assert!(feed.contains(r#""occurredAt":"2024-01-30T19:00:00.250Z","receiptKind":"RETURN""#), "{feed}");
     let export = shop.cli(&["export", "movements"]);
-    let later_columns = "committed,blocked,lowStockAt,signals,incoming,fulfillmentId,refundId,returnId,lines";
+    let later_columns = "committed,blocked,lowStockAt,signals,incoming,fulfillmentId,refundId,returnId,lines,\
+                         reversesSeq,reversedKind,alreadyCounted";
     assert!(export.contains(&format!(",occurredAt,receiptKind,{later_columns}\n")), "{export}");
-    assert!(export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,\n"), "{export}");
+    assert!(export.contains(",2024-01-30T19:00:00.250Z,RETURN,,,,,,,,,,,,\n"), "{export}");
 
     for body in [json!({"qty": 1, "eventId": "e"}), json!({"qty": 1, "occurredAt": "2024-01-31T00:30:00"})] {
         let refused = shop.node.post(&path("A", "/sale"), body).await.expect_problem(400, "malformed");

@@ -14,6 +14,8 @@ const TRANSFER: [&str; 2] =
 const SUBSCRIPTION: [&str; 2] =
     ["W-01981c50-0000-7000-8000-000000000001", "W-01981c50-0000-7000-8000-000000000002"];
 const GROUP: [&str; 2] = ["first", "second"];
+/// The ledger records of the receipts that follow the creation of the three rows.
+const RECEIPT_SEQ: [&str; 2] = ["4", "5"];
 
 /// Makes a key and returns its secret.
 pub async fn key(admin: &Http, name: &str, roles: &[&str], stores: Option<&[&str]>) -> String {
@@ -44,6 +46,9 @@ async fn stock(admin: &Http) {
         let new = json!({"storeId": store, "itemId": "A", "available": 100});
         admin.post("/admin/newSKU", new).await.expect(201);
     }
+    for store in ["S1", "S2"] {
+        admin.post(&format!("/inventory/{store}/items/A/receive"), json!({"qty": 1})).await.expect(200);
+    }
     for (place, store) in ["S1", "S2"].into_iter().enumerate() {
         let lines = json!([{"storeId": store, "itemId": "A", "qty": 1}]);
         admin.post("/holds", json!({"holdId": HOLD[place], "lines": lines})).await.expect(201);
@@ -72,6 +77,7 @@ fn path_of(access: &Access, place: usize) -> String {
         .replace("{name}", "nobody")
         .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
+        .replace("{seq}", RECEIPT_SEQ[place])
         .replace("{subscriptionId}", SUBSCRIPTION[place])
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
@@ -102,6 +108,7 @@ fn body_of(method: &str, pattern: &str, place: usize) -> Value {
         "/holds/{holdId}/extend" | "/orders/{orderId}/extend" => json!({"ttlSeconds": 60}),
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
         "/transfers/{transferId}/close" => json!({"reason": "lost"}),
+        "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),
         path if path.ends_with("}/confirm") && path.starts_with("/inv") => json!({"holdId": HOLD[place]}),
