@@ -1,5 +1,5 @@
 # Three nodes on three machines. ../README.md has the commands that create the secrets, and docs/operating/deploy.md those that
-# replace a volume or add a member. tests/e2e/tests/it/kubernetes.rs runs these settings and needs each on one line.
+# replace a volume or add a member. tests/e2e/tests/it/operations/kubernetes runs these settings and needs each on one line.
 apiVersion: v1
 kind: Service
 metadata:

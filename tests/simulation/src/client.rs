@@ -5,12 +5,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use holdfast_model::{Command, Request, RowKey};
+use holdfast_oracles::sequence::rows;
 use holdfast_replica::SubmitError;
 
 use crate::cluster::Cluster;
 use crate::coverage::Fault;
 use crate::oracle::{Oracle, Sight};
-use crate::sequence::rows;
 use crate::workload::{Workload, asked_by, is_repeatable};
 use crate::world::World;
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::chain::SITUATIONS;
+use holdfast_oracles::chain::SITUATIONS;
+
 use crate::oracle::RETRIES;
 
 /// A kind of fault.

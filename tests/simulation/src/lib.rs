@@ -7,11 +7,6 @@
 
 mod archive_index;
 mod block_store;
-#[path = "../../../cluster/model/tests/it/chain/mod.rs"]
-#[allow(dead_code, reason = "only the storefront is used here, not the stores' late reports")]
-mod chain;
-#[path = "../../../cluster/model/tests/it/chain/adapter.rs"]
-mod chain_adapter;
 mod client;
 mod cluster;
 mod consumer;
@@ -23,12 +18,6 @@ mod log_file;
 mod many;
 #[path = "../../../cluster/replica/tests/it/memory_disk.rs"]
 mod memory_disk;
-#[path = "../../../cluster/model/tests/it/invariants/mod.rs"]
-#[allow(dead_code, reason = "the model's own tests look at more of it")]
-mod model_invariants;
-#[path = "../../../cluster/model/tests/it/naive/mod.rs"]
-#[allow(dead_code, reason = "the model's own tests look at more of it")]
-mod naive;
 mod nemesis;
 mod network;
 mod oracle;
@@ -37,9 +26,6 @@ mod retention;
 mod returning_client;
 mod run;
 mod runtime;
-#[path = "../../../cluster/model/tests/it/sequence/mod.rs"]
-#[allow(dead_code, reason = "the model's own tests draw at other scales, too")]
-mod sequence;
 mod storefront;
 mod workload;
 mod world;

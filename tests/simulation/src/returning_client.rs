@@ -8,11 +8,11 @@ use holdfast_model::{
     Command, Event, HoldId, Key, Line, OrderAction, OrderId, PaymentOutcome, Quantity, ReceiptKind, Request,
     RowKey, TransferId, UtcMillis, fingerprint,
 };
+use holdfast_oracles::sequence::rows;
 use uuid::{Builder, Uuid};
 
 use crate::client::{Shop, write};
 use crate::oracle::RecordView;
-use crate::sequence::rows;
 use crate::world::World;
 
 /// The timeout of a read.

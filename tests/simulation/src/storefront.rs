@@ -7,12 +7,12 @@ use holdfast_model::{
     OrderAction, OrderPart, Origin, Record, Request, Seq, Signal, SubscriptionAction, SubscriptionId,
     TransferId,
 };
+use holdfast_oracles::chain::{Habits, Shelf, Traffic};
+use holdfast_oracles::chain_adapter::line;
+use holdfast_oracles::sequence::rows;
 use uuid::Uuid;
 
-use crate::chain::{Habits, Shelf, Traffic};
-use crate::chain_adapter::line;
 use crate::oracle::Shelves;
-use crate::sequence::rows;
 
 /// One seed in this many has a storefront. The others keep the mix of commands that finds rare consensus and expiry bugs.
 const STOREFRONT_SEEDS: u64 = 8;

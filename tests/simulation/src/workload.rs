@@ -6,13 +6,13 @@ use std::collections::VecDeque;
 use holdfast_model::{
     Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
 };
+use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use uuid::Uuid;
 
 use crate::oracle::Oracle;
-use crate::sequence::{Scale, Step, Writer, rows, steps};
 use crate::storefront::Trade;
 
 /// A hold that was drawn to last no longer than this, in milliseconds,

@@ -12,9 +12,9 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 
-use crate::invariants::Witness;
-use crate::naive::{self, Naive};
-use crate::sequence::{Scale, Step, Writer, rows, steps};
+use holdfast_oracles::invariants::Witness;
+use holdfast_oracles::naive::{self, Naive};
+use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 
 /// Steps of the longest sequences.
 const LONG: usize = 100;

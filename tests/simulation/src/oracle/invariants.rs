@@ -3,8 +3,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{Applied, Entry, Inventory};
+use holdfast_oracles::invariants::Witness;
 
-use crate::model_invariants::Witness;
 use crate::process::said;
 
 /// They are looked at from outside, one entry after the other.

@@ -26,12 +26,12 @@ use holdfast_model::{
     Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply,
     Request, RowKey, RowView, Seq,
 };
+use holdfast_oracles::chain::Shelf;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
 use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
 use parking_lot::Mutex;
 
-use crate::chain::Shelf;
 use crate::coverage::{
     ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, RECORD_READS,
 };

@@ -5,7 +5,7 @@
 
 use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Outcome, Owed, Reply, Setting};
 
-use crate::naive::Naive;
+use holdfast_oracles::naive::Naive;
 
 /// The naive model.
 pub struct Replies(Naive);

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{Applied, Command, Entry, Inventory, Request, fingerprint};
 
-use crate::chain::operation::Operation;
-use crate::chain::{Shelf, Storefront};
-use crate::chain_adapter as adapter;
+use holdfast_oracles::chain::operation::Operation;
+use holdfast_oracles::chain::{Shelf, Storefront};
+use holdfast_oracles::chain_adapter as adapter;
 
 /// The goods of a storefront seed.
 pub struct Shelves {

@@ -7,6 +7,7 @@ use holdfast_model::{
     Amount, ArchiveLookup, ArchivedRecord, Checkout, Command, Entry, FulfillmentMode, Goods, Inventory,
     OrderAction, Origin, PaymentOutcome, Refusal, Request, Seq, Source, SourcedLine, UtcMillis, codec,
 };
+use holdfast_oracles::sequence::{hold, order, transfer};
 use proptest::prelude::*;
 
 use super::shop::{
@@ -14,7 +15,6 @@ use super::shop::{
 };
 use crate::mixed::generator::parsed;
 use crate::mixed::{check_encodings, copy, keyless};
-use crate::sequence::{hold, order, transfer};
 
 /// The part of `ArchivedRecord::size_bytes` that is not the body.
 const HEADER_BYTES: usize = 80;

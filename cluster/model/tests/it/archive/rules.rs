@@ -4,6 +4,7 @@ use holdfast_model::{
     ARCHIVE_VERSION, ArchiveId, ArchiveLookup, Command, FULFILLMENT_VERSION, Fetched, HoldId, OrderAction,
     OrderStatus, Outcome, Refusal, Request, Seq, Setting,
 };
+use holdfast_oracles::sequence::{hold, order, transfer};
 use uuid::Builder;
 
 use super::shop::{
@@ -11,7 +12,6 @@ use super::shop::{
 };
 use crate::mixed::generator::parsed;
 use crate::mixed::{copy, keyless};
-use crate::sequence::{hold, order, transfer};
 
 const MINUTE_MS: u64 = 60_000;
 

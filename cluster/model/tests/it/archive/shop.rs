@@ -5,11 +5,11 @@ use holdfast_model::{
     Event, HoldId, Inventory, Key, Line, OrderAction, OrderId, PaymentOutcome, Quantity, Reply, Request,
     ReturnRequest, Setting, UtcMillis, fingerprint,
 };
+use holdfast_oracles::sequence::{hold, order, transfer};
 
 use super::leader::Archive;
 use crate::mixed::generator::parsed;
 use crate::mixed::keyless;
-use crate::sequence::{hold, order, transfer};
 
 pub const OPENING: i64 = 10_000;
 

@@ -8,6 +8,7 @@ use holdfast_model::{
     ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
     Inventory, Movement, Record, Refusal, Replay, Reply, Request, SHOP_FLOOR_VERSION, Seq, Setting,
 };
+use holdfast_oracles::sequence::{Scale, Writer, steps};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
@@ -16,7 +17,6 @@ use super::shop::configure;
 use crate::mixed::generator::{Generator, ITEMS, STORES, parsed};
 use crate::mixed::views::Views;
 use crate::mixed::{check_encodings, copy, keyless};
-use crate::sequence::{Scale, Writer, steps};
 
 /// The most entries by which the leader's state lags, and the most records by which its index lags behind that.
 const MAX_IN_FLIGHT: usize = 4;

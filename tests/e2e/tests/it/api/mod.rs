@@ -1,0 +1,21 @@
+//! The HTTP API of a node, as a client without an SDK sees it.
+
+pub mod admin_limits;
+pub mod archive;
+pub mod atomic_batches;
+pub mod audit;
+pub mod basics;
+pub mod calls;
+pub mod client_ids;
+pub mod feed;
+pub mod fulfillment;
+pub mod json_bodies;
+pub mod late_facts;
+pub mod lists;
+pub mod orders;
+pub mod quoted_keys;
+pub mod registry;
+pub mod retention;
+pub mod shop_floor;
+pub mod sourcing;
+pub mod unicode_ids;

@@ -1,0 +1,12 @@
+//! The `holdfast` command.
+
+pub mod arguments;
+pub mod commands;
+pub mod deferred_replay;
+pub mod dev;
+pub mod endpoints;
+pub mod fulfillment;
+pub mod import_export;
+pub mod pipes;
+pub mod support;
+pub mod webhooks;

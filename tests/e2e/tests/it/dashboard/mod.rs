@@ -1,0 +1,9 @@
+//! The dashboard, in a real browser.
+
+pub mod cluster_view;
+pub mod lookup;
+pub mod session;
+pub mod store_page;
+pub mod store_tasks;
+pub mod store_view;
+pub mod unicode_ids;

@@ -1,0 +1,16 @@
+//! Crashes, corruption, full disks, network faults and abusive clients.
+
+pub mod abuse;
+pub mod archive;
+pub mod corruption;
+pub mod crash_loop;
+pub mod deadlines;
+pub mod disk_quota;
+pub mod feed;
+pub mod forwarding;
+pub mod full_disk;
+pub mod nodes;
+pub mod outages;
+pub mod shelves;
+pub mod slow_networks;
+pub mod snapshot_transfer;

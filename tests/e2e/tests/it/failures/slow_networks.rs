@@ -1,0 +1,96 @@
+//! Elections with the default timing when DNS is slow or the members are far apart.
+
+use std::path::Path;
+use std::process::Command;
+use std::time::Duration;
+
+use holdfast_e2e::{Cluster, Link, eventually};
+use serde_json::json;
+use tempfile::TempDir;
+
+/// Writes through a follower, reads linearizably from it, and returns the leader.
+async fn write_and_read(cluster: &mut Cluster, item: &str) -> usize {
+    let follower = cluster.follower().await;
+    let row = json!({"storeId": "S1", "itemId": item, "available": 5});
+    cluster.write(follower, "/admin/newSKU", item, &row).await.expect_created();
+    let (http, path) = (cluster.http(follower), format!("/inventory/S1/items/{item}"));
+    eventually("a linearizable read", || async { (http.get(&path).await.status == 200).then_some(()) }).await;
+    cluster.leader().await
+}
+
+fn dns_threads(pid: u32) -> usize {
+    let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    tasks
+        .filter(|task| std::fs::read_to_string(task.path().join("comm")).is_ok_and(|name| name == "dns\n"))
+        .count()
+}
+
+#[tokio::test]
+async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
+    let dir = TempDir::with_prefix("holdfast-dns-").unwrap();
+    let (library, silence) = (dir.path().join("slow_dns.so"), dir.path().join("silent"));
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/failures/slow_dns.c");
+    let compiled =
+        Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).arg("-ldl").status();
+    assert!(compiled.expect("a C compiler is installed").success());
+
+    let mut cluster = Cluster::prepare(3, &[]);
+    for node in &mut cluster.nodes {
+        let name = format!("ip-{}.test", node.host().replace('.', "-"));
+        node.advertise(format!("{name}:8082"), format!("{name}:8087"));
+        node.elect_as_shipped();
+        let (preload, file) = (library.display(), silence.display());
+        node.run_inside(vec![
+            "env".into(),
+            format!("LD_PRELOAD={preload}"),
+            format!("SILENT_DNS_FILE={file}"),
+        ]);
+    }
+    (0..3).for_each(|index| cluster.start_node(index));
+    let first = write_and_read(&mut cluster, "A").await;
+    cluster.nodes[first].kill().await;
+    write_and_read(&mut cluster, "B").await;
+    cluster.start_node(first);
+    let leader = write_and_read(&mut cluster, "C").await;
+
+    // The leader keeps redialling a dead follower, and finds it again by its last good address.
+    std::fs::write(&silence, "").unwrap();
+    let follower = (leader + 1) % 3;
+    cluster.nodes[follower].kill().await;
+    let pid = cluster.nodes[leader].pid().unwrap();
+    eventually("a look-up hangs", || async { (dns_threads(pid) > 0).then_some(()) }).await;
+    for _ in 0..20 {
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        assert!(dns_threads(pid) <= 2, "one look-up for each of the two other members");
+    }
+    cluster.nodes[follower].run_inside(vec![
+        "env".into(),
+        format!("LD_PRELOAD={}", library.display()),
+        format!("SILENT_DNS_FILE={}", dir.path().join("absent").display()),
+    ]);
+    cluster.start_node(follower);
+    cluster.equal_digests().await;
+}
+
+#[tokio::test]
+async fn members_60_ms_apart_elect_a_leader_over_tls() {
+    let (mut cluster, certificates) = Cluster::prepare_secure(3);
+    let (mut links, mut via) = (Vec::new(), Vec::new());
+    for node in &mut cluster.nodes {
+        node.elect_as_shipped();
+        let link = Link::to(std::slice::from_ref(&node.peer_address), Duration::from_millis(60)).await;
+        via.push(format!("{}={}", node.peer_address, link.address));
+        links.push(link);
+    }
+    let (listing, via, tls) = (cluster.listing(), via.join(","), certificates.node_flags());
+    let flags = [&["--cluster", &listing, "--via", &via][..], &tls.each_ref().map(String::as_str)].concat();
+    for node in &mut cluster.nodes {
+        node.start(&flags);
+    }
+    let first = write_and_read(&mut cluster, "A").await;
+    cluster.nodes[first].kill().await;
+    write_and_read(&mut cluster, "B").await;
+    // An idle leader keeps its lease through heartbeats alone, and each takes longer than the heartbeat interval.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    write_and_read(&mut cluster, "C").await;
+}

@@ -1,0 +1,5 @@
+//! The order service.
+
+pub mod failures;
+pub mod fulfillment;
+pub mod relay;

@@ -1,0 +1,7 @@
+//! Authentication, authorization, TLS and CORS.
+
+pub mod authorization;
+pub mod cors;
+pub mod identity_providers;
+pub mod store_keys;
+pub mod tls;

@@ -1,0 +1,70 @@
+//! The shelf oracle catches the planted bugs that concern physical goods.
+
+use holdfast_model::planted::{Bug, plant};
+use holdfast_oracles::{chain_driver as driver, floor};
+
+#[test]
+fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
+    assert_eq!(driver::run(1..=50).wrong_rows, [""; 0]);
+    plant(Some(Bug::LateSaleSubtractedAfterCount));
+    let findings = driver::run(1..=50);
+    println!(
+        "LateSaleSubtractedAfterCount | shelf | {} of {} rows wrong",
+        findings.wrong_rows.len(),
+        findings.rows
+    );
+    assert!(!findings.wrong_rows.is_empty(), "{findings:?}");
+}
+
+/// The violations that days with online trade show with `bug`, and do not show without it.
+fn violations_with(bug: Bug) -> Vec<String> {
+    let clean = driver::run_online(1..=50);
+    assert_eq!(clean.violations, [""; 0]);
+    assert_eq!(clean.missing(), [""; 0]);
+    plant(Some(bug));
+    let violations = driver::run_online(1..=50).violations;
+    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
+    violations
+}
+
+#[test]
+fn a_deferred_order_that_is_sold_at_payment_is_caught() {
+    let violations = violations_with(Bug::DeferredSoldAtPayment);
+    let is_at_payment = |it: &String| it.contains("the centre has") && it.contains("Pay {");
+    assert!(violations.iter().any(is_at_payment), "{violations:#?}");
+}
+
+#[test]
+fn units_that_are_returned_twice_are_caught() {
+    let violations = violations_with(Bug::ReturnedTwice);
+    assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
+}
+
+/// The violations that days on the shop floor show with `bug`, and do not show without it.
+fn floor_violations_with(bug: Bug) -> Vec<String> {
+    let clean = floor::driver::run(1..=200);
+    assert_eq!(clean.violations, [""; 0]);
+    assert_eq!(clean.missing(), [""; 0]);
+    plant(Some(bug));
+    let violations = floor::driver::run(1..=50).violations;
+    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
+    violations
+}
+
+#[test]
+fn a_late_fulfillment_that_is_subtracted_after_a_count_is_caught() {
+    let violations = floor_violations_with(Bug::LateFulfillmentSubtractedAfterCount);
+    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+}
+
+#[test]
+fn a_reversal_that_is_added_after_a_count_is_caught() {
+    let violations = floor_violations_with(Bug::ReversalAddedAfterCount);
+    assert!(violations.iter().any(|it| it.contains("is booked as")), "{violations:#?}");
+}
+
+#[test]
+fn a_scope_that_only_the_node_checks_is_caught() {
+    let violations = floor_violations_with(Bug::ScopeCheckedOnlyByNode);
+    assert!(violations.iter().any(|it| it.contains("from another store's shelf")), "{violations:#?}");
+}

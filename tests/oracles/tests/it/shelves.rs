@@ -1,0 +1,49 @@
+//! Balances match the physical shelves, however late, duplicated and shuffled the stores' reports arrive. No unit is promised
+//! twice, no more comes back than left, and every refund is paid once.
+//!
+//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. There are a fifth as many with online trade.
+
+use holdfast_oracles::{chain_driver as driver, floor};
+
+const DEFAULT_SEEDS: u64 = 10_000;
+
+fn seeds() -> u64 {
+    std::env::var("HOLDFAST_SHELF_SEEDS").map_or(DEFAULT_SEEDS, |text| text.parse().expect("a number"))
+}
+
+#[test]
+fn no_unit_is_promised_twice_and_no_more_comes_back_than_left() {
+    let days = seeds().div_ceil(5);
+    let findings = driver::run_online(1..=days);
+    println!("{days} seeds with online trade: {:#?}", findings.situations);
+    let wrong: Vec<&String> = findings.violations.iter().chain(&findings.wrong_rows).collect();
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
+}
+
+#[test]
+fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
+    let seeds = seeds();
+    let driver::Findings { rows, reports, overtaken_batches, wrong_rows, .. } = driver::run(1..=seeds);
+    println!(
+        "{seeds} seeds, {reports} reports delivered, {overtaken_batches} batches overtaken after their look-up: {} of {rows} rows wrong",
+        wrong_rows.len()
+    );
+    assert!(wrong_rows.is_empty(), "{:#?}", &wrong_rows[..wrong_rows.len().min(10)]);
+    assert!(overtaken_batches > seeds, "rows must move between look-up and apply");
+}
+
+#[test]
+fn goods_and_money_are_right_after_every_act_is_reported_late_and_mistakes_are_undone() {
+    let seeds = seeds();
+    let findings = floor::driver::run(1..=seeds);
+    let wrong = &findings.violations;
+    println!(
+        "{seeds} seeds on the shop floor, {} reports, {} days wrong: {:#?}",
+        findings.reports,
+        wrong.len(),
+        findings.situations
+    );
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
+}
