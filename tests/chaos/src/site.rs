@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use holdfast_e2e::{Node, SmallDisk};
+use holdfast_e2e::{Node, Requirement, SmallDisk, skip};
 use tokio::time::{Instant, sleep};
 
 use crate::auth;
@@ -82,7 +82,7 @@ impl Site {
             Ground::Namespaces => match Namespaces::make(MEMBERS).await {
                 Ok(namespaces) => Some(namespaces),
                 Err(why) => {
-                    eprintln!("skipped: no network namespaces here: {why}");
+                    skip(Requirement::NetworkNamespace, &why.to_string());
                     return Ok(None);
                 }
             },
@@ -112,7 +112,7 @@ impl Site {
             match mounted {
                 Ok(mounted) => lossy = mounted,
                 Err(why) => {
-                    eprintln!("skipped: no file system of this process can be mounted here: {why}");
+                    skip(Requirement::Fuse, &why.to_string());
                     return Ok(None);
                 }
             }

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::Browser;
+use crate::{Browser, Requirement, skip};
 
 /// What `scripts/axe` ends with when it cannot be had.
 const MISSING: i32 = 3;
@@ -19,7 +19,7 @@ pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let output = Command::new(root.join("scripts/axe")).output().expect("the script runs");
     if output.status.code() == Some(MISSING) {
-        eprintln!("skipped: {}", String::from_utf8_lossy(&output.stderr).trim());
+        skip(Requirement::Axe, &String::from_utf8_lossy(&output.stderr));
         return Vec::new();
     }
     let path = String::from_utf8(output.stdout).expect("a path");

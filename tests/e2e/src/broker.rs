@@ -17,9 +17,9 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, Command};
 
 use crate::distance::Distance;
-use crate::nats_operator;
 use crate::node::own_address;
 use crate::{Certificates, Sync, eventually};
+use crate::{Requirement, nats_operator, skip};
 
 /// The stream, exchange or topic.
 const NAME: &str = "holdfast";
@@ -58,11 +58,11 @@ fn program(path: &str) -> Command {
 }
 
 /// Whether a program is there; says so when it is not.
-fn is_there(program: &str) -> bool {
+fn is_there(program: &'static str) -> bool {
     let paths = std::env::var_os("PATH").unwrap_or_default();
     let is_there = std::env::split_paths(&paths).any(|path| path.join(program).exists());
     if !is_there {
-        eprintln!("skipped: there is no {program} here, which is in Debian's package of that name");
+        skip(Requirement::Broker(program), "it is not on the PATH");
     }
     is_there
 }
@@ -253,8 +253,11 @@ impl RabbitMqServer {
             .env("RABBITMQ_DIST_PORT", self.distribution_port.to_string());
         command.env("RABBITMQ_MNESIA_BASE", dir.join("data"));
         command.env("RABBITMQ_ENABLED_PLUGINS_FILE", dir.join("plugins"));
-        let interface = format!("-kernel inet_dist_use_interface {{{interface}}}");
-        command.env("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", interface);
+        // By default Erlang's schedulers spin while they wait for work, which starves the other tests.
+        let options = format!(
+            "+sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {{{interface}}}"
+        );
+        command.env("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", options);
         // The script becomes the server then, whose process is the one that is killed.
         command.env("detached", "1");
         self.child = Some(command.spawn().expect("it starts"));

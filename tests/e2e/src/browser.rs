@@ -12,7 +12,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{PATIENCE, eventually};
+use crate::{PATIENCE, Requirement, eventually, skip};
 
 /// The program that starts and steers the browser: Debian's package chromium-driver.
 const DRIVER: &str = "chromedriver";
@@ -43,7 +43,7 @@ impl Browser {
         let started =
             Command::new(DRIVER).arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
         let Ok(mut driver) = started else {
-            eprintln!("skipped: there is no {DRIVER} here (Debian: chromium, chromium-driver)");
+            skip(Requirement::Browser, &format!("{DRIVER} cannot be started"));
             return None;
         };
         let mut said = BufReader::new(driver.stdout.take().expect("it was asked for"));

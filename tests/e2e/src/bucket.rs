@@ -4,6 +4,8 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use crate::{Requirement, skip};
+
 /// What `scripts/moto` ends with when the server cannot be had.
 const MISSING: i32 = 3;
 
@@ -22,7 +24,7 @@ impl Bucket {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let output = Command::new(root.join("scripts/moto")).output().expect("the script runs");
         if output.status.code() == Some(MISSING) {
-            eprintln!("skipped: {}", String::from_utf8_lossy(&output.stderr).trim());
+            skip(Requirement::S3Mock, &String::from_utf8_lossy(&output.stderr));
             return None;
         }
         let program = String::from_utf8(output.stdout).expect("a path");

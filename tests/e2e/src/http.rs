@@ -161,6 +161,8 @@ impl Http {
 
 fn plain() -> reqwest::ClientBuilder {
     reqwest::Client::builder()
+        // Parsing the system's certificates would be most of the cost of a client, and tests bring their own CA.
+        .tls_built_in_root_certs(false)
         .redirect(reqwest::redirect::Policy::none())
         .no_proxy()
         .timeout(std::time::Duration::from_secs(20))

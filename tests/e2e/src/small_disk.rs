@@ -6,6 +6,8 @@ use std::process::{Output, Stdio};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
+use crate::{Requirement, skip};
+
 /// Mounts on `$1` what holds `$2` MiB, says so, and keeps it until its standard input closes. Not every kernel limits it.
 const KEEPER: &str = r#"mount -t tmpfs -o size="$2"m holdfast-test "$1" || exit 1
 size=$(stat -f -c '%b * %S' "$1")
@@ -36,7 +38,7 @@ impl SmallDisk {
             .kill_on_drop(true)
             .spawn();
         let skipped = |why: &str| {
-            eprintln!("skipped: no small disk can be mounted here: {}", why.trim());
+            skip(Requirement::MountNamespace, why);
             None
         };
         let mut keeper = match keeper {

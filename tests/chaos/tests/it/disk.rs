@@ -7,6 +7,7 @@ use std::io::Write;
 use std::os::unix::fs::FileExt;
 
 use holdfast_chaos::disk::{LossyDisk, Number, ROOT, Syncs, Tree};
+use holdfast_e2e::{Requirement, skip};
 
 fn name(text: &str) -> &OsStr {
     OsStr::new(text)
@@ -94,7 +95,7 @@ fn the_kernel_passes_on_what_programs_do() {
     let dir = tempfile::tempdir().expect("a directory");
     let disk = match LossyDisk::mount(dir.path()) {
         Ok(disk) => disk,
-        Err(why) => return eprintln!("skipped: no file system of this process can be mounted here: {why}"),
+        Err(why) => return skip(Requirement::Fuse, &why.to_string()),
     };
     let at = |name: &str| dir.path().join(name);
     assert!(put(dir.path(), "kept", b"kept"));
@@ -122,8 +123,9 @@ fn the_kernel_passes_on_what_programs_do() {
 #[test]
 fn a_stalled_fsync_comes_back_when_it_is_let() {
     let dir = tempfile::tempdir().expect("a directory");
-    let Ok(disk) = LossyDisk::mount(dir.path()) else {
-        return eprintln!("skipped: no file system of this process can be mounted here");
+    let disk = match LossyDisk::mount(dir.path()) {
+        Ok(disk) => disk,
+        Err(why) => return skip(Requirement::Fuse, &why.to_string()),
     };
     disk.set(Syncs::Stall);
     let path = dir.path().to_owned();
@@ -140,8 +142,9 @@ fn a_stalled_fsync_comes_back_when_it_is_let() {
 #[test]
 fn a_mounted_disk_supports_the_operations_of_segment_files_and_the_archive_index() {
     let dir = tempfile::tempdir().expect("a directory");
-    let Ok(disk) = LossyDisk::mount(dir.path()) else {
-        return eprintln!("skipped: no file system of this process can be mounted here");
+    let disk = match LossyDisk::mount(dir.path()) {
+        Ok(disk) => disk,
+        Err(why) => return skip(Requirement::Fuse, &why.to_string()),
     };
     let (index, tables) = (dir.path().join("index"), dir.path().join("index/tables"));
     fs::create_dir_all(&tables).expect("nested directories");

@@ -1,7 +1,7 @@
 //! A disk that does not answer for a while: what docs/operating/recovery.md says of a slow one.
 
 use holdfast_chaos::disk::{LossyDisk, Syncs};
-use holdfast_e2e::{Cluster, eventually};
+use holdfast_e2e::{Cluster, Requirement, eventually, skip};
 use serde_json::json;
 
 /// Changes while the disk stalls: each waits for a sync of its own.
@@ -14,7 +14,7 @@ async fn changes_go_on_while_the_disk_of_the_leader_stalls_and_it_follows_afterw
         cluster.nodes.iter().map(|node| LossyDisk::mount(&node.dir)).collect();
     let disks = match mounted {
         Ok(disks) => disks,
-        Err(why) => return eprintln!("skipped: no file system of this process can be mounted here: {why}"),
+        Err(why) => return skip(Requirement::Fuse, &why.to_string()),
     };
     for index in 0..3 {
         cluster.start_node(index);

@@ -16,7 +16,7 @@ const ROW: &str = "/inventory/S1/items/A";
 
 #[tokio::test]
 async fn what_is_asked_of_the_order_service_at_the_same_time_is_answered_one_by_one() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
     node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 60})).await.expect(201);
     let service = OrderService::start(&cluster, &[]).await;

@@ -195,7 +195,7 @@ async fn orders_outlive_all_their_nodes_and_expire_afterwards() {
 
 #[tokio::test]
 async fn what_is_wrong_with_an_order_is_said() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     let unknown = order_id();

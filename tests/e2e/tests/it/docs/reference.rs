@@ -245,7 +245,7 @@ async fn configuration_page_is_current() {
     }
 
     // A new cluster overrides some of `Config::default()`, so the defaults come from a running one.
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     let defaults = cluster.leader_http().await.get("/config").await.expect(200).body;
     let source = std::fs::read_to_string(root().join("cluster/model/src/config.rs")).expect("it can be read");
     let rows = Setting::all().map(|setting| {

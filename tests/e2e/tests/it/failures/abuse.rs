@@ -1,7 +1,7 @@
 //! Those who hold on to connections, send without end, never read or speak another protocol: nodes and services stay up, go
 //! on to serve others, and take no more memory than docs/operating/deploy.md says.
 
-use holdfast_e2e::{Caller, Cluster, Http, OrderService, PATIENCE, Sync, eventually};
+use holdfast_e2e::{Caller, Cluster, Http, OrderService, PATIENCE, Requirement, Sync, eventually, skip};
 use holdfast_http::connections_within_reach;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
@@ -68,8 +68,7 @@ async fn there_is_room(http: &Http) {
 async fn ten_thousand_connections_keep_a_node_from_nothing_that_is_on_its_way() {
     const CONNECTIONS: usize = 10_000;
     if connections_within_reach(CONNECTIONS + 500) < CONNECTIONS + 500 {
-        eprintln!("skipped: this process may not open the files for {CONNECTIONS} connections (ulimit -n)");
-        return;
+        return skip(Requirement::OpenFiles, &format!("{CONNECTIONS} connections cannot be opened"));
     }
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use holdfast_e2e::{Cluster, Http, OrderService, Sync, eventually};
+use holdfast_e2e::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
 use serde_json::json;
 
 /// What `scripts/promtool` ends with when there is no tool to be had.
@@ -18,7 +18,7 @@ fn root() -> PathBuf {
 fn promtool() -> Option<PathBuf> {
     let output = Command::new(root().join("scripts/promtool")).output().expect("the script runs");
     if output.status.code() == Some(MISSING) {
-        eprintln!("skipped: {}", String::from_utf8_lossy(&output.stderr).trim());
+        skip(Requirement::Promtool, &String::from_utf8_lossy(&output.stderr));
         return None;
     }
     assert!(output.status.success(), "{output:?}");

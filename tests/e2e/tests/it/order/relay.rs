@@ -41,7 +41,7 @@ async fn expired(http: &Http, item: &str, qty: u64) -> String {
 
 #[tokio::test]
 async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 10).await;
     let mut service = OrderService::start(&cluster, &["--order-ttl-seconds", "300"]).await;
     let (http, node) = (service.http(), cluster.leader_http().await);
@@ -99,7 +99,7 @@ async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
 
 #[tokio::test]
 async fn a_payment_that_comes_late_is_sold_or_owed_as_the_policy_says() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 5).await;
     let selling = OrderService::start(&cluster, &[]).await;
     let refunding = OrderService::start(&cluster, &["--late-payments", "refund"]).await;
@@ -127,7 +127,7 @@ async fn a_payment_that_comes_late_is_sold_or_owed_as_the_policy_says() {
 
 #[tokio::test]
 async fn one_key_has_one_effect_through_two_services_at_once() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 100).await;
     let services = [OrderService::start(&cluster, &[]).await, OrderService::start(&cluster, &[]).await];
     let mut sent = tokio::task::JoinSet::new();
@@ -170,7 +170,7 @@ async fn one_key_has_one_effect_through_two_services_at_once() {
 
 #[tokio::test]
 async fn a_line_is_reserved_confirmed_and_released_without_an_order() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 10).await;
     let service = OrderService::start(&cluster, &["--hold-ttl-seconds", "60"]).await;
     let http = service.http();

@@ -1,0 +1,75 @@
+//! Reports a test that cannot run on this machine, so that it never counts as passed.
+//!
+//! Rust's test runners have no way to skip at run time. Under `scripts/test` a skip is appended to a log, from which the script corrects
+//! the counts. Without that log, the test fails and names the remedy.
+
+use std::fs::File;
+use std::io::Write;
+
+/// The variable that names the log. Each line has a test, a requirement and a remedy, separated by tabs.
+const SKIP_LOG: &str = "HOLDFAST_SKIP_LOG";
+
+/// A tool or a permission that some tests need.
+#[derive(Debug, Clone, Copy)]
+pub enum Requirement {
+    /// Chromium and its driver.
+    Browser,
+    /// axe-core, which `scripts/axe` installs.
+    Axe,
+    /// A message broker's program, whose Debian package has the same name.
+    Broker(&'static str),
+    /// The S3 mock, which `scripts/moto` installs.
+    S3Mock,
+    /// Prometheus's checker, which `scripts/promtool` installs.
+    Promtool,
+    /// Permission to mount a FUSE file system.
+    Fuse,
+    /// Permission to mount a tmpfs in a mount namespace.
+    MountNamespace,
+    /// Permission to create network namespaces, and iproute2.
+    NetworkNamespace,
+    /// A limit of more than 10,000 open files.
+    OpenFiles,
+}
+
+impl Requirement {
+    /// The requirement's name, by which `scripts/test` decides whether CI may lack it, and how to provide it.
+    fn name_and_remedy(self) -> (&'static str, String) {
+        let (name, remedy) = match self {
+            Self::Broker(program) => return (program, format!("apt-get install {program}")),
+            Self::Browser => ("browser", "apt-get install chromium chromium-driver"),
+            Self::Axe => ("axe", "install npm, then run scripts/axe"),
+            Self::S3Mock => ("s3-mock", "install python3 with venv, then run scripts/moto"),
+            Self::Promtool => ("promtool", "put promtool on the PATH, or run scripts/promtool on Debian"),
+            Self::Fuse => ("fuse", "run as root on a machine with /dev/fuse"),
+            Self::MountNamespace => ("mount-namespace", "run as root, with permission to mount"),
+            Self::NetworkNamespace => ("network-namespace", "run as root, with iproute2 installed"),
+            Self::OpenFiles => ("open-files", "raise the hard limit of open files (ulimit -Hn) to 20000"),
+        };
+        (name, remedy.to_owned())
+    }
+}
+
+/// Reports that the running test, or a part of the running program, is skipped for lack of `requirement`.
+///
+/// # Panics
+/// In a test that does not run under `scripts/test`, or if the log cannot be written.
+pub fn skip(requirement: Requirement, cause: &str) {
+    let (name, remedy) = requirement.name_and_remedy();
+    let advice = format!("{remedy} ({})", Vec::from_iter(cause.split_whitespace()).join(" "));
+    // The test harness names a test's thread after the test.
+    let thread = std::thread::current();
+    let test = thread.name().filter(|name| name.contains("::"));
+    eprintln!("skipped for lack of {name}: {advice}");
+    let Some(log) = std::env::var_os(SKIP_LOG) else {
+        assert!(test.is_none(), "this test needs {name}: {advice}");
+        return;
+    };
+    let line = format!("{}\t{name}\t{advice}\n", test.unwrap_or("chaos faults"));
+    let written = File::options()
+        .create(true)
+        .append(true)
+        .open(log)
+        .and_then(|mut log| log.write_all(line.as_bytes()));
+    written.expect("the skip log is writable");
+}
