@@ -92,7 +92,7 @@ impl Site {
             |node: usize| namespaces.as_ref().map_or(ADDRESSES[node].clone(), |net| net.address(node));
         let mut nodes: Vec<Node> =
             (0..MEMBERS).map(|node| Node::at(node as u64 + 1, dir, &address(node))).collect();
-        nodes.iter_mut().for_each(Node::elect_as_shipped);
+        nodes.iter_mut().for_each(Node::use_default_election_timeouts);
         if let Some(net) = &namespaces {
             for (index, node) in nodes.iter_mut().enumerate() {
                 node.run_inside(net.inside(index));
@@ -199,7 +199,7 @@ impl Site {
     /// When it does not within `patience`.
     pub async fn ends(&mut self, node: usize, patience: Duration) -> Result<i32, String> {
         let ended = async {
-            while self.nodes[node].runs() {
+            while self.nodes[node].is_running() {
                 // Between two looks; nothing counts on how long it is.
                 sleep(Duration::from_millis(20)).await;
             }
@@ -278,7 +278,7 @@ impl Site {
     /// Nodes that have ended though nobody made them.
     pub fn fallen(&mut self) -> Vec<usize> {
         let up = self.all(State::Up);
-        up.into_iter().filter(|&node| !self.nodes[node].runs()).collect()
+        up.into_iter().filter(|&node| !self.nodes[node].is_running()).collect()
     }
 
     /// Lets everything be as it should: links, processes.

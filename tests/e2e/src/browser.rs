@@ -12,7 +12,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{PATIENCE, Requirement, eventually, skip};
+use crate::{Requirement, WAIT_LIMIT, eventually, skip};
 
 /// The program that starts and steers the browser: Debian's package chromium-driver.
 const DRIVER: &str = "chromedriver";
@@ -51,14 +51,14 @@ impl Browser {
             line.split_once("started successfully on port ")?.1.trim_end_matches('.').parse::<u16>().ok()
         });
         let address = format!("127.0.0.1:{}", port.expect("the driver says where it listens"));
-        let client = reqwest::Client::builder().no_proxy().timeout(5 * PATIENCE).build().expect("a client");
+        let client = reqwest::Client::builder().no_proxy().timeout(5 * WAIT_LIMIT).build().expect("a client");
         let profile = TempDir::with_prefix("holdfast-browser-").expect("a temporary directory");
         let mut browser =
             Self { driver, address, session: String::new(), client, _said: said, _profile: profile };
         let profile = format!("--user-data-dir={}", browser._profile.path().display());
         // A test may run as root, where the browser wants no sandbox, and on a machine with little shared memory.
         let flags = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", &profile];
-        let millis = (4 * PATIENCE).as_millis();
+        let millis = (4 * WAIT_LIMIT).as_millis();
         let wishes = json!({"capabilities": {"alwaysMatch": {
             "goog:chromeOptions": {"args": flags},
             // Where tests share a machine, looking at a whole page may take long.

@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
-use crate::PATIENCE;
+use crate::WAIT_LIMIT;
 
 /// What a connection may receive before its owner reads, in bytes: little, so that whoever sends more notices.
 const RECEIVE_BYTES: u32 = 4 << 10;
@@ -24,7 +24,7 @@ impl Caller {
         let address: SocketAddr = address.parse().expect("an address");
         let socket = TcpSocket::new_v4().expect("a socket");
         socket.set_recv_buffer_size(RECEIVE_BYTES).expect("a small buffer");
-        let connecting = timeout(PATIENCE, socket.connect(address)).await.expect("somebody accepts");
+        let connecting = timeout(WAIT_LIMIT, socket.connect(address)).await.expect("somebody accepts");
         Self(connecting.expect("a connection"))
     }
 
@@ -41,7 +41,7 @@ impl Caller {
     /// # Errors
     /// When the other end has closed the connection, or takes nothing for long.
     pub async fn say(&mut self, text: impl AsRef<[u8]>) -> io::Result<()> {
-        timeout(PATIENCE, self.0.write_all(text.as_ref())).await?
+        timeout(WAIT_LIMIT, self.0.write_all(text.as_ref())).await?
     }
 
     /// Says that nothing more will be sent.
@@ -62,7 +62,7 @@ impl Caller {
             }
         };
         // What came so far tells.
-        let _ = timeout(PATIENCE, reading).await;
+        let _ = timeout(WAIT_LIMIT, reading).await;
         String::from_utf8_lossy(&heard).into_owned()
     }
 
@@ -72,7 +72,7 @@ impl Caller {
     /// When it does not.
     pub async fn closed(mut self) -> String {
         let mut heard = Vec::new();
-        let reading = timeout(PATIENCE, self.0.read_to_end(&mut heard)).await;
+        let reading = timeout(WAIT_LIMIT, self.0.read_to_end(&mut heard)).await;
         // A reset closes it as well.
         let _ = reading.expect("the connection is closed");
         String::from_utf8_lossy(&heard).into_owned()

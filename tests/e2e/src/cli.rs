@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::{ADMIN_KEY, Cluster, PATIENCE};
+use crate::{ADMIN_KEY, Cluster, WAIT_LIMIT};
 
 /// The command-line client, pointed at one cluster and authenticated with [`ADMIN_KEY`].
 pub struct Cli {
@@ -36,7 +36,7 @@ impl Cli {
     /// # Panics
     /// When it fails or does not end in time.
     pub async fn text(&self, args: &[&str]) -> String {
-        let output = tokio::time::timeout(PATIENCE, self.command(args).output()).await;
+        let output = tokio::time::timeout(WAIT_LIMIT, self.command(args).output()).await;
         let output =
             output.unwrap_or_else(|_| panic!("holdfast {args:?} timed out")).expect("the CLI starts");
         let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));

@@ -4,7 +4,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{Answer, Certificates, Http, Node, eventually};
+use crate::{Certificates, Http, HttpResponse, Node, eventually};
 
 /// The key of the administrator of clusters that ask for one.
 pub const ADMIN_KEY: &str = "an-admin-key-for-tests-and-nothing-else";
@@ -62,7 +62,7 @@ impl Cluster {
     ///
     /// # Panics
     /// When the key cannot be written.
-    pub async fn start_asking(count: u64, more: &[&str]) -> Self {
+    pub async fn start_with_auth(count: u64, more: &[&str]) -> Self {
         let mut cluster = Self::prepare(count, &[]);
         let file = cluster.dir.path().join("admin-key");
         std::fs::write(&file, ADMIN_KEY).expect("the key is written");
@@ -110,7 +110,8 @@ impl Cluster {
 
     /// Waits until all nodes that run agree on a leader that answers; returns its place.
     pub async fn leader(&mut self) -> usize {
-        let running: Vec<usize> = (0..self.nodes.len()).filter(|&index| self.nodes[index].runs()).collect();
+        let running: Vec<usize> =
+            (0..self.nodes.len()).filter(|&index| self.nodes[index].is_running()).collect();
         let clients: Vec<(u64, Http)> =
             running.iter().map(|&index| (self.nodes[index].id, self.nodes[index].http())).collect();
         let id = eventually("the nodes agree on a leader", || agreed_leader(&clients)).await;
@@ -121,7 +122,7 @@ impl Cluster {
     pub async fn follower(&mut self) -> usize {
         let leader = self.leader().await;
         (0..self.nodes.len())
-            .find(|&index| index != leader && self.nodes[index].runs())
+            .find(|&index| index != leader && self.nodes[index].is_running())
             .expect("a follower runs")
     }
 
@@ -140,7 +141,7 @@ impl Cluster {
     /// Waits until all nodes that run have applied the same index with the same digest; returns the digest.
     pub async fn equal_digests(&mut self) -> String {
         let clients: Vec<Http> = (0..self.nodes.len())
-            .filter(|&index| self.nodes[index].runs())
+            .filter(|&index| self.nodes[index].is_running())
             .collect::<Vec<_>>()
             .into_iter()
             .map(|index| self.http(index))
@@ -167,7 +168,7 @@ impl Cluster {
     /// When an invariant does not hold.
     pub async fn audit(&mut self) {
         for index in 0..self.nodes.len() {
-            if self.nodes[index].runs() {
+            if self.nodes[index].is_running() {
                 let http = self.http(index);
                 // A member that was sent a snapshot is still given the ledger.
                 let audit = eventually("the ledger is whole", || async {
@@ -182,7 +183,7 @@ impl Cluster {
 
     /// Sends a write to node `index` until it is answered with something else than 503: the caller gives an id or a
     /// key, so that repeating it is safe.
-    pub async fn write(&self, index: usize, path: &str, key: &str, body: &Value) -> Answer {
+    pub async fn write(&self, index: usize, path: &str, key: &str, body: &Value) -> HttpResponse {
         let http = self.http(index);
         eventually("a write is answered", || async {
             let answer = http.send(Method::POST, path, &[("Idempotency-Key", key)], Some(body.clone())).await;

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 /// An answer, read whole.
 #[derive(Debug, Clone)]
-pub struct Answer {
+pub struct HttpResponse {
     /// Status code; 0 when there was no answer.
     pub status: u16,
     /// Headers.
@@ -18,7 +18,7 @@ pub struct Answer {
     pub text: String,
 }
 
-impl Answer {
+impl HttpResponse {
     /// A header's text, empty when it is not there.
     #[must_use]
     pub fn header(&self, name: &str) -> &str {
@@ -111,7 +111,7 @@ impl Http {
         path: &str,
         headers: &[(&str, &str)],
         body: Option<Value>,
-    ) -> Answer {
+    ) -> HttpResponse {
         let mut request = self.client.request(method, format!("{}{path}", self.base));
         if let Some(authorization) = &self.authorization {
             request = request.header("authorization", authorization);
@@ -129,12 +129,12 @@ impl Http {
                     Ok(bytes) => {
                         let body = serde_json::from_slice(&bytes).unwrap_or(Value::Null);
                         let text = String::from_utf8(bytes.into()).unwrap_or_default();
-                        Answer { status, headers, body, text }
+                        HttpResponse { status, headers, body, text }
                     }
-                    Err(_) => Answer { status: 0, headers, body: Value::Null, text: String::new() },
+                    Err(_) => HttpResponse { status: 0, headers, body: Value::Null, text: String::new() },
                 }
             }
-            Err(error) => Answer {
+            Err(error) => HttpResponse {
                 status: 0,
                 headers: reqwest::header::HeaderMap::new(),
                 body: Value::String(error.to_string()),
@@ -144,17 +144,17 @@ impl Http {
     }
 
     /// GET.
-    pub async fn get(&self, path: &str) -> Answer {
+    pub async fn get(&self, path: &str) -> HttpResponse {
         self.send(Method::GET, path, &[], None).await
     }
 
     /// POST with a JSON body.
-    pub async fn post(&self, path: &str, body: Value) -> Answer {
+    pub async fn post(&self, path: &str, body: Value) -> HttpResponse {
         self.send(Method::POST, path, &[], Some(body)).await
     }
 
     /// POST with a JSON body and an idempotency key.
-    pub async fn post_with_key(&self, path: &str, key: &str, body: Value) -> Answer {
+    pub async fn post_with_key(&self, path: &str, key: &str, body: Value) -> HttpResponse {
         self.send(Method::POST, path, &[("Idempotency-Key", key)], Some(body)).await
     }
 }

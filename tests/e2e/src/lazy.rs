@@ -3,7 +3,7 @@
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
-use crate::PATIENCE;
+use crate::WAIT_LIMIT;
 
 /// A reader of a stream that takes little at a time, and nothing unless it is told to.
 pub struct LazyReader(TcpStream);
@@ -40,7 +40,7 @@ impl LazyReader {
             }
             true
         };
-        let is_whole = tokio::time::timeout(PATIENCE, reading).await.expect("the stream ends");
+        let is_whole = tokio::time::timeout(WAIT_LIMIT, reading).await.expect("the stream ends");
         (String::from_utf8_lossy(&bytes).into_owned(), is_whole)
     }
 }

@@ -41,7 +41,7 @@ pub use certificates::Certificates;
 pub use cli::Cli;
 pub use cluster::{ADMIN_KEY, Cluster};
 pub use collector::{Collector, Span};
-pub use http::{Answer, Http};
+pub use http::{Http, HttpResponse};
 pub use identity_provider::{IdentityProvider, SigningKey};
 pub use issuer::Issuer;
 pub use lazy::LazyReader;
@@ -61,12 +61,12 @@ use std::future::Future;
 use std::time::Duration;
 
 /// How long a test waits for something that must come about: a bound on liveness, not a measure of speed.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+pub const WAIT_LIMIT: Duration = Duration::from_secs(60);
 
 /// Waits until `condition` gives a value.
 ///
 /// # Panics
-/// When it has given none within [`PATIENCE`]; `what` tells what was waited for.
+/// When it has given none within [`WAIT_LIMIT`]; `what` tells what was waited for.
 pub async fn eventually<T, F: Future<Output = Option<T>>>(what: &str, mut condition: impl FnMut() -> F) -> T {
     let waiting = async {
         loop {
@@ -77,5 +77,5 @@ pub async fn eventually<T, F: Future<Output = Option<T>>>(what: &str, mut condit
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, waiting).await.unwrap_or_else(|_| panic!("waited in vain: {what}"))
+    tokio::time::timeout(WAIT_LIMIT, waiting).await.unwrap_or_else(|_| panic!("waited in vain: {what}"))
 }

@@ -5,7 +5,7 @@ use std::process::Stdio;
 
 use tokio::process::{Child, Command};
 
-use crate::{Http, PATIENCE, SmallDisk};
+use crate::{Http, SmallDisk, WAIT_LIMIT};
 
 /// The path of one of the workspace's binaries, built before the tests.
 ///
@@ -113,7 +113,7 @@ impl Node {
     }
 
     /// Lets its elections be timed as they come with the program, from its next start on.
-    pub fn elect_as_shipped(&mut self) {
+    pub fn use_default_election_timeouts(&mut self) {
         self.timing = &[];
     }
 
@@ -224,7 +224,7 @@ impl Node {
     }
 
     /// Whether its process runs.
-    pub fn runs(&mut self) -> bool {
+    pub fn is_running(&mut self) -> bool {
         self.child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
@@ -261,7 +261,7 @@ impl Node {
         let mut child = self.child.take().expect("the node was started");
         // Its standard input stays open: it must end for a reason of its own.
         let stdin = child.stdin.take();
-        let status = tokio::time::timeout(PATIENCE, child.wait()).await;
+        let status = tokio::time::timeout(WAIT_LIMIT, child.wait()).await;
         drop(stdin);
         let status = status.unwrap_or_else(|_| panic!("node {} does not end: {}", self.id, self.output()));
         status.expect("a child can be waited for").code().expect("it was not ended by a signal")

@@ -33,7 +33,7 @@ pub enum Behaviour {
     /// It works on each for a while, and has taken it only at the end; one whose sender hangs up before that is not taken.
     TakeSlowly,
     /// It answers with this status, and does not take them.
-    Answer(u16),
+    HttpResponse(u16),
     /// It never answers.
     Hang,
     /// It takes them, and hangs up in the middle of its answer.
@@ -179,7 +179,7 @@ async fn take(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) 
     }
     match behaviour {
         Behaviour::Take | Behaviour::TakeSlowly => StatusCode::NO_CONTENT.into_response(),
-        Behaviour::Answer(status) => StatusCode::from_u16(status).expect("a status").into_response(),
+        Behaviour::HttpResponse(status) => StatusCode::from_u16(status).expect("a status").into_response(),
         Behaviour::Hang => std::future::pending().await,
         Behaviour::CloseHalfWay => {
             let half = [Ok(Bytes::from_static(b"{\"ok\":")), Err(std::io::Error::other("closed half-way"))];

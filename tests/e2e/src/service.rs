@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
 use crate::node::{own_address, peak_memory_bytes};
-use crate::{Certificates, Cluster, Http, PATIENCE, binary, eventually};
+use crate::{Certificates, Cluster, Http, WAIT_LIMIT, binary, eventually};
 
 /// A service of a cluster: its address and directory, and its process while it runs.
 pub struct Service {
@@ -172,7 +172,7 @@ impl Service {
         let mut child = self.child.take().expect("the service was started");
         // Its standard input stays open: it must end for a reason of its own.
         let stdin = child.stdin.take();
-        let status = tokio::time::timeout(PATIENCE, child.wait()).await;
+        let status = tokio::time::timeout(WAIT_LIMIT, child.wait()).await;
         drop(stdin);
         let status = status.unwrap_or_else(|_| panic!("the service does not end: {}", self.output()));
         status.expect("a child can be waited for").code().expect("it was not ended by a signal")

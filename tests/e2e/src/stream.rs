@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::PATIENCE;
+use crate::WAIT_LIMIT;
 
 /// The content type of lines.
 const NDJSON: &str = "application/x-ndjson";
@@ -29,7 +29,7 @@ impl Stream {
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let answer = tokio::time::timeout(PATIENCE, request.send()).await;
+        let answer = tokio::time::timeout(WAIT_LIMIT, request.send()).await;
         let response = answer.expect("the node answers or hangs up").ok()?;
         (response.status() == 200).then_some(Self { response, buffer: Vec::new() })
     }
@@ -58,7 +58,7 @@ impl Stream {
                 let line = self.buffer.drain(..=end).collect();
                 return Some(String::from_utf8(line).expect("a line is UTF-8"));
             }
-            let chunk = tokio::time::timeout(PATIENCE, self.response.chunk()).await;
+            let chunk = tokio::time::timeout(WAIT_LIMIT, self.response.chunk()).await;
             self.buffer.extend_from_slice(&chunk.expect("something comes").ok()??);
         }
     }

@@ -52,7 +52,7 @@ fn subscription(secret: &str) -> Value {
     json!({"storeId": "S1", "url": "http://127.0.0.1:9/hook", "secret": format!("whsec_{}", secret.repeat(32))})
 }
 
-async fn configure(http: &Http, key: &str, settings: Value) -> holdfast_e2e::Answer {
+async fn configure(http: &Http, key: &str, settings: Value) -> holdfast_e2e::HttpResponse {
     http.send(Method::PUT, "/config", &[("Idempotency-Key", key)], Some(settings)).await
 }
 

@@ -6,7 +6,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use holdfast_api::time::rfc3339;
 use holdfast_api::{BatchCommand, OCTET_STREAM};
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Answer, Cli, Cluster, Http, OrderService, eventually};
+use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, OrderService, eventually};
 use holdfast_model::{ArchiveLookup, Command, Seq, UtcMillis, codec};
 use serde_json::{Value, json};
 
@@ -50,7 +50,7 @@ impl Archiving {
     }
 
     /// Archives everything, then sends `request` and checks that a node found a record in its archive for it.
-    pub async fn after_archiving(&self, request: impl Future<Output = Answer>) -> Answer {
+    pub async fn after_archiving(&self, request: impl Future<Output = HttpResponse>) -> HttpResponse {
         self.archive_all().await;
         let before = self.hits().await;
         let response = request.await;
@@ -58,7 +58,7 @@ impl Archiving {
         response
     }
 
-    async fn post(&self, path: &str, body: Value) -> Answer {
+    async fn post(&self, path: &str, body: Value) -> HttpResponse {
         self.after_archiving(self.http.post(path, body)).await
     }
 
@@ -262,7 +262,7 @@ async fn listed(http: &Http, query: &str) -> Vec<String> {
 
 #[tokio::test]
 async fn archived_orders_are_found_by_reference_and_only_by_callers_with_their_stores() {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let shop = Archiving::configure(&mut cluster).await;
     let admin = &shop.http;
     create(admin, "S1", "A", 10).await;

@@ -1,7 +1,7 @@
 //! Atomic batches in JSON and in the binary encoding, sent through a follower, and the binary replies that released clients read.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM, WireReplies};
-use holdfast_e2e::{Answer, Cluster, Http};
+use holdfast_e2e::{Cluster, Http, HttpResponse};
 use holdfast_model::{Command, OrderStatus, Outcome, Refusal, Reply, codec, decode_replies};
 use serde_json::{Value, json};
 
@@ -12,7 +12,7 @@ fn on_row(op: &str, item: &str, mut fields: Value) -> Value {
     fields
 }
 
-async fn atomically(http: &Http, key: &str, commands: &[Value]) -> Answer {
+async fn atomically(http: &Http, key: &str, commands: &[Value]) -> HttpResponse {
     http.post_with_key("/batch", key, json!({"atomic": true, "commands": commands})).await
 }
 

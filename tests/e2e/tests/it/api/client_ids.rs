@@ -3,7 +3,7 @@
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_api::{Adjust, NewSku, Record, Reserve, Row, path_segment};
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, OrderService, PATIENCE, Refunder, eventually};
+use holdfast_e2e::{Cli, Cluster, Http, OrderService, Refunder, WAIT_LIMIT, eventually};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_sdk::{Client, FeedEvent, FeedFilter, Options};
 use serde_json::json;
@@ -75,7 +75,7 @@ async fn the_sdk_encodes_ids_in_every_path_and_query() {
         let filter = FeedFilter { stores: vec![store], items: vec![item], kinds: Vec::new() };
         let mut feed = direct.subscribe(Some("0".parse().unwrap()), &filter);
         let first = loop {
-            let event = tokio::time::timeout(PATIENCE, feed.next()).await.unwrap().unwrap().unwrap();
+            let event = tokio::time::timeout(WAIT_LIMIT, feed.next()).await.unwrap().unwrap().unwrap();
             if let FeedEvent::Record { record, .. } = event {
                 break record;
             }

@@ -4,7 +4,7 @@
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::compat::fixture::read_all;
 use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Answer, Cli, Cluster, Http, OrderService};
+use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, OrderService};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ pub fn assert_fields(actual: &Value, expected: Value) {
     assert_contains(&actual.to_string(), &expected, actual);
 }
 
-pub async fn put(http: &Http, path: &str, body: Value) -> Answer {
+pub async fn put(http: &Http, path: &str, body: Value) -> HttpResponse {
     http.send(Method::PUT, path, &[], Some(body)).await
 }
 

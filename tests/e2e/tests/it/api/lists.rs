@@ -233,7 +233,7 @@ async fn holds_are_found_by_owner_and_transfers_and_movements_by_reference() {
 
 #[tokio::test]
 async fn a_store_key_finds_and_handles_only_its_own_side() {
-    let cluster = Cluster::start_asking(1, &[]).await;
+    let cluster = Cluster::start_with_auth(1, &[]).await;
     let admin = cluster.http(0);
     let mut keys = Vec::new();
     for store in ["S1", "S2"] {

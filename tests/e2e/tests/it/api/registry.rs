@@ -130,7 +130,7 @@ async fn dead_letters_are_kept_whole_until_they_are_removed() {
 
 #[tokio::test]
 async fn the_times_of_dead_letters_and_api_keys_survive_downtime() {
-    let mut cluster = Cluster::start_asking(1, &[]).await;
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let http = cluster.leader_http().await;
     let letter = json!({"deadLetterId": id("D"), "storeId": "S1", "direction": "FROM_STORE", "reason": "r", "bodyBase64": ""});
     http.post("/dead-letters", letter).await.expect(201);

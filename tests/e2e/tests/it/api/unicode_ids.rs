@@ -125,7 +125,7 @@ async fn use_scoped_key(admin: &Http) {
 
 #[tokio::test]
 async fn unicode_ids_work_on_every_route_and_survive_a_restart() {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let follower = cluster.follower().await;
     let http = cluster.http(follower);
     for store in STORES {

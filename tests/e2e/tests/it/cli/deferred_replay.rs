@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Output;
 
-use holdfast_e2e::{Cluster, OrderService, PATIENCE, binary, eventually};
+use holdfast_e2e::{Cluster, OrderService, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::process::Command;
 
@@ -17,7 +17,7 @@ fn replay(cluster: &Cluster, dir: &Path, flags: &[&str]) -> impl Future<Output =
     command.args(["--endpoints", &cluster.endpoints().join(","), "replay", &week, "--deferred"]);
     command.args(flags).current_dir(dir).kill_on_drop(true);
     async move {
-        let output = tokio::time::timeout(3 * PATIENCE, command.output()).await;
+        let output = tokio::time::timeout(3 * WAIT_LIMIT, command.output()).await;
         output.expect("the replay ends in time").expect("the replay starts")
     }
 }

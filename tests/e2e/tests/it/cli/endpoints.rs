@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Certificates, Cluster, Link, OrderService, PATIENCE, Sync, binary, eventually};
+use holdfast_e2e::{Certificates, Cluster, Link, OrderService, Sync, WAIT_LIMIT, binary, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
@@ -15,7 +15,7 @@ async fn holdfast(endpoints: &str, line: &str) -> (i32, String, String) {
         .args(line.split(' '))
         .env_clear()
         .kill_on_drop(true);
-    let output = tokio::time::timeout(PATIENCE, command.output()).await;
+    let output = tokio::time::timeout(WAIT_LIMIT, command.output()).await;
     let output = output.unwrap_or_else(|_| panic!("holdfast {line} does not exit")).unwrap();
     let [stdout, stderr] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     (output.status.code().unwrap(), stdout, stderr)
@@ -123,7 +123,7 @@ async fn wrong_connection_settings_fail_at_once_and_name_the_fix() {
     let (mut secure, certificates) = Cluster::prepare_secure(1);
     secure.start_node(0);
     secure.leader().await;
-    let authenticated = Cluster::start_asking(1, &[]).await;
+    let authenticated = Cluster::start_with_auth(1, &[]).await;
     let other = Certificates::make(&[secure.nodes[0].host()]);
     let (tls, plain) = (&secure.nodes[0].http_address, &authenticated.nodes[0].http_address);
     let cases = [

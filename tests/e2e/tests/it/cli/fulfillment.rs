@@ -2,7 +2,7 @@
 
 use futures_util::TryStreamExt;
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, PATIENCE, Receiver, Sync, eventually};
+use holdfast_e2e::{Cli, Cluster, Receiver, Sync, WAIT_LIMIT, eventually};
 use holdfast_sdk::api::{
     AvailabilityQuery, BatchCommand, CancelOrder, EndBlock, ErrorCode, NewOrder, Record, ReportRefund,
 };
@@ -48,7 +48,7 @@ impl Shop {
     /// Runs a command line and checks its exit code. Returns all its output, with runs of whitespace reduced to one space.
     async fn text(&self, line: &str, code: i32) -> String {
         let output = self.cli.command(&Vec::from_iter(line.split(' '))).output();
-        let output = tokio::time::timeout(PATIENCE, output).await.expect(line).unwrap();
+        let output = tokio::time::timeout(WAIT_LIMIT, output).await.expect(line).unwrap();
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert_eq!(output.status.code(), Some(code), "{line}: {text}");
         Vec::from_iter(text.split_whitespace()).join(" ")
@@ -177,7 +177,7 @@ async fn the_sdk_blocks_ships_finds_and_follows_signals() {
     let mut feed = client.subscribe_to_signals(Some(after), &FeedFilter::default(), &signals);
     let mut kinds = Vec::new();
     while kinds.len() < 2 {
-        let event = tokio::time::timeout(PATIENCE, feed.try_next()).await.unwrap().unwrap().unwrap();
+        let event = tokio::time::timeout(WAIT_LIMIT, feed.try_next()).await.unwrap().unwrap().unwrap();
         if let FeedEvent::Record { record, .. } = event {
             let Record::Movement(movement) = *record else { panic!("an order event has no signal") };
             kinds.push(movement.kind);

@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, PATIENCE};
+use holdfast_e2e::{Cli, Cluster, Http, WAIT_LIMIT};
 use holdfast_model::UtcMillis;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -23,7 +23,7 @@ struct Fixture {
 
 impl Fixture {
     async fn start() -> Self {
-        let mut cluster = Cluster::start_asking(1, &[]).await;
+        let mut cluster = Cluster::start_with_auth(1, &[]).await;
         let http = cluster.leader_http().await;
         let dir = tempfile::tempdir().unwrap();
         let cli = Cli::new(&current_bin(), &cluster, dir.path());
@@ -42,7 +42,8 @@ impl Fixture {
     /// Runs a command line whose arguments contain no spaces, checks its exit code, and returns standard output and error.
     async fn run(&self, line: &str, code: i32) -> (String, String) {
         let args: Vec<&str> = line.split(' ').collect();
-        let output = tokio::time::timeout(PATIENCE, self.cli.command(&args).output()).await.unwrap().unwrap();
+        let output =
+            tokio::time::timeout(WAIT_LIMIT, self.cli.command(&args).output()).await.unwrap().unwrap();
         let [stdout, stderr] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
         assert_eq!(output.status.code(), Some(code), "{line}\n{stdout}\n{stderr}");
         (stdout, stderr)

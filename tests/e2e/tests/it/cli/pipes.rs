@@ -3,7 +3,7 @@
 use std::io::PipeWriter;
 use std::process::Stdio;
 
-use holdfast_e2e::{PATIENCE, binary};
+use holdfast_e2e::{WAIT_LIMIT, binary};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
@@ -15,7 +15,7 @@ fn closed_pipe() -> PipeWriter {
 
 /// Returns a process's exit code and what it wrote to a piped standard error.
 async fn finish(child: Child) -> (Option<i32>, String) {
-    let output = tokio::time::timeout(PATIENCE, child.wait_with_output()).await.expect("it ends").unwrap();
+    let output = tokio::time::timeout(WAIT_LIMIT, child.wait_with_output()).await.expect("it ends").unwrap();
     (output.status.code(), String::from_utf8(output.stderr).unwrap())
 }
 
@@ -58,7 +58,7 @@ async fn watch_ends_when_its_reader_leaves_an_idle_feed() {
     let mut watch =
         shell.command("watch --after 0").stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(watch.stdout.take().unwrap()).lines();
-    let first = tokio::time::timeout(PATIENCE, lines.next_line()).await.unwrap().unwrap().unwrap();
+    let first = tokio::time::timeout(WAIT_LIMIT, lines.next_line()).await.unwrap().unwrap().unwrap();
     assert!(first.contains("S1/A"), "{first}");
     drop(lines);
     assert_eq!(finish(watch).await, (Some(0), String::new()));

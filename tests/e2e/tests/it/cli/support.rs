@@ -1,7 +1,7 @@
 //! A one-node cluster with authentication, and helpers that run command lines against it, for the `cli_*` tests.
 
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, PATIENCE, Sync};
+use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::Command;
@@ -14,7 +14,7 @@ pub struct Shell {
 
 impl Shell {
     pub async fn start() -> Self {
-        let (cluster, dir) = (Cluster::start_asking(1, &[]).await, TempDir::new().unwrap());
+        let (cluster, dir) = (Cluster::start_with_auth(1, &[]).await, TempDir::new().unwrap());
         std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).unwrap();
         Self { cli: Cli::new(&current_bin(), &cluster, dir.path()), cluster, dir }
     }
@@ -56,7 +56,7 @@ impl Shell {
 
 /// Runs a command and checks its exit code. Returns all its output, with runs of whitespace reduced to one space.
 pub async fn output(command: &mut Command, code: i32) -> String {
-    let output = tokio::time::timeout(PATIENCE, command.output()).await.expect("it ends in time").unwrap();
+    let output = tokio::time::timeout(WAIT_LIMIT, command.output()).await.expect("it ends in time").unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{:?}: {text}", command.as_std().get_args());
     Vec::from_iter(text.split_whitespace()).join(" ")

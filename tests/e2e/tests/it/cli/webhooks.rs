@@ -32,7 +32,7 @@ async fn a_subscription_delivers_signed_webhooks_and_a_failed_one_is_replayed() 
     shell.shows(&format!("subscription list --sync {}", sync.address), 0, &["active"]).await;
     assert_eq!(shell.json("subscription list --store S2").await, json!([]));
 
-    receiver.behave(Behaviour::Answer(500));
+    receiver.behave(Behaviour::HttpResponse(500));
     shell.json("sku sale S1/A 1").await;
     let letter = eventually("the message becomes a dead letter", || async {
         shell.json("dead-letter list").await.get(0).cloned()

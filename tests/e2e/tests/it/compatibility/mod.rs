@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::compat::surface::Surface;
-use holdfast_e2e::{ADMIN_KEY, Cluster, PATIENCE};
+use holdfast_e2e::{ADMIN_KEY, Cluster, WAIT_LIMIT};
 
 fn fixture_dir(commit: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures").join(commit)
@@ -48,9 +48,9 @@ async fn a_program_written_against_the_sdk_of_6adace1_runs_unchanged() {
 }
 
 async fn run_on_a_new_cluster(program: impl AsyncFnOnce(Vec<String>, &str) -> Result<(), Box<dyn Error>>) {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let program = program(cluster.endpoints(), ADMIN_KEY);
-    tokio::time::timeout(PATIENCE, program).await.expect("the program ends").expect("the program succeeds");
+    tokio::time::timeout(WAIT_LIMIT, program).await.expect("the program ends").expect("the program succeeds");
     cluster.equal_digests().await;
     cluster.audit().await;
 }

@@ -59,7 +59,7 @@ async fn fill(node: &Http, sync: &Http, receiver: &Receiver) {
         let short = node.post("/inventory/BERLIN-MITTE/items/ESPRESSO-CUP/reserve", json!({"qty": 9})).await;
         short.expect_problem(409, "insufficient_stock");
     }
-    receiver.behave(Behaviour::Answer(500));
+    receiver.behave(Behaviour::HttpResponse(500));
     let hook = json!({"url": receiver.url()});
     sync.post("/stores/BERLIN-MITTE/subscriptions", hook).await.expect(201);
     let event = json!({"eventId": "till-3-119", "occurredAt": "2999-01-01T08:00:00Z", "type": "SALE", "itemId": "TEA", "qty": 1});

@@ -74,7 +74,7 @@ const WATCH: &str = "
 #[tokio::test]
 async fn who_signs_in_sees_the_cluster_and_an_administrator_changes_it() {
     let Some(browser) = Browser::start().await else { return };
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let admin = cluster.leader_http().await;
     fill(&admin).await;
     let looker = json!({"name": "looker", "roles": ["read"]});

@@ -28,7 +28,7 @@ impl StorePage {
     pub async fn start(rows: &[(&str, &str, u64)]) -> Option<Self> {
         let browser = Browser::start().await?;
         browser.resize(PHONE_WIDTH, 720, true).await;
-        let mut cluster = Cluster::start_asking(1, &[]).await;
+        let mut cluster = Cluster::start_with_auth(1, &[]).await;
         let admin = cluster.leader_http().await;
         let create = |(store, item, available): &(&str, &str, u64)| json!({"op": "createSku", "storeId": store, "itemId": item, "available": available});
         let commands: Vec<Value> = rows.iter().map(create).collect();

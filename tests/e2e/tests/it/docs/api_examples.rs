@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use holdfast_e2e::{Answer, Cluster, Http, OrderService, Receiver, Refunder, Stream, Sync, eventually};
+use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Receiver, Refunder, Stream, Sync, eventually};
 use reqwest::Method;
 use serde_json::Value;
 
@@ -317,7 +317,7 @@ impl Request {
 }
 
 /// An answer as the page writes it.
-fn written(answer: &Answer) -> String {
+fn written(answer: &HttpResponse) -> String {
     let replayed = match answer.header("idempotency-replayed") {
         "" => String::new(),
         value => format!("\nIdempotency-Replayed: {value}"),

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, PATIENCE};
+use holdfast_e2e::{Cluster, WAIT_LIMIT};
 use serde_json::Value;
 use tokio::process::Command;
 
@@ -34,7 +34,7 @@ async fn the_recipes_give_the_results_that_the_guide_shows() {
     let mut shell = Command::new("bash");
     shell.args(["-euc", &blocks(&guide, "sh")]).current_dir(dir.path()).kill_on_drop(true);
     shell.env_clear().env("HOME", dir.path()).env("PATH", std::env::var_os("PATH").unwrap());
-    let output = tokio::time::timeout(PATIENCE, shell.output()).await.expect("the recipes end").unwrap();
+    let output = tokio::time::timeout(WAIT_LIMIT, shell.output()).await.expect("the recipes end").unwrap();
     assert!(output.status.success(), "{output:?}");
 
     let (shown, real) = (blocks(&guide, "json"), String::from_utf8(output.stdout).unwrap());

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{ADMIN_KEY, Cluster, PATIENCE, binary};
+use holdfast_e2e::{ADMIN_KEY, Cluster, WAIT_LIMIT, binary};
 use serde_json::json;
 use tokio::process::Command;
 
@@ -53,7 +53,7 @@ async fn the_examples_print_what_the_guide_shows_and_can_run_twice() {
         example.env("HOLDFAST_ENDPOINTS", cluster.endpoints().join(","));
         example.env("HOLDFAST_CA", certificates.ca()).env("HOLDFAST_API_KEY_FILE", &key_file);
         let output =
-            tokio::time::timeout(PATIENCE, example.output()).await.expect("the example ends").unwrap();
+            tokio::time::timeout(WAIT_LIMIT, example.output()).await.expect("the example ends").unwrap();
         assert!(output.status.success(), "{name}: {output:?}");
         assert_eq!(String::from_utf8_lossy(&output.stdout), shown.as_str(), "{name}");
     }

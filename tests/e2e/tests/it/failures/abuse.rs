@@ -1,7 +1,7 @@
 //! Those who hold on to connections, send without end, never read or speak another protocol: nodes and services stay up, go
 //! on to serve others, and take no more memory than docs/operating/deploy.md says.
 
-use holdfast_e2e::{Caller, Cluster, Http, OrderService, PATIENCE, Requirement, Sync, eventually, skip};
+use holdfast_e2e::{Caller, Cluster, Http, OrderService, Requirement, Sync, WAIT_LIMIT, eventually, skip};
 use holdfast_http::connections_within_reach;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
@@ -124,7 +124,7 @@ async fn trickle(address: String, head: String, more: &'static str) {
             tokio::time::sleep(std::time::Duration::from_millis(300)).await;
         }
     };
-    timeout(PATIENCE, sending).await.expect("a slow sender is not served for ever");
+    timeout(WAIT_LIMIT, sending).await.expect("a slow sender is not served for ever");
 }
 
 #[tokio::test]
@@ -299,7 +299,7 @@ async fn whoever_asks_again_and_again_and_reads_nothing_is_closed() {
     }
     create(&http, "A").await;
     let all = async { while asking.join_next().await.is_some() {} };
-    timeout(PATIENCE * 2, all).await.expect("who does not read is closed");
+    timeout(WAIT_LIMIT * 2, all).await.expect("who does not read is closed");
     create(&http, "B").await;
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }

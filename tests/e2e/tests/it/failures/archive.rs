@@ -2,7 +2,7 @@
 //! requests fail until an operator accepts the loss.
 
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Answer, Cli, Cluster, Http, eventually};
+use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 use crate::api::archive::{Archiving, metric, payment};
@@ -74,7 +74,7 @@ impl Archived {
 }
 
 /// Repeats a request while the node is unreachable or responds with 503.
-async fn available<F: Future<Output = Answer>>(send: impl Fn() -> F) -> Answer {
+async fn available<F: Future<Output = HttpResponse>>(send: impl Fn() -> F) -> HttpResponse {
     eventually("the node is available", || async {
         Some(send().await).filter(|response| ![0, 503].contains(&response.status))
     })

@@ -7,7 +7,7 @@ use crate::api::archive::metric;
 
 const DISK_MIB: u32 = 40;
 
-async fn reserve(http: &Http) -> holdfast_e2e::Answer {
+async fn reserve(http: &Http) -> holdfast_e2e::HttpResponse {
     http.post("/inventory/S1/items/A/reserve", json!({"qty": 1})).await
 }
 

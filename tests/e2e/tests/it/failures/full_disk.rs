@@ -1,6 +1,6 @@
 //! A disk that is really full: the node says so, stops, and has everything that it acknowledged once there is room.
 
-use holdfast_e2e::{Cluster, PATIENCE, SmallDisk, eventually};
+use holdfast_e2e::{Cluster, SmallDisk, WAIT_LIMIT, eventually};
 use serde_json::{Value, json};
 
 /// Rows in a batch, and the bytes of an item's name: a batch is small enough for many to fit.
@@ -61,11 +61,11 @@ async fn fill_and_make_room(mib: u32) {
     // While there is no room it does not start, or not for long, and says why.
     cluster.start_node(0);
     let ends = async {
-        while cluster.nodes[0].runs() {
+        while cluster.nodes[0].is_running() {
             fill(&cluster).await;
         }
     };
-    tokio::time::timeout(PATIENCE, ends).await.expect("it finds the disk full again");
+    tokio::time::timeout(WAIT_LIMIT, ends).await.expect("it finds the disk full again");
     assert_ne!(cluster.nodes[0].wait().await, 0);
     assert_one_clear_message(&cluster.nodes[0].output()[output.len()..]);
 

@@ -1,6 +1,6 @@
 //! Nodes are killed, restarted, wiped and replaced; nothing acknowledged is lost, and nothing happens twice.
 
-use holdfast_e2e::{Answer, Cluster, eventually};
+use holdfast_e2e::{Cluster, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 async fn create(cluster: &Cluster, index: usize, item: &str, available: u64) {
@@ -14,7 +14,7 @@ fn hold_id() -> String {
 }
 
 /// It was made now, or by an attempt whose outcome was not known.
-fn was_made(answer: &Answer) -> bool {
+fn was_made(answer: &HttpResponse) -> bool {
     answer.status == 201 || (answer.status == 200 && answer.header("idempotency-replayed") == "true")
 }
 
@@ -210,7 +210,7 @@ async fn two_wiped_nodes_do_not_found_a_second_cluster() {
         let output = cluster.nodes[index].output();
         assert!(output.contains("another data directory"), "{output}");
     }
-    assert!(cluster.nodes[2].runs());
+    assert!(cluster.nodes[2].is_running());
     assert_eq!(cluster.http(2).get("/readyz").await.status, 503);
     // It keeps its log, though alone it cannot know what of its end was committed.
     let status = cluster.http(2).get("/cluster").await.expect(200);

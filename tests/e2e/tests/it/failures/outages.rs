@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_e2e::{Cluster, Link, PATIENCE, Stream, Sync, eventually};
+use holdfast_e2e::{Cluster, Link, Stream, Sync, WAIT_LIMIT, eventually};
 use holdfast_sdk::api::NewHold;
 use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ async fn linked_cluster() -> (Cluster, Vec<([usize; 2], Link)>) {
             via.push(format!("{peer}={}", link.address));
             links.push(([from, to], link));
         }
-        cluster.nodes[from].elect_as_shipped();
+        cluster.nodes[from].use_default_election_timeouts();
         cluster.nodes[from].start(&["--cluster", &listing, "--via", &via.join(",")]);
     }
     cluster.leader().await;
@@ -82,7 +82,8 @@ async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
 async fn requests_leave_a_paused_leader_as_soon_as_another_leads() {
     let mut cluster = Cluster::start_with(3, &["--request-timeout-ms", "120000"]).await;
     create_row(&cluster, 0).await;
-    let options = Options { call_timeout: 2 * PATIENCE, attempt_timeout: 2 * PATIENCE, ..Options::default() };
+    let options =
+        Options { call_timeout: 2 * WAIT_LIMIT, attempt_timeout: 2 * WAIT_LIMIT, ..Options::default() };
     let client = || Client::new(cluster.endpoints(), options.clone()).unwrap();
     let (plain, fast_path, coalesced) = (client(), client().with_coalescing(), client().with_coalescing());
     let (store, item) = ("S1".parse().unwrap(), "A".parse().unwrap());
@@ -103,7 +104,7 @@ async fn requests_leave_a_paused_leader_as_soon_as_another_leads() {
         )
     };
     let (first, second, order, forwarded) =
-        tokio::time::timeout(PATIENCE, writes).await.expect("they fail over");
+        tokio::time::timeout(WAIT_LIMIT, writes).await.expect("they fail over");
     assert!(first.is_ok() && second.is_ok() && order.is_ok(), "{first:?} {second:?} {order:?}");
     forwarded.expect(201);
     cluster.nodes[leader].signal("CONT").await;

@@ -38,7 +38,7 @@ async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
     for node in &mut cluster.nodes {
         let name = format!("ip-{}.test", node.host().replace('.', "-"));
         node.advertise(format!("{name}:8082"), format!("{name}:8087"));
-        node.elect_as_shipped();
+        node.use_default_election_timeouts();
         let (preload, file) = (library.display(), silence.display());
         node.run_inside(vec![
             "env".into(),
@@ -77,7 +77,7 @@ async fn members_60_ms_apart_elect_a_leader_over_tls() {
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     let (mut links, mut via) = (Vec::new(), Vec::new());
     for node in &mut cluster.nodes {
-        node.elect_as_shipped();
+        node.use_default_election_timeouts();
         let link = Link::to(std::slice::from_ref(&node.peer_address), Duration::from_millis(60)).await;
         via.push(format!("{}={}", node.peer_address, link.address));
         links.push(link);

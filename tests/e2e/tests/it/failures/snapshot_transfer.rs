@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http, PATIENCE, eventually};
+use holdfast_e2e::{Cluster, Http, WAIT_LIMIT, eventually};
 use serde_json::json;
 
 /// Rows of a snapshot of several parts.
@@ -85,7 +85,7 @@ impl Shop {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, coming).await.expect("a snapshot comes");
+        tokio::time::timeout(WAIT_LIMIT, coming).await.expect("a snapshot comes");
         let victim = if dies == Dies::Receiver { down } else { sender };
         self.cluster.nodes[victim].kill().await;
         let is_cut = self.received(down) > 0;

@@ -4,7 +4,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use holdfast_e2e::{ADMIN_KEY, Bucket, Cluster, Http, PATIENCE, binary, eventually};
+use holdfast_e2e::{ADMIN_KEY, Bucket, Cluster, Http, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader, Lines};
@@ -320,7 +320,7 @@ impl Schedule {
 
     /// Waits until it tells of something that `is_it`.
     async fn until(&mut self, what: &str, is_it: impl Fn(&Value) -> bool) -> Value {
-        let found = tokio::time::timeout(PATIENCE, async {
+        let found = tokio::time::timeout(WAIT_LIMIT, async {
             loop {
                 let line = self.told.next_line().await.expect("text").expect("it goes on");
                 let told = serde_json::from_str(&line).unwrap_or_else(|error| panic!("{error}: {line}"));
@@ -413,7 +413,7 @@ async fn scheduled_backups_survive_what_is_missing_and_keep_all_that_is_needed()
 async fn a_key_that_is_refused_ends_no_chain() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let variables = vec![("HOLDFAST_API_KEY", ADMIN_KEY.to_owned())];
-    let mut shop = Shop { cluster: Cluster::start_asking(1, &[]).await, dir, variables };
+    let mut shop = Shop { cluster: Cluster::start_with_auth(1, &[]).await, dir, variables };
     shop.trade("a", 1).await;
     let (place, seq) = (shop.path("place"), shop.seq().await);
     std::fs::create_dir(&place).expect("a directory");

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::SystemTime;
 
-use holdfast_e2e::{Certificates, Cli, Cluster, Http, OrderService, PATIENCE, Sync, binary, eventually};
+use holdfast_e2e::{Certificates, Cli, Cluster, Http, OrderService, Sync, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -38,7 +38,7 @@ async fn run_with(dir: &Path, environment: &[(&str, &str)], line: &str) -> Finis
     let mut words = line.split(' ');
     let mut command = Command::new(binary(words.next().unwrap()));
     command.args(words).current_dir(dir).env_clear().envs(environment.iter().copied()).kill_on_drop(true);
-    let output = tokio::time::timeout(PATIENCE, command.output()).await;
+    let output = tokio::time::timeout(WAIT_LIMIT, command.output()).await;
     let output = output.unwrap_or_else(|_| panic!("{line} does not exit")).unwrap();
     let [stdout, stderr] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     Finished { code: output.status.code().unwrap(), stdout, stderr }
@@ -234,7 +234,7 @@ async fn only_a_stored_backup_resets_the_backup_age_which_survives_a_restart() {
 
 #[tokio::test]
 async fn restore_warns_of_an_earlier_record_and_of_revoked_keys() {
-    let cluster = Cluster::start_asking(1, &[]).await;
+    let cluster = Cluster::start_with_auth(1, &[]).await;
     let (http, dir) = (cluster.http(0), tempfile::tempdir().unwrap());
     let cli = Cli::new(binary("holdfast").parent().unwrap(), &cluster, dir.path());
     cli.text(&["key", "create", "till-4", "--role", "sell"]).await;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Stdio;
 
-use holdfast_e2e::{Cluster, PATIENCE, binary};
+use holdfast_e2e::{Cluster, WAIT_LIMIT, binary};
 use tempfile::TempDir;
 use tokio::process::Command;
 
@@ -37,7 +37,7 @@ impl Sandbox {
         let address = self.cluster.endpoints().remove(0);
         command.env("HOLDFAST_HTTP", &address).env("HOLDFAST_ENDPOINTS", &address);
         command.stdin(Stdio::null()).kill_on_drop(true);
-        let output = tokio::time::timeout(PATIENCE, command.output()).await.expect(line).unwrap();
+        let output = tokio::time::timeout(WAIT_LIMIT, command.output()).await.expect(line).unwrap();
         (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
     }
 

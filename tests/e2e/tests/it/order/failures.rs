@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use holdfast_e2e::{Answer, Cluster, Http, OrderService, Refunder, eventually};
+use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -64,7 +64,7 @@ struct Buyer {
 impl Buyer {
     /// Asks until there is an answer that tells what has become of it. Repeats have one effect, by the id or the key in
     /// them.
-    async fn insist(&self, method: Method, path: &str, key: Option<&str>, body: &Value) -> Answer {
+    async fn insist(&self, method: Method, path: &str, key: Option<&str>, body: &Value) -> HttpResponse {
         let headers: Vec<(&str, &str)> = key.map(|key| ("idempotency-key", key)).into_iter().collect();
         let turn = AtomicUsize::new(fastrand::usize(..2));
         eventually("a service answers", || async {
@@ -75,7 +75,7 @@ impl Buyer {
         .await
     }
 
-    async fn post(&self, path: &str, body: Value) -> Answer {
+    async fn post(&self, path: &str, body: Value) -> HttpResponse {
         self.insist(Method::POST, path, None, &body).await
     }
 

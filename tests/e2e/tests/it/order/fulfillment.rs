@@ -1,6 +1,6 @@
 //! Carts, deferred fulfillment, partial refunds and returns, all through the order service.
 
-use holdfast_e2e::{Answer, Cluster, Http, OrderService, Refunder, eventually};
+use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ async fn stock(node: &Http) -> [i64; 4] {
     ["onHand", "reserved", "committed", "sold"].map(|name| row[name].as_i64().unwrap())
 }
 
-async fn put(http: &Http, path: &str, body: Value) -> Answer {
+async fn put(http: &Http, path: &str, body: Value) -> HttpResponse {
     http.send(Method::PUT, path, &[], Some(body)).await
 }
 

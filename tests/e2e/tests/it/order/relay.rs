@@ -1,6 +1,6 @@
 //! The order service by black box: what it adds, what it passes on, and what is left when it dies.
 
-use holdfast_e2e::{Answer, Cluster, Http, OrderService, Refunder, eventually};
+use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn lines(item: &str, qty: u64) -> Value {
     json!([{"storeId": "S1", "itemId": item, "qty": qty}])
 }
 
-async fn pay(http: &Http, order: &str, payment: &str, outcome: &str) -> Answer {
+async fn pay(http: &Http, order: &str, payment: &str, outcome: &str) -> HttpResponse {
     let body = json!({"paymentId": payment, "outcome": outcome});
     http.post(&format!("/orders/{order}/payment"), body).await
 }

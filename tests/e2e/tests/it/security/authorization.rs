@@ -1,7 +1,7 @@
 //! Who may ask for what, with real processes: every route of every service with every kind of credentials.
 
 use holdfast_api::access::{Access, NODE, Need, SYNC, Scope};
-use holdfast_e2e::{ADMIN_KEY, Answer, Cluster, Http, Issuer, Node, OrderService, Sync, eventually};
+use holdfast_e2e::{ADMIN_KEY, Cluster, Http, HttpResponse, Issuer, Node, OrderService, Sync, eventually};
 use holdfast_model::Role;
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -135,7 +135,7 @@ fn body_of(method: &str, pattern: &str, place: usize) -> Value {
 }
 
 /// What is shown of an answer: whether it was let in, or by which code it was not.
-fn told(answer: &Answer) -> String {
+fn told(answer: &HttpResponse) -> String {
     match answer.status {
         401 | 403 => answer.code().to_owned(),
         429 => panic!("nobody is to ask too often here: {answer:?}"),
@@ -272,7 +272,7 @@ async fn routes_of_order(order: &Http) -> Vec<Access> {
 #[tokio::test]
 async fn every_route_lets_in_who_may_and_nobody_else() {
     let issuer = Issuer::make();
-    let mut cluster = Cluster::start_asking(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
+    let mut cluster = Cluster::start_with_auth(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
     let admin = cluster.leader_http().await;
     stock(&admin).await;
     let callers = Callers::make(&admin, &issuer).await;
@@ -305,7 +305,7 @@ async fn every_route_lets_in_who_may_and_nobody_else() {
 
 #[tokio::test]
 async fn a_caller_is_the_actor_of_what_it_does_and_has_idempotency_keys_of_its_own() {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let admin = cluster.leader_http().await;
     stock(&admin).await;
     let (one, other) =
@@ -347,7 +347,7 @@ async fn a_caller_is_the_actor_of_what_it_does_and_has_idempotency_keys_of_its_o
 
 #[tokio::test]
 async fn the_services_ask_the_cluster_who_their_callers_are_and_do_what_they_do_in_their_name() {
-    let mut cluster = Cluster::start_asking(1, &[]).await;
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let admin = cluster.leader_http().await;
     stock(&admin).await;
     let own = own_key(&admin).await;
@@ -385,7 +385,7 @@ async fn the_services_ask_the_cluster_who_their_callers_are_and_do_what_they_do_
 
 #[tokio::test]
 async fn what_administrators_do_is_written_down_once_and_without_names_where_nobody_has_one() {
-    let mut asking = Cluster::start_asking(3, &["--rate-limit", "1000", "--log-level", "warn"]).await;
+    let mut asking = Cluster::start_with_auth(3, &["--rate-limit", "1000", "--log-level", "warn"]).await;
     let admin = asking.leader_http().await;
     let boss = key(&admin, "boss", &["admin"], None).await;
     let follower = asking.follower_http().await.with_key(Some(&boss));
@@ -413,7 +413,7 @@ async fn what_administrators_do_is_written_down_once_and_without_names_where_nob
 #[tokio::test]
 async fn a_token_says_who_asks_until_the_issuer_has_other_keys() {
     let mut issuer = Issuer::make();
-    let mut cluster = Cluster::start_asking(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
+    let mut cluster = Cluster::start_with_auth(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
     let admin = cluster.leader_http().await;
     stock(&admin).await;
     let alice = issuer.token("alice", &["stock"], Some(&["S1"]), 3600);
@@ -440,7 +440,7 @@ async fn a_token_says_who_asks_until_the_issuer_has_other_keys() {
 
 #[tokio::test]
 async fn a_caller_that_asks_too_often_is_told_so_and_others_are_not() {
-    let mut cluster = Cluster::start_asking(1, &["--rate-limit", "20"]).await;
+    let mut cluster = Cluster::start_with_auth(1, &["--rate-limit", "20"]).await;
     // The administrator is a caller, too, and has asked all the time until now.
     let admin = cluster.leader_http().await;
     let own = own_key(&admin).await;

@@ -1,7 +1,7 @@
 //! What web pages on other origins need: CORS on every server, and tickets with which `EventSource` opens the feeds.
 
 use holdfast_e2e::{
-    ADMIN_KEY, Answer, Browser, Cluster, Http, IdentityProvider, OrderService, Stream, Sync, eventually,
+    ADMIN_KEY, Browser, Cluster, Http, HttpResponse, IdentityProvider, OrderService, Stream, Sync, eventually,
 };
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ async fn issue(http: &Http, request: Value) -> String {
     http.post("/feed/tickets", request).await.expect(200).body["ticket"].as_str().unwrap().to_owned()
 }
 
-async fn preflight(http: &Http, path: &str, origin: &str) -> Answer {
+async fn preflight(http: &Http, path: &str, origin: &str) -> HttpResponse {
     let headers = [
         ("origin", origin),
         ("access-control-request-method", "PUT"),
@@ -37,7 +37,7 @@ async fn preflight(http: &Http, path: &str, origin: &str) -> Answer {
 }
 
 /// Waits until a feed refuses a request with 401. The invalid cursor keeps an accepted request from streaming forever.
-async fn until_refused(http: &Http, feed: &str) -> Answer {
+async fn until_refused(http: &Http, feed: &str) -> HttpResponse {
     let path = format!("{feed}&after=nothing");
     eventually("the ticket is refused", || async {
         let answer = http.get(&path).await;
@@ -49,7 +49,7 @@ async fn until_refused(http: &Http, feed: &str) -> Answer {
 #[tokio::test]
 async fn every_server_sends_cors_headers_only_to_listed_origins() {
     let cors = ["--cors-origins", "http://localhost:3000,https://shop.example"];
-    let cluster = Cluster::start_asking(1, &cors).await;
+    let cluster = Cluster::start_with_auth(1, &cors).await;
     let key = service_key();
     let own = ["--api-key-file", key.path().to_str().unwrap()];
     let flags = [own, cors].concat();
@@ -95,7 +95,7 @@ async fn every_server_sends_cors_headers_only_to_listed_origins() {
 
 #[tokio::test]
 async fn a_ticket_opens_only_the_feeds_of_its_stores_until_it_expires_or_its_key_is_revoked() {
-    let mut cluster = Cluster::start_asking(3, &[]).await;
+    let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let admin = cluster.leader_http().await;
     let secret = set_up(&admin).await;
     let till = admin.with_key(Some(&secret));
@@ -148,7 +148,7 @@ async fn a_cross_origin_event_source_follows_the_feeds_and_reconnects_with_its_t
     let Some(browser) = Browser::start().await else { return };
     let site = IdentityProvider::start(false).await;
     let origin = site.origin();
-    let cluster = Cluster::start_asking(1, &["--cors-origins", &origin]).await;
+    let cluster = Cluster::start_with_auth(1, &["--cors-origins", &origin]).await;
     let admin = cluster.http(0);
     let secret = set_up(&admin).await;
     let key = service_key();

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use holdfast_e2e::{Answer, Cluster, Http, IdentityProvider, SigningKey, eventually};
+use holdfast_e2e::{Cluster, Http, HttpResponse, IdentityProvider, SigningKey, eventually};
 use serde_json::json;
 
 const ALL_STORES_WARNING: &str = "set --jwt-require-stores";
@@ -11,12 +11,12 @@ const ALL_STORES_WARNING: &str = "set --jwt-require-stores";
 async fn start(provider: &IdentityProvider, more: &[&str]) -> (Cluster, Http) {
     let trust = provider.node_flags();
     let flags: Vec<&str> = trust.iter().map(String::as_str).chain(more.iter().copied()).collect();
-    let cluster = Cluster::start_asking(1, &flags).await;
+    let cluster = Cluster::start_with_auth(1, &flags).await;
     let admin = cluster.http(0);
     (cluster, admin)
 }
 
-async fn who_am_i(node: &Http, token: &str) -> Answer {
+async fn who_am_i(node: &Http, token: &str) -> HttpResponse {
     node.with_key(Some(token)).get("/whoami").await
 }
 

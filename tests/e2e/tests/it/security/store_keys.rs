@@ -1,7 +1,7 @@
 //! Authorization of the fulfillment routes by role, and the read and write permissions of store-scoped API keys.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM};
-use holdfast_e2e::{Answer, Cluster, Http};
+use holdfast_e2e::{Cluster, Http, HttpResponse};
 use holdfast_model::{Outcome, codec, decode_replies};
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -23,7 +23,7 @@ struct Chain {
 
 impl Chain {
     async fn start(nodes: u64) -> Self {
-        let mut cluster = Cluster::start_asking(nodes, &[]).await;
+        let mut cluster = Cluster::start_with_auth(nodes, &[]).await;
         let admin = cluster.leader_http().await;
         // With several nodes, the restricted callers use a follower, so that their writes are forwarded.
         let entry = if nodes > 1 { cluster.follower_http().await } else { admin.clone() };
@@ -60,7 +60,7 @@ impl Chain {
     }
 }
 
-async fn put(http: &Http, path: &str, body: Value) -> Answer {
+async fn put(http: &Http, path: &str, body: Value) -> HttpResponse {
     http.send(Method::PUT, path, &[], Some(body)).await
 }
 
@@ -82,12 +82,12 @@ fn with(mut body: Value, name: &str, value: impl Into<Value>) -> Value {
 }
 
 #[track_caller]
-fn created(answer: Answer, id: &str) -> String {
+fn created(answer: HttpResponse, id: &str) -> String {
     answer.expect(201).body[id].as_str().unwrap().to_owned()
 }
 
 #[track_caller]
-fn forbidden(answer: Answer) {
+fn forbidden(answer: HttpResponse) {
     answer.expect_problem(403, "forbidden");
 }
 

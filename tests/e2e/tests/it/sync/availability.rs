@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use holdfast_e2e::compat::{current_bin, view_rebuilds};
-use holdfast_e2e::{ADMIN_KEY, Answer, Cli, Cluster, Http, Receiver, Sync, eventually};
+use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Receiver, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -30,14 +30,19 @@ async fn ship(node: &Http, body: Value) -> String {
     format!("/transfers/{}", transfer["transferId"].as_str().unwrap())
 }
 
-async fn read_until(sync: &Http, query: &Value, what: &str, condition: impl Fn(&Answer) -> bool) -> Answer {
+async fn read_until(
+    sync: &Http,
+    query: &Value,
+    what: &str,
+    condition: impl Fn(&HttpResponse) -> bool,
+) -> HttpResponse {
     eventually(what, || async { Some(sync.post(PATH, query.clone()).await).filter(&condition) }).await
 }
 
 /// Waits until the sync service has reached the node's sequence number, and compares the two responses.
 async fn assert_same(node: &Http, sync: &Http, query: &Value) -> Value {
     let expected = node.post(PATH, query.clone()).await.expect(200).body;
-    let is_current = |response: &Answer| response.body["seq"] == expected["seq"];
+    let is_current = |response: &HttpResponse| response.body["seq"] == expected["seq"];
     let mut found = read_until(sync, query, "the view has caught up", is_current).await.expect(200).body;
     assert!(found.as_object_mut().unwrap().remove("lagMs").is_some_and(|lag| lag.is_u64()), "{found}");
     assert_eq!(found, expected);
@@ -153,7 +158,7 @@ async fn a_group_follows_the_cluster_and_outlasts_an_outage() {
     create(&node, "S1", "A", 1).await;
     create(&node, "S2", "A", 10).await;
     let query = json!({"itemIds": ["A"], "groupId": "north"});
-    let has_total = |total: u64| move |response: &Answer| response.body["items"][0]["total"] == total;
+    let has_total = |total: u64| move |response: &HttpResponse| response.body["items"][0]["total"] == total;
     put(&node, "/groups/north", json!({"storeIds": ["S1"]})).await;
     read_until(&http, &query, "the group is known", has_total(1)).await;
     node.send(Method::DELETE, "/groups/north", &[], None).await.expect(200);
@@ -176,7 +181,7 @@ async fn a_group_follows_the_cluster_and_outlasts_an_outage() {
 
 #[tokio::test]
 async fn a_scoped_key_needs_every_store_that_it_reads() {
-    let cluster = Cluster::start_asking(1, &[]).await;
+    let cluster = Cluster::start_with_auth(1, &[]).await;
     let dir = tempfile::tempdir().unwrap();
     let key_file = dir.path().join("key");
     std::fs::write(&key_file, ADMIN_KEY).unwrap();
@@ -234,7 +239,7 @@ async fn concurrent_transfers_never_change_the_total() {
             seen.insert(found["seq"].as_u64().unwrap());
         }
     };
-    tokio::time::timeout(holdfast_e2e::PATIENCE, reading).await.expect("the view advances");
+    tokio::time::timeout(holdfast_e2e::WAIT_LIMIT, reading).await.expect("the view advances");
     is_over.store(true, Ordering::Relaxed);
     for writer in writers {
         writer.await.unwrap();

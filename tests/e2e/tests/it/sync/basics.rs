@@ -199,8 +199,12 @@ async fn a_receiver_that_fails_for_a_while_gets_everything_in_order() {
     let id = subscribe(&sync, "S1", &receiver).await;
     delivered(&receiver, 1).await;
     let mut expected = BTreeSet::new();
-    let behaviours =
-        [Behaviour::Answer(500), Behaviour::Hang, Behaviour::CloseHalfWay, Behaviour::Answer(307)];
+    let behaviours = [
+        Behaviour::HttpResponse(500),
+        Behaviour::Hang,
+        Behaviour::CloseHalfWay,
+        Behaviour::HttpResponse(307),
+    ];
     for behaviour in behaviours {
         receiver.behave(behaviour);
         for _ in 0..5 {
@@ -313,7 +317,7 @@ async fn a_message_that_finds_no_room_among_the_dead_letters_is_not_lost() {
         (&second["results"][0]["status"], &second["results"][0]["problem"]["code"]),
         (&json!("RETRY"), &json!("dead_letters_full"))
     );
-    receiver.behave(Behaviour::Answer(503));
+    receiver.behave(Behaviour::HttpResponse(503));
     let seq = adjust(&leader, "S1", "A", -1).await;
     eventually("its attempts are over", || async {
         let listed = http.get("/stores/S1/subscriptions").await.expect(200).body["subscriptions"][0].clone();

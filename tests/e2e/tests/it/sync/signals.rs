@@ -52,7 +52,7 @@ async fn next_event(stream: &mut Stream) -> (String, String, Value) {
             }
         }
     };
-    tokio::time::timeout(holdfast_e2e::PATIENCE, reading).await.expect("an event arrives");
+    tokio::time::timeout(holdfast_e2e::WAIT_LIMIT, reading).await.expect("an event arrives");
     (name, id, data)
 }
 

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_e2e::{Cluster, PATIENCE, Sync};
+use holdfast_e2e::{Cluster, Sync, WAIT_LIMIT};
 use ring::{digest, hmac, pbkdf2};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -109,7 +109,7 @@ async fn a_kafka_sink_authenticates_with_scram() {
         let address = listener.local_addr().expect("an address");
         let url = format!("kafka://till:s3cret%40x@{address}/holdfast?sasl={}", mechanism.to_lowercase());
         let sync = Sync::start(&cluster, &["--sink", &url]).await;
-        timeout(PATIENCE, authenticate(&listener, mechanism, kdf, mac))
+        timeout(WAIT_LIMIT, authenticate(&listener, mechanism, kdf, mac))
             .await
             .expect("the sink authenticates");
         assert!(!sync.output().contains("s3cret"), "no password is logged");

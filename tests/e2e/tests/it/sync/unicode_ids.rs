@@ -82,7 +82,7 @@ async fn events_the_view_and_webhooks_carry_any_id() {
 
 #[tokio::test]
 async fn a_scoped_key_reaches_only_its_own_store() {
-    let cluster = Cluster::start_asking(1, &[]).await;
+    let cluster = Cluster::start_with_auth(1, &[]).await;
     let dir = tempfile::tempdir().unwrap();
     let key_file = dir.path().join("key");
     std::fs::write(&key_file, ADMIN_KEY).unwrap();

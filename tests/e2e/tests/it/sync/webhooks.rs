@@ -141,7 +141,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
 
     // Each way to enable resumes delivery with the movement that got the 410.
     for way in ["route", "subscribe again", "replay", "delete the letter"] {
-        receiver.behave(Behaviour::Answer(410));
+        receiver.behave(Behaviour::HttpResponse(410));
         let before = receiver.received().len();
         let seq = add_stock(&node).await;
         wait_for_metric(&http, "holdfast_sync_subscriptions_disabled", |count| count == 1).await;
@@ -164,7 +164,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
     }
 
     // The status survives a crash that also loses the service's directory.
-    receiver.behave(Behaviour::Answer(410));
+    receiver.behave(Behaviour::HttpResponse(410));
     add_stock(&node).await;
     wait_for_status(&http, "S1", |status| status["disabled"] == true).await;
     sync.kill().await;

@@ -11,7 +11,7 @@ const RACES: usize = 150;
 
 #[tokio::test]
 async fn a_store_never_books_the_stock_of_the_store_that_its_order_moves_to() {
-    let mut shop = Shop::stocked(Cluster::start_asking(1, &[]).await, 1, 1000).await;
+    let mut shop = Shop::stocked(Cluster::start_with_auth(1, &[]).await, 1, 1000).await;
     let staff = shop.node.with_key(Some(&key(&shop.node, "staff", &["sell", "stock"], Some(&["S1"])).await));
     for race in 0..RACES {
         let (record, action, body) = if race % 3 == 0 {
