@@ -43,7 +43,7 @@ mod tests {
             {"name": "b / a", "spread": {"min": 1, "median": 1, "max": 1}, "goal": null}]}}"#;
         let table = table::ratios(&of_part("hot", text).unwrap());
         let rows: Vec<&str> = table.lines().skip(2).collect();
-        assert_eq!(rows, ["| hot: a / b |  1.00 |   2.00 | 4.00 |   ≥ 3.00 | **not reached** |"]);
+        assert_eq!(rows, ["| hot: a / b | 1.00 |   2.00 | 4.00 | ≥ 3.00 | **missed** |"]);
         assert!(of_part("hot", "{}").is_err());
     }
 }

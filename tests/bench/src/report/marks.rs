@@ -1,15 +1,21 @@
 //! Blocks of a page between two marks, which the benchmark writes; what people write around them stays.
 
-use super::{blocks, page_of};
+use super::blocks;
 use crate::failure::{Result, fail};
 
 fn marks(name: &str) -> (String, String) {
     (format!("<!-- bench:{name} -->"), format!("<!-- /bench:{name} -->"))
 }
 
-/// The page at `path` with nothing but the marks of its blocks.
-pub fn empty_page(path: &str) -> String {
-    blocks().filter(|name| page_of(name) == path).map(empty_block).collect::<Vec<_>>().join("\n")
+/// A page that has only a heading and the marks of every block.
+pub fn empty_page() -> String {
+    blocks().map(empty_block).collect::<Vec<_>>().join("\n")
+}
+
+/// Whether the page has either mark of the block `name`. A lone mark counts, so that [`replace`] reports it.
+pub fn has_block(page: &str, name: &str) -> bool {
+    let (begin, end) = marks(name);
+    page.contains(&begin) || page.contains(&end)
 }
 
 /// A heading, and the marks of a block.
@@ -36,7 +42,6 @@ pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{MAIN_PAGE, WORKLOADS_PAGE};
     use super::*;
 
     #[test]
@@ -56,18 +61,30 @@ mod tests {
     }
 
     #[test]
-    fn there_is_room_for_every_part() {
-        let pages = [
-            (MAIN_PAGE, include_str!("../../../../docs/performance.md")),
-            (WORKLOADS_PAGE, include_str!("../../../../docs/performance/workloads.md")),
-        ];
-        for (path, committed) in pages {
-            for mut page in [empty_page(path), committed.to_owned()] {
-                for name in blocks().filter(|name| page_of(name) == path) {
-                    page = replace(&page, name, "x").unwrap();
-                }
-            }
+    fn a_lone_mark_counts_as_a_block_and_a_longer_name_does_not() {
+        assert!(has_block("<!-- bench:hot -->", "hot") && has_block("<!-- /bench:hot -->", "hot"));
+        assert!(!has_block(&empty_block("growth-large"), "growth"));
+    }
+
+    #[test]
+    fn a_new_page_has_marks_for_every_block() {
+        let mut page = empty_page();
+        for name in blocks() {
+            page = replace(&page, name, "x").unwrap();
         }
-        replace(include_str!("../../../../docs/operating/sizing.md"), "sizing", "x").unwrap();
+    }
+
+    #[test]
+    fn every_block_in_the_docs_can_be_regenerated() {
+        let page = include_str!("../../../../docs/performance.md");
+        let marked: Vec<&str> = blocks().filter(|name| has_block(page, name)).collect();
+        assert!(marked.contains(&"reserve"), "{marked:?}");
+        assert_eq!(marked.len(), page.matches("<!-- bench:").count(), "a mark names an unknown block");
+        for name in marked {
+            replace(page, name, "x").unwrap();
+        }
+        for name in ["sizing", "sizing-year"] {
+            replace(include_str!("../../../../docs/operating/sizing.md"), name, "x").unwrap();
+        }
     }
 }

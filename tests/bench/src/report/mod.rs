@@ -20,10 +20,8 @@ use crate::parts::{Figures, Part};
 use crate::room::Room;
 use crate::{postgres, valkey};
 
-/// The page with the goals and the headline workloads.
+/// The page with the result tables.
 const MAIN_PAGE: &str = "performance.md";
-/// The page with the tables of all other workloads. It is in `DIRECTORY`, beside the plots.
-const WORKLOADS_PAGE: &str = "performance/workloads.md";
 /// The page about larger machines, and the blocks in it.
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
@@ -79,43 +77,53 @@ impl Report {
         self.parts.push(figures);
     }
 
-    /// Prints the ratios.
+    /// Prints every part's tables, and the machine and versions that they were measured on.
     pub fn print(&self) {
         for figures in &self.parts {
             println!(
                 "\n{}: {}\n{}",
                 figures.part.name(),
                 self.security_of(figures.part),
-                table::compared(figures)
+                table::all(figures)
             );
         }
-        println!("\n{}", self.condition(&self.length(self.settings.rounds)));
+        let versions: Vec<String> =
+            self.machine.versions.iter().map(|(name, version)| format!("{name}: {version}")).collect();
+        println!("\n{}\n{}", self.condition(&self.length(self.settings.rounds)), versions.join("; "));
     }
 
-    /// Writes everything to a directory. Parts of the page that were not measured now stay as they are.
+    /// Saves every measured part as JSON under `out`, and updates the tables and plots of those that have marks in the page.
+    /// A missing page is created with marks for all parts. Blocks of parts that were not measured stay unchanged.
     ///
     /// # Errors
-    /// What the file system says, or when the page has no mark for a part.
+    /// Fails on an I/O error, or if a block's marks are unpaired or repeated.
     pub fn write(&self, out: &Path) -> Result<()> {
-        let beside = out.join(DIRECTORY);
-        fs::create_dir_all(&beside).during(beside.display())?;
+        let (page_file, results) = (out.join(MAIN_PAGE), out.join(DIRECTORY));
+        fs::create_dir_all(&results).during(results.display())?;
+        let mut page = fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page());
         for figures in &self.parts {
             let name = self.block_name(figures);
-            let text = serde_json::to_string_pretty(&self.one(figures)).expect("figures have plain keys");
-            save(&beside.join(format!("{name}.json")), &format!("{text}\n"))?;
+            let text = serde_json::to_string_pretty(&self.one(figures)).expect("all map keys are strings");
+            save(&results.join(format!("{name}.json")), &format!("{text}\n"))?;
+            if !marks::has_block(&page, name) {
+                continue;
+            }
             for theme in svg::THEMES {
                 let plot = if figures.timeline.is_empty() {
                     svg::bars(figures, &theme)
                 } else {
                     time_series::memory_and_rate(&figures.timeline, &theme)
                 };
-                save(&beside.join(format!("{name}-{}.svg", theme.name)), &plot)?;
+                save(&results.join(format!("{name}-{}.svg", theme.name)), &plot)?;
             }
-            write_block(out, name, &self.block(figures))?;
+            page = marks::replace(&page, name, &self.block(figures))?;
         }
-        write_block(out, GOALS, &goals::block(&beside)?)?;
+        if marks::has_block(&page, GOALS) {
+            page = marks::replace(&page, GOALS, &goals::block(&results)?)?;
+        }
+        save(&page_file, &page)?;
         write_sizing(out)?;
-        eprintln!("written: {} and {}", out.join(MAIN_PAGE).display(), beside.display());
+        eprintln!("written: {} and {}", page_file.display(), results.display());
         Ok(())
     }
 
@@ -138,14 +146,13 @@ impl Report {
 
     fn block(&self, figures: &Figures) -> String {
         let name = self.block_name(figures);
-        let plot = if page_of(name) == MAIN_PAGE { format!("{DIRECTORY}/{name}") } else { name.to_owned() };
+        let plot = format!("{DIRECTORY}/{name}");
         let (shown, length) = match figures.timeline.last() {
             Some(end) => ("memory and rate over the run", format!("one run of {:.0} s", end.seconds)),
             // Some parts have more samples than rounds.
-            None => (
-                "medians, least and most of each series",
-                self.length(figures.rounds().min(self.settings.rounds)),
-            ),
+            None => {
+                ("median and range of each series", self.length(figures.rounds().min(self.settings.rounds)))
+            }
         };
         let picture = format!(
             "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{plot}-dark.svg\">\n\
@@ -153,7 +160,7 @@ impl Report {
         );
         let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
         format!(
-            "**{}.** {}\n\n{picture}\n\n{}\nChecked after it:\n\n{}",
+            "**{}.** {}\n\n{picture}\n\n{}\nChecks:\n\n{}",
             self.security_of(figures.part),
             self.condition(&length),
             table::all(figures),
@@ -164,7 +171,7 @@ impl Report {
     /// States how Holdfast was secured while `part` was measured.
     fn security_of(&self, part: Part) -> String {
         let security = match part {
-            Part::Security => "secured as each row says",
+            Part::Security => "secured as each row states",
             Part::LargeState => Security::Plaintext.describe(),
             _ => self.settings.security.describe(),
         };
@@ -177,40 +184,23 @@ impl Report {
 
     /// Where, when and under what conditions.
     fn condition(&self, length: &str) -> String {
-        let Machine { at, processor, cores, memory_gib, kernel, file_system, versions, busy } = &self.machine;
-        let versions: Vec<String> =
-            versions.iter().map(|(name, version)| format!("{name}: {version}")).collect();
+        let Machine { at, processor, cores, memory_gib, kernel, file_system, busy, .. } = &self.machine;
         let quiet = if *busy < QUIET {
             String::new()
         } else {
-            format!(" **The machine was not quiet**: {busy:.1} other processes wanted to run when it began.")
+            format!(
+                " **The machine was not quiet**: {busy:.1} other processes were runnable when the run began."
+            )
         };
         format!(
-            "{at} UTC, {length}. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on \
-             {file_system}. {}.{quiet}",
-            versions.join("; ")
+            "{at} UTC, {length}. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on {file_system}.{quiet}"
         )
     }
 }
 
-/// The names of all generated blocks on the two performance pages.
+/// The names of all blocks that the main page can have.
 fn blocks() -> impl Iterator<Item = &'static str> {
     Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH, GOALS])
-}
-
-/// The page that holds a block, relative to the output directory.
-fn page_of(block: &str) -> &'static str {
-    let is_headline = block == GOALS
-        || [Part::Reserve, Part::Batch, Part::Trading, Part::Archive].map(Part::name).contains(&block);
-    if is_headline { MAIN_PAGE } else { WORKLOADS_PAGE }
-}
-
-/// Replaces one block on its page, and creates the page if it is missing.
-fn write_block(out: &Path, block: &str, text: &str) -> Result<()> {
-    let path = page_of(block);
-    let file = out.join(path);
-    let page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_page(path));
-    save(&file, &marks::replace(&page, block, text)?)
 }
 
 /// Works out anew what larger machines would do, from all parts that were measured, now or earlier.

@@ -96,15 +96,15 @@ impl Measured<'_> {
         let constants = [
             ("leader, a single reservation", "µs", &single),
             ("follower, a single reservation", "µs", &follower),
-            ("HTTP by itself: a local read", "µs", &http),
+            ("HTTP alone: a local read", "µs", &http),
             ("leader, a command of a batch", "µs", &batch),
-            ("leader, an up-to-date read", "µs", &read),
+            ("leader, a linearizable read", "µs", &read),
             ("reservations in an entry", "", &entry),
             ("log, a reservation", "bytes", &log),
             ("ledger, a reservation", "bytes", &ledger),
             ("all files, a reservation", "bytes", &disk),
             ("to both followers, a reservation", "bytes", &peers),
-            ("answer, a reservation", "bytes", &answer),
+            ("response, a reservation", "bytes", &answer),
             ("memory, a row", "bytes", &row),
             ("memory, an open hold", "bytes", &hold),
             ("restart", "ms", &restart),
@@ -125,7 +125,7 @@ impl Measured<'_> {
                     .zip(http.value)
                     .filter(|(single, http)| single > http)
                     .map(|(s, h)| MICROS / (s - h)),
-                "a core / (leader, a single reservation − HTTP by itself)",
+                "a core / (leader, a single reservation − HTTP alone)",
             ),
             (
                 "commands in batches",
@@ -134,16 +134,16 @@ impl Measured<'_> {
                 "a core / leader, a command of a batch",
             ),
             (
-                "up-to-date reads",
+                "linearizable reads",
                 "/s",
                 read.value.map(|micros| MICROS / micros),
-                "a core / leader, an up-to-date read",
+                "a core / leader, a linearizable read",
             ),
             (
                 "network of the leader at that rate",
                 "Mbit/s",
                 of_rate(sum(&peers, &answer)).map(|bytes| bytes * 8.0 / 1e6),
-                "single reservations × (to both followers + answer)",
+                "single reservations × (to both followers + response)",
             ),
             (
                 "disk of each node at that rate",
@@ -152,7 +152,7 @@ impl Measured<'_> {
                 "single reservations × (log + ledger)",
             ),
             (
-                "syncs at that rate",
+                "fsyncs at that rate",
                 "/s",
                 rate.zip(entry.value).map(|(rate, entry)| rate / entry),
                 "single reservations / reservations in an entry",
@@ -165,7 +165,7 @@ impl Measured<'_> {
             ),
             ("rows in half of 64 GiB", "", row.value.map(|row| MEMORY / 2.0 / row), "32 GiB / memory, a row"),
             (
-                "open holds in the same instead",
+                "open holds in half of 64 GiB",
                 "",
                 hold.value.map(|hold| MEMORY / 2.0 / hold),
                 "32 GiB / memory, an open hold",
@@ -178,7 +178,7 @@ impl Measured<'_> {
             ),
         ];
         let rows = follows.map(|(name, unit, value, from)| line(name, unit, value, from));
-        format!("{constants}\n{}", table(header("what follows"), rows.into()))
+        format!("{constants}\n{}", table(header("estimate"), rows.into()))
     }
 
     /// The block with each node's memory and disk after a year, for chains of several sizes.

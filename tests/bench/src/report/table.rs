@@ -21,21 +21,14 @@ pub fn all(figures: &Figures) -> String {
     if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
 }
 
-/// The comparisons of a part, or what was measured where nothing is compared.
-pub fn compared(figures: &Figures) -> String {
-    if figures.ratios.is_empty() { series(figures) } else { ratios(&figures.ratios) }
-}
-
 /// Comparisons, each with its goal.
 pub fn ratios(ratios: &[Ratio]) -> String {
-    let header = ["compared", "least", "median", "most", "to reach", ""].map(str::to_owned).to_vec();
+    let header = ["compared", "min", "median", "max", "goal", ""].map(str::to_owned).to_vec();
     let rows = ratios.iter().map(|ratio| {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
         let (goal, verdict) = match ratio.goal {
             None => (String::new(), ""),
-            Some(goal) => {
-                (words(goal), if goal.is_met(ratio.spread.median) { "reached" } else { "**not reached**" })
-            }
+            Some(goal) => (words(goal), if goal.is_met(ratio.spread.median) { "met" } else { "**missed**" }),
         };
         [vec![ratio.name.clone()], spread.to_vec(), vec![goal, verdict.to_owned()]].concat()
     });
@@ -49,7 +42,7 @@ fn series(figures: &Figures) -> String {
     }
     let is_seen = |name: &str| figures.series.iter().any(|series| series.spread_of(name).is_some());
     let beside: Vec<(&str, &str)> = BESIDE.into_iter().filter(|(name, _)| is_seen(name)).collect();
-    let mut header = ["measured", "unit", "least", "median", "most"].map(str::to_owned).to_vec();
+    let mut header = ["measured", "unit", "min", "median", "max"].map(str::to_owned).to_vec();
     header.extend(beside.iter().map(|(_, heading)| (*heading).to_owned()));
     let row = |series: &Series| {
         let spread = series.spread()?;
@@ -141,14 +134,14 @@ mod tests {
         let text = ratios(&figures().ratios);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines.len(), 4);
-        assert_eq!(lines[2], "| fast / slow |  4.00 |   4.00 | 4.00 |   ≥ 5.00 | **not reached** |");
-        assert_eq!(lines[3], "| slow / fast |  0.25 |   0.25 | 0.25 |          |                 |");
+        assert_eq!(lines[2], "| fast / slow | 4.00 |   4.00 | 4.00 | ≥ 5.00 | **missed** |");
+        assert_eq!(lines[3], "| slow / fast | 0.25 |   0.25 | 0.25 |        |            |");
     }
 
     #[test]
     fn columns_are_there_when_something_was_seen() {
         let text = series(&figures());
-        assert!(text.starts_with("| measured | unit |  least | median |   most | p50 ms |\n"), "{text}");
+        assert!(text.starts_with("| measured | unit |    min | median |    max | p50 ms |\n"), "{text}");
         assert!(text.contains("| fast     |   /s | 12,000 | 12,000 | 12,000 |   1.50 |"), "{text}");
         assert!(text.contains("| slow     |   /s |  3,000 |  3,000 |  3,000 |        |"), "{text}");
     }
