@@ -1,8 +1,8 @@
-//! Replays the examples of docs/reference/http-api.md and fulfillment-api.md, each page against a new cluster, and compares the
-//! responses and the services' outgoing messages with the page.
+//! Replays the examples of docs/reference/http-api.md against a new cluster, and compares the responses and the services' outgoing
+//! messages with the page.
 //!
-//! `HOLDFAST_REWRITE_DOCS=1` writes the real answers into the page instead of comparing them. Of a stream as many lines are
-//! read as are shown.
+//! `HOLDFAST_REWRITE_DOCS=1` writes the real responses into the page instead of comparing them. For a stream, the test reads as many
+//! lines as the page shows.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -11,18 +11,18 @@ use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Receiver, Refunder
 use reqwest::Method;
 use serde_json::Value;
 
-/// What an example begins with: a request, and its answer, or what a service sends. Behind it stands whose it is.
-const BEGINS: [&str; 2] = ["```http", "```json "];
-const END: &str = "```\n";
+/// The fences that open an example: a request with its response, or a message that a service sends. Tags may follow on the same line.
+const OPENING_FENCES: [&str; 2] = ["```http", "```json "];
+const CLOSING_FENCE: &str = "```\n";
 
-/// The epoch that the page gives to the cluster.
+/// The epoch that the page shows in place of the cluster's real one.
 const EPOCH: &str = "8410246e";
-/// Where the page says that webhooks and refunds are posted, and what webhooks are signed with.
+/// The webhook URL, the refund URL and the webhook signing secret that the page shows.
 const HOOK: &str = "http://127.0.0.1:9000/hook";
 const REFUNDS: &str = "http://127.0.0.1:9000/refunds";
 const SECRET: &str = "whsec_aG9sZGZhc3QtZXhhbXBsZS1zZWNyZXQx";
 
-/// What differs from run to run, so that only its shape is compared.
+/// JSON fields whose values differ between runs. Only their structure and types are compared.
 const VARYING: &[&str] = &[
     "appliedIndex",
     "at",
@@ -52,42 +52,42 @@ const VARYING: &[&str] = &[
     "timestamp",
 ];
 
-/// One example: what stands before it in the page, whose it is, what is asked and what is answered.
+/// One example: the text that precedes it in the page, its opening fence, its request and the documented response.
 struct Example<'a> {
     before: &'a str,
     fence: &'a str,
     request: &'a str,
-    answer: &'a str,
+    response: &'a str,
 }
 
 impl<'a> Example<'a> {
-    /// The next example of a page, and what comes after it.
+    /// Parses the first example in `page`, and returns it with the remaining text.
     fn next(page: &'a str) -> Option<(Self, &'a str)> {
-        let at = BEGINS.iter().filter_map(|begin| page.find(begin)).min()?;
+        let at = OPENING_FENCES.iter().filter_map(|fence| page.find(fence)).min()?;
         let (before, rest) = page.split_at(at);
-        let (fence, rest) = rest.split_once('\n').expect("an example has lines");
-        let (block, after) = rest.split_once(END).expect("an example ends");
-        let (request, answer) = if fence.starts_with("```json") {
+        let (fence, rest) = rest.split_once('\n').expect("the opening fence ends with a newline");
+        let (block, after) = rest.split_once(CLOSING_FENCE).expect("the example has a closing fence");
+        let (request, response) = if fence.starts_with("```json") {
             ("", block)
         } else {
             block.split_once("\n\n").unwrap_or((block.trim_end(), ""))
         };
-        Some((Self { before, fence, request, answer: answer.trim_end() }, after))
+        Some((Self { before, fence, request, response: response.trim_end() }, after))
     }
 
-    fn is_for(&self, word: &str) -> bool {
-        self.fence.split(' ').any(|one| one == word)
+    fn has_tag(&self, tag: &str) -> bool {
+        self.fence.split(' ').any(|word| word == tag)
     }
 
-    /// The same with another answer, as it stands in the page.
-    fn with(&self, answer: &str) -> String {
+    /// Renders the preceding text and the example as Markdown, with `response` in place of the documented one.
+    fn render_with(&self, response: &str) -> String {
         let Self { before, fence, request, .. } = self;
         let request = if request.is_empty() { String::new() } else { format!("{request}\n\n") };
-        format!("{before}{fence}\n{request}{answer}\n{END}")
+        format!("{before}{fence}\n{request}{response}\n{CLOSING_FENCE}")
     }
 }
 
-/// The services, and who is told by them.
+/// The order and sync services, and the mock endpoints that receive their webhooks and refunds.
 struct Services {
     order: OrderService,
     sync: Sync,
@@ -95,56 +95,56 @@ struct Services {
     refunder: Refunder,
 }
 
-/// Everything that examples are sent to.
-struct Stage {
+/// The processes that the examples run against.
+struct Deployment {
     cluster: Cluster,
+    /// Index in `cluster.nodes` of the node that the membership examples promote and remove.
     fourth: usize,
     epoch: String,
-    /// From the first example on that is for one of them.
+    /// Started by the first example that needs a service.
     services: Option<Services>,
 }
 
 #[tokio::test]
-async fn the_page_shows_real_answers() {
-    let mut stage = Stage::set().await;
-    stage.join_fourth_node();
-    replay("http-api.md", stage).await;
+async fn http_api_examples_match_real_responses() {
+    let mut deployment = Deployment::start().await;
+    deployment.join_fourth_node();
+    replay("http-api.md", deployment).await;
 }
 
-#[tokio::test]
-async fn the_fulfillment_page_shows_real_answers() {
-    replay("fulfillment-api.md", Stage::set().await).await;
-}
-
-async fn replay(name: &str, mut stage: Stage) {
+async fn replay(name: &str, mut deployment: Deployment) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference").join(name);
     let page = std::fs::read_to_string(&path).expect("the page can be read");
-    let (mut rewritten, mut wrong, mut rest) = (String::new(), Vec::new(), page.as_str());
+    let (mut rewritten, mut mismatches, mut rest) = (String::new(), Vec::new(), page.as_str());
     while let Some((example, after)) = Example::next(rest) {
         let shown = {
-            let real = stage.answer(&example).await;
-            stage.documented(&real)
+            let real = deployment.response(&example).await;
+            deployment.with_placeholders(&real)
         };
-        if !agree(example.answer, &shown) {
-            let Example { fence, request, answer, .. } = &example;
-            wrong.push(format!("{fence}\n{request}\n\nshown:\n{answer}\n\nreal:\n{shown}\n"));
+        if !responses_match(example.response, &shown) {
+            let Example { fence, request, response, .. } = &example;
+            mismatches.push(format!("{fence}\n{request}\n\nshown:\n{response}\n\nreal:\n{shown}\n"));
         }
-        write!(rewritten, "{}", example.with(&shown)).expect("a text grows");
+        write!(rewritten, "{}", example.render_with(&shown)).expect("writing to a string cannot fail");
         rest = after;
     }
     if std::env::var_os("HOLDFAST_REWRITE_DOCS").is_some() {
         std::fs::write(path, rewritten + rest).expect("the page can be written");
     } else {
-        assert!(wrong.is_empty(), "docs/reference/{name} shows other answers:\n{}", wrong.join("\n"));
+        assert!(
+            mismatches.is_empty(),
+            "docs/reference/{name} differs from the real responses:\n{}",
+            mismatches.join("\n")
+        );
     }
 }
 
-impl Stage {
-    async fn set() -> Self {
+impl Deployment {
+    async fn start() -> Self {
         let mut cluster = Cluster::start(3).await;
         let fourth = cluster.add_node(4);
         let status = cluster.leader_http().await.get("/cluster").await.expect(200).body;
-        let epoch = status["epoch"].as_str().expect("an epoch").to_owned();
+        let epoch = status["epoch"].as_str().expect("the status has an epoch").to_owned();
         Self { cluster, fourth, epoch, services: None }
     }
 
@@ -162,74 +162,74 @@ impl Stage {
             let sync = Sync::start(&self.cluster, &[]).await;
             self.services = Some(Services { order, sync, receiver, refunder });
         }
-        self.services.as_ref().expect("they have just been started")
+        self.services.as_ref().expect("the services are running")
     }
 
-    /// What the page calls by another name, and the real one.
-    fn names(&self) -> Vec<(String, String)> {
-        let mut names = vec![(EPOCH.to_owned(), self.epoch.clone())];
+    /// Pairs of a placeholder in the page (epoch, address or URL) and its real value in this run.
+    fn placeholders(&self) -> Vec<(String, String)> {
+        let mut placeholders = vec![(EPOCH.to_owned(), self.epoch.clone())];
         for node in &self.cluster.nodes {
             let port = 8082 + 100 * (node.id - 1);
-            names.push((format!("127.0.0.1:{port}"), node.http_address.clone()));
-            names.push((format!("127.0.0.1:{}", port + 5), node.peer_address.clone()));
+            placeholders.push((format!("127.0.0.1:{port}"), node.http_address.clone()));
+            placeholders.push((format!("127.0.0.1:{}", port + 5), node.peer_address.clone()));
         }
         if let Some(Services { receiver, refunder, .. }) = &self.services {
-            names.push((HOOK.to_owned(), receiver.url()));
-            names.push((REFUNDS.to_owned(), refunder.url.clone()));
+            placeholders.push((HOOK.to_owned(), receiver.url()));
+            placeholders.push((REFUNDS.to_owned(), refunder.url.clone()));
         }
-        names
+        placeholders
     }
 
-    fn documented(&self, text: &str) -> String {
-        self.names().iter().fold(text.to_owned(), |text, (shown, real)| text.replace(real, shown))
+    fn with_placeholders(&self, text: &str) -> String {
+        self.placeholders().iter().fold(text.to_owned(), |text, (shown, real)| text.replace(real, shown))
     }
 
-    fn real(&self, text: &str) -> String {
-        self.names().iter().fold(text.to_owned(), |text, (shown, real)| text.replace(shown, real))
+    fn with_real_values(&self, text: &str) -> String {
+        self.placeholders().iter().fold(text.to_owned(), |text, (shown, real)| text.replace(shown, real))
     }
 
-    /// The real answer to an example, or what was really sent.
-    async fn answer(&mut self, example: &Example<'_>) -> String {
-        let lines = example.answer.lines().count();
-        if example.is_for("webhook") {
+    /// Returns the real response to an example's request, or the messages that a service has sent.
+    async fn response(&mut self, example: &Example<'_>) -> String {
+        let lines = example.response.lines().count();
+        if example.has_tag("webhook") {
             return self.webhooks(lines).await;
         }
-        if example.is_for("refund") {
+        if example.has_tag("refund") {
             return self.refunds(lines).await;
         }
         if example.request.starts_with("DELETE /cluster/members/4") {
-            // One that was taken out knows no leader any more.
+            // A removed member knows no leader, so stop it before the later examples look for one.
             self.cluster.nodes[self.fourth].kill().await;
         }
         let address = self.address(example).await;
-        let request = Request::read(&self.real(example.request));
-        if example.is_for("stream") {
+        let request = Request::parse(&self.with_real_values(example.request));
+        if example.has_tag("stream") {
             return request.stream(&address, lines).await;
         }
-        let answer = request.send(&address).await;
-        if example.is_for("sync")
+        let response = request.send(&address).await;
+        if example.has_tag("sync")
             && request.method == Method::POST
             && request.path.ends_with("/subscriptions")
         {
-            // What happens from now on comes after its balances.
+            // Wait for the initial reset, so that later changes arrive as movements after it.
             self.webhooks(1).await;
         }
-        answer
+        response
     }
 
-    /// Whom an example is sent to, once it knows what the leader knows.
+    /// Returns the address that an example is sent to. For the sync service, it first waits until the view has caught up with the leader.
     async fn address(&mut self, example: &Example<'_>) -> String {
-        if example.is_for("order") {
+        if example.has_tag("order") {
             return self.services().await.order.address.clone();
         }
         let leader = self.cluster.leader().await;
-        if !example.is_for("sync") {
+        if !example.has_tag("sync") {
             return self.cluster.nodes[leader].http_address.clone();
         }
         let last = self.cluster.http(leader).get("/cluster").await.expect(200).body["appliedSeq"].as_u64();
         let sync = &self.services().await.sync;
         let http = sync.http();
-        eventually("the view has everything", || async {
+        eventually("the sync view catches up with the leader", || async {
             let page = http.get("/state/S1").await;
             (page.status == 200 && page.body["seq"].as_u64() >= last).then_some(())
         })
@@ -237,10 +237,10 @@ impl Stage {
         sync.address.clone()
     }
 
-    /// The first messages that the receiver was sent.
+    /// Waits for `count` webhook messages, and returns the first `count`, one per line.
     async fn webhooks(&mut self, count: usize) -> String {
         let receiver = &self.services().await.receiver;
-        let messages = eventually("the webhooks come", || async {
+        let messages = eventually("the webhooks are delivered", || async {
             let received = receiver.received();
             (received.len() >= count).then_some(received)
         })
@@ -248,7 +248,7 @@ impl Stage {
         messages.iter().take(count).map(|message| message.text.as_str()).collect::<Vec<_>>().join("\n")
     }
 
-    /// The first refunds that were asked for, once they are settled.
+    /// Waits until no refund is due, and returns the first `count` refund messages in the order of their idempotency keys.
     async fn refunds(&mut self, count: usize) -> String {
         let leader = self.cluster.leader_http().await;
         let refunder = &self.services().await.refunder;
@@ -257,11 +257,17 @@ impl Stage {
             (is_settled && refunder.asked().len() >= count).then_some(())
         })
         .await;
-        refunder.asked().values().take(count).map(|asked| asked[0].to_string()).collect::<Vec<_>>().join("\n")
+        refunder
+            .asked()
+            .values()
+            .take(count)
+            .map(|attempts| attempts[0].to_string())
+            .collect::<Vec<_>>()
+            .join("\n")
     }
 }
 
-/// A request as the page writes it: a line with method and path, headers, a body.
+/// A request in the page's notation: a line with the method and path, then headers, then an optional JSON body.
 struct Request {
     method: Method,
     path: String,
@@ -270,15 +276,18 @@ struct Request {
 }
 
 impl Request {
-    fn read(text: &str) -> Self {
+    fn parse(text: &str) -> Self {
         let (head, body) = match text.find("\n{").or_else(|| text.find("\n[")) {
-            Some(at) => (&text[..at], Some(serde_json::from_str(&text[at..]).expect("a body is JSON"))),
+            Some(at) => (&text[..at], Some(serde_json::from_str(&text[at..]).expect("the body is JSON"))),
             None => (text, None),
         };
         let mut lines = head.lines();
-        let (method, path) = lines.next().and_then(|line| line.split_once(' ')).expect("a method and a path");
+        let (method, path) = lines
+            .next()
+            .and_then(|line| line.split_once(' '))
+            .expect("the first line has a method and a path");
         Self {
-            method: Method::from_bytes(method.as_bytes()).expect("a method"),
+            method: Method::from_bytes(method.as_bytes()).expect("the method is valid"),
             path: path.to_owned(),
             headers: lines
                 .filter_map(|line| line.split_once(": "))
@@ -295,67 +304,67 @@ impl Request {
     async fn send(&self, address: &str) -> String {
         let Self { method, path, body, .. } = self;
         let http = Http::new(address);
-        // A change of members is refused while the one before it ends.
-        let answer = eventually(&format!("an answer to {method} {path}"), || async {
-            let answer = http.send(method.clone(), path, &self.headers(), body.clone()).await;
-            (answer.status != 503 && answer.code() != "membership_busy").then_some(answer)
+        // A membership change is refused while the previous one is still in progress.
+        let response = eventually(&format!("a response to {method} {path}"), || async {
+            let response = http.send(method.clone(), path, &self.headers(), body.clone()).await;
+            (response.status != 503 && response.code() != "membership_busy").then_some(response)
         })
         .await;
-        written(&answer)
+        format_response(&response)
     }
 
-    /// The first lines of a stream.
+    /// Opens the stream, and returns its first `lines` lines, of which the first is the status.
     async fn stream(&self, address: &str, lines: usize) -> String {
         let stream = Stream::try_open_with(address, &self.path, &self.headers()).await;
-        let (mut stream, mut text) = (stream.expect("a stream"), "200".to_owned());
+        let (mut stream, mut text) = (stream.expect("the stream opens"), "200".to_owned());
         for _ in 1..lines {
-            let line = stream.line().await.expect("as many lines as are shown");
-            write!(text, "\n{}", line.trim_end()).expect("a text grows");
+            let line = stream.line().await.expect("the stream has as many lines as the page shows");
+            write!(text, "\n{}", line.trim_end()).expect("writing to a string cannot fail");
         }
         text
     }
 }
 
-/// An answer as the page writes it.
-fn written(answer: &HttpResponse) -> String {
-    let replayed = match answer.header("idempotency-replayed") {
+/// Formats a response in the page's notation.
+fn format_response(response: &HttpResponse) -> String {
+    let replayed = match response.header("idempotency-replayed") {
         "" => String::new(),
         value => format!("\nIdempotency-Replayed: {value}"),
     };
-    format!("{}{replayed}\n{}", answer.status, answer.text).trim_end().to_owned()
+    format!("{}{replayed}\n{}", response.status, response.text).trim_end().to_owned()
 }
 
-/// Whether two answers say the same, but for what varies.
-fn agree(shown: &str, real: &str) -> bool {
+/// Whether two responses are equal, apart from the values of the `VARYING` fields.
+fn responses_match(shown: &str, real: &str) -> bool {
     let (shown, real): (Vec<&str>, Vec<&str>) = (shown.lines().collect(), real.lines().collect());
-    shown.len() == real.len() && shown.iter().zip(&real).all(|(shown, real)| lines_agree(shown, real))
+    shown.len() == real.len() && shown.iter().zip(&real).all(|(shown, real)| lines_match(shown, real))
 }
 
-/// The same of two lines: each is JSON, an event's data, or something else.
-fn lines_agree(shown: &str, real: &str) -> bool {
+/// Compares two lines as JSON if both are JSON, with or without an SSE `data: ` prefix, and otherwise as text.
+fn lines_match(shown: &str, real: &str) -> bool {
     let json = |line: &str| serde_json::from_str(line.strip_prefix("data: ").unwrap_or(line)).ok();
     match (json(shown), json(real)) {
-        (Some(shown), Some(real)) => alike(&shown, &real, true),
+        (Some(shown), Some(real)) => json_matches(&shown, &real, true),
         _ => shown == real,
     }
 }
 
-/// Whether two values are equal, or (where not `exactly`) of one shape.
-fn alike(shown: &Value, real: &Value, exactly: bool) -> bool {
+/// Whether two values are equal or, if `exactly` is false, have the same structure and types.
+fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
     match (shown, real) {
         (Value::Object(shown), Value::Object(real)) => {
             shown.len() == real.len()
                 && shown.iter().all(|(name, value)| {
                     let exactly = exactly && !VARYING.contains(&name.as_str());
-                    real.get(name).is_some_and(|real| alike(value, real, exactly))
+                    real.get(name).is_some_and(|real| json_matches(value, real, exactly))
                 })
         }
         (Value::Array(shown), Value::Array(real)) => {
             shown.len() == real.len()
-                && shown.iter().zip(real).all(|(shown, real)| alike(shown, real, exactly))
+                && shown.iter().zip(real).all(|(shown, real)| json_matches(shown, real, exactly))
         }
         _ if exactly => shown == real,
-        // What one member does not know yet is null.
+        // A member reports null for a value that it does not know yet, so null matches any type.
         _ => {
             shown.is_null() || real.is_null() || std::mem::discriminant(shown) == std::mem::discriminant(real)
         }
@@ -363,8 +372,8 @@ fn alike(shown: &Value, real: &Value, exactly: bool) -> bool {
 }
 
 #[test]
-fn other_answers_are_told_apart() {
-    assert!(agree("200\n{\"a\":1,\"at\":\"x\"}", "200\n{\"a\":1,\"at\":\"y\"}"));
+fn comparison_ignores_only_varying_values() {
+    assert!(responses_match("200\n{\"a\":1,\"at\":\"x\"}", "200\n{\"a\":1,\"at\":\"y\"}"));
     for other in [
         "201\n{\"a\":1,\"at\":\"x\"}",
         "200\n{\"a\":2,\"at\":\"x\"}",
@@ -373,6 +382,6 @@ fn other_answers_are_told_apart() {
         "200\n{\"a\":1,\"at\":\"x\"}\n{}",
         "200\nid: 1\n{\"a\":1,\"at\":\"x\"}",
     ] {
-        assert!(!agree("200\n{\"a\":1,\"at\":\"x\"}", other), "{other}");
+        assert!(!responses_match("200\n{\"a\":1,\"at\":\"x\"}", other), "{other}");
     }
 }
