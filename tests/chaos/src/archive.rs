@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::web::Web;
+use crate::web::ApiClient;
 use crate::wire::Request;
 
 /// The values of `recentHistoryBytes`, of which a round's seed picks one. The largest holds about a second of the default load.
@@ -31,20 +31,20 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Sets a tiny `recentHistoryBytes`.
 ///
 /// # Errors
-/// Fails if no node accepts the setting within `patience`.
-pub async fn shrink_recent_history(web: &Web, seed: u64, patience: Duration) -> Result<(), String> {
+/// Fails if no node accepts the setting within `time_limit`.
+pub async fn shrink_recent_history(api: &ApiClient, seed: u64, time_limit: Duration) -> Result<(), String> {
     let bytes = RECENT_HISTORY_BYTES[(seed % 3) as usize];
     let body = Some(json!({"recentHistoryBytes": bytes}));
     let request = Request { method: Method::PUT, path: "/config".to_owned(), key: None, body };
-    let deadline = Instant::now() + patience;
+    let deadline = Instant::now() + time_limit;
     loop {
-        let refusal = match web.ask(0, request.clone(), REQUEST_TIMEOUT).await {
-            Ok(got) if got.status == 200 => return Ok(()),
-            Ok(got) => format!("{} {}", got.status, got.body),
+        let refusal = match api.send_request(0, request.clone(), REQUEST_TIMEOUT).await {
+            Ok(response) if response.status == 200 => return Ok(()),
+            Ok(response) => format!("{} {}", response.status, response.body),
             Err(_) => "no response".to_owned(),
         };
         if Instant::now() > deadline {
-            return Err(format!("cannot set recentHistoryBytes within {patience:?}: {refusal}"));
+            return Err(format!("cannot set recentHistoryBytes within {time_limit:?}: {refusal}"));
         }
         sleep(RETRY_INTERVAL).await;
     }
@@ -53,18 +53,18 @@ pub async fn shrink_recent_history(web: &Web, seed: u64, patience: Duration) -> 
 /// Waits until every node has fetched and indexed its whole archive.
 ///
 /// # Errors
-/// Fails if one has not within `patience`.
-pub async fn await_complete(web: &Web, patience: Duration) -> Result<(), String> {
-    let deadline = Instant::now() + patience;
-    for node in 0..web.count() {
+/// Fails if one has not within `time_limit`.
+pub async fn await_complete(api: &ApiClient, time_limit: Duration) -> Result<(), String> {
+    let deadline = Instant::now() + time_limit;
+    for node in 0..api.count() {
         loop {
-            let status = web.get(node, "/archive", REQUEST_TIMEOUT).await.unwrap_or_default();
+            let status = api.get(node, "/archive", REQUEST_TIMEOUT).await.unwrap_or_default();
             if status["last"].is_u64() && status["indexed"] == status["last"] && status["gap"].is_null() {
                 break;
             }
             if Instant::now() > deadline {
                 return Err(format!(
-                    "the archive of node {} is incomplete after {patience:?}: {status}",
+                    "the archive of node {} is incomplete after {time_limit:?}: {status}",
                     node + 1
                 ));
             }
@@ -76,24 +76,24 @@ pub async fn await_complete(web: &Web, patience: Duration) -> Result<(), String>
 
 /// Scrapes the nodes' hit counters until it is dropped.
 pub struct HitCounter {
-    /// The last value of each node in each of its lives, because a restart resets the counter.
+    /// The last counter value of each incarnation of each node, because a restart resets the counter.
     hits: Arc<Mutex<BTreeMap<(usize, u64), u64>>>,
     _scrapers: JoinSet<()>,
 }
 
 impl HitCounter {
     #[must_use]
-    pub fn start(web: &Arc<Web>) -> Self {
+    pub fn start(api: &Arc<ApiClient>) -> Self {
         let (hits, mut scrapers) = (Arc::new(Mutex::new(BTreeMap::new())), JoinSet::new());
-        for node in 0..web.count() {
-            let (web, hits) = (web.clone(), hits.clone());
+        for node in 0..api.count() {
+            let (api, hits) = (api.clone(), hits.clone());
             scrapers.spawn(async move {
                 loop {
-                    let life = web.life(node);
-                    if let Ok(Some(value)) = timeout(REQUEST_TIMEOUT, scrape(&web, node)).await
-                        && web.life(node) == life
+                    let incarnation = api.incarnation(node);
+                    if let Ok(Some(value)) = timeout(REQUEST_TIMEOUT, scrape(&api, node)).await
+                        && api.incarnation(node) == incarnation
                     {
-                        hits.lock().expect("no scraper panics").insert((node, life), value);
+                        hits.lock().expect("no scraper panics").insert((node, incarnation), value);
                     }
                     sleep(SCRAPE_INTERVAL).await;
                 }
@@ -109,7 +109,7 @@ impl HitCounter {
     }
 }
 
-async fn scrape(web: &Web, node: usize) -> Option<u64> {
-    let text = web.open(node, "/metrics", &[]).await.ok()?.text().await.ok()?;
+async fn scrape(api: &ApiClient, node: usize) -> Option<u64> {
+    let text = api.open(node, "/metrics", &[]).await.ok()?.text().await.ok()?;
     text.lines().find_map(|line| line.strip_prefix(HITS)?.parse().ok())
 }

@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::deferred::{Caller, STORES};
-use crate::web::Web;
+use crate::web::ApiClient;
 use crate::wire::Request;
 
 /// The timeout of one request.
@@ -48,30 +48,30 @@ pub fn sdk_options() -> Options {
 /// Creates an API key for each store of the deferred workload.
 ///
 /// # Errors
-/// Fails if a key cannot be created within `patience`.
-pub async fn create_store_keys(web: &Web, patience: Duration) -> Result<StoreKeys, String> {
-    Ok([create_store_key(web, 0, patience).await?, create_store_key(web, 1, patience).await?])
+/// Fails if a key cannot be created within `time_limit`.
+pub async fn create_store_keys(api: &ApiClient, time_limit: Duration) -> Result<StoreKeys, String> {
+    Ok([create_store_key(api, 0, time_limit).await?, create_store_key(api, 1, time_limit).await?])
 }
 
-async fn create_store_key(web: &Web, store: usize, patience: Duration) -> Result<String, String> {
+async fn create_store_key(api: &ApiClient, store: usize, time_limit: Duration) -> Result<String, String> {
     let name = Caller::Store(store).actor();
     let body = Some(json!({"name": name, "roles": ["sell", "stock"], "stores": [STORES[store]]}));
     let create = Request { method: Method::POST, path: "/keys".to_owned(), key: None, body };
     let revoke = Request { method: Method::DELETE, path: format!("/keys/{name}"), key: None, body: None };
-    let deadline = Instant::now() + patience;
+    let deadline = Instant::now() + time_limit;
     loop {
-        let failure = match web.ask(0, create.clone(), REQUEST_TIMEOUT).await {
-            Ok(got) => match got.body["secret"].as_str() {
+        let failure = match api.send_request(0, create.clone(), REQUEST_TIMEOUT).await {
+            Ok(response) => match response.body["secret"].as_str() {
                 Some(secret) => return Ok(secret.to_owned()),
-                None => format!("{} {}", got.status, got.body),
+                None => format!("{} {}", response.status, response.body),
             },
             Err(_) => "no response".to_owned(),
         };
         if Instant::now() > deadline {
-            return Err(format!("cannot create the API key {name} within {patience:?}: {failure}"));
+            return Err(format!("cannot create the API key {name} within {time_limit:?}: {failure}"));
         }
         // The key may exist now, but only the lost response had its secret.
-        drop(web.ask(0, revoke.clone(), REQUEST_TIMEOUT).await);
+        drop(api.send_request(0, revoke.clone(), REQUEST_TIMEOUT).await);
         sleep(RETRY_INTERVAL).await;
     }
 }

@@ -1,5 +1,5 @@
-//! The load: clients that ask for operations on a few shelves at a time, at any node, and repeat what may not have been
-//! done. They also retry and read what was done long ago, which is archived by then.
+//! The main workload: clients that send operations on a few shelves at a time to random nodes, and retry uncertain outcomes. They also
+//! retry and read old operations, whose records have been archived by then.
 
 use std::iter;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -10,94 +10,94 @@ use tokio::task::JoinSet;
 
 use crate::history::{End, History};
 use crate::op::{Lines, Op, Reply};
-use crate::web::Web;
+use crate::web::ApiClient;
 
-/// Clients for each shelf in use: more than one, so that they meet, but few, or a search for an order takes long.
+/// Clients per active shelf: more than one so that requests race, but few enough to keep the linearizability search fast.
 const SHELF_CLIENTS: usize = 2;
 
-/// Changes in one batch, at most.
+/// The most writes in one batch.
 const BATCH_OPERATIONS: usize = 8;
 
-/// Operations after which a shelf is left alone: a search through more would take long.
+/// The number of operations after which a shelf is replaced, which keeps the linearizability search fast.
 const SHELF_OPERATIONS: u64 = 36;
 
-/// Of these, policies and a stop to new holds are asked for only in the last part, since much is refused afterwards.
+/// Policies and retirements are sent only after this many operations on a shelf, because they cause many later refusals.
 const LATE_OPERATIONS: u64 = 24;
 
-/// Holds, orders and transfers of a shelf that clients still act on: the newest.
+/// How many of a shelf's newest holds, orders and transfers the clients keep acting on.
 const REMEMBERED: usize = 6;
 
-/// How long a hold lasts once it was extended, in seconds: longer than any that was not.
+/// The TTL of an extended hold, in seconds. It exceeds every initial TTL.
 const EXTENDED_SECONDS: u64 = 8;
 
-/// How far back reads of the past go, in movements: about as many as are made while a shelf is in use.
+/// How many movements back a historical read may go: about as many as the cluster writes while one shelf is active.
 const PAST_RECORDS: u64 = 500;
 
-/// Times that one operation is asked for, at most.
+/// The most attempts of one operation.
 const ATTEMPTS: u32 = 3;
 
 /// One step in this many goes back to an earlier operation.
 const STEPS_PER_LATE_RETRY: u32 = 12;
 
-/// A hold that clients act on, and what may be done to it only once: then the ledger tells what was done.
+/// A hold that clients act on. The flags limit some operations to one per hold, so that their ledger records are unambiguous.
 #[derive(Clone)]
-struct Held {
+struct TrackedHold {
     hold: u64,
     lines: Lines,
-    ends: bool,
+    has_ttl: bool,
     is_extended: bool,
-    is_sold_in_part: bool,
-    is_given_back_in_part: bool,
+    is_partly_confirmed: bool,
+    is_partly_released: bool,
 }
 
 /// A transfer that clients act on.
 #[derive(Clone)]
-struct Sent {
+struct TrackedTransfer {
     transfer: u64,
     qty: u64,
-    has_come_in_part: bool,
+    is_partly_received: bool,
 }
 
-/// A shelf in use.
+/// An active shelf.
 struct Shelf {
     number: u64,
     used: AtomicU64,
     is_replaced: AtomicBool,
     policies: AtomicU64,
-    holds: Mutex<Vec<Held>>,
+    holds: Mutex<Vec<TrackedHold>>,
     orders: Mutex<Vec<u64>>,
-    transfers: Mutex<Vec<Sent>>,
+    transfers: Mutex<Vec<TrackedTransfer>>,
 }
 
-/// What all clients share.
+/// The state that all clients share.
 struct Shared {
-    web: Arc<Web>,
+    api: Arc<ApiClient>,
     history: Arc<History>,
     shelves: Vec<Mutex<Arc<Shelf>>>,
     /// The acknowledged operations that have an id or a key, each with its shelf, oldest first.
     done: Mutex<Vec<(u64, Op)>>,
     numbers: AtomicU64,
-    /// The last movement that any answer told of.
+    /// The highest applied sequence number in any response.
     reached: AtomicU64,
     stop: AtomicBool,
 }
 
-/// Clients at work.
+/// The running clients.
 pub struct Clients {
     shared: Arc<Shared>,
     tasks: JoinSet<()>,
 }
 
 impl Clients {
-    /// Starts `count` clients that ask for `rate` operations a second altogether, as long as they are answered.
+    /// Starts `count` clients that together send `rate` operations per second, as long as the cluster keeps up.
     #[must_use]
-    pub fn start(web: &Arc<Web>, history: &Arc<History>, count: u32, rate: u32) -> Self {
+    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, count: u32, rate: u32) -> Self {
         let shelves = (count as usize).div_ceil(SHELF_CLIENTS);
         let shelves = (0..shelves).map(|_| Mutex::new(Arc::new(Shelf::used_up()))).collect();
         let (numbers, reached, stop) = (AtomicU64::new(1), AtomicU64::new(0), AtomicBool::new(false));
-        let (web, history) = (web.clone(), history.clone());
+        let (api, history) = (api.clone(), history.clone());
         let shared =
-            Arc::new(Shared { web, history, shelves, done: Mutex::default(), numbers, reached, stop });
+            Arc::new(Shared { api, history, shelves, done: Mutex::default(), numbers, reached, stop });
         let pause = Duration::from_secs(1) * count / rate;
         let mut tasks = JoinSet::new();
         for _ in 0..count {
@@ -106,7 +106,7 @@ impl Clients {
         Self { shared, tasks }
     }
 
-    /// Stops them, each after what it is at; returns how many panicked.
+    /// Stops each client after its current step. Returns how many panicked.
     pub async fn stop(mut self) -> usize {
         self.shared.stop.store(true, Ordering::Relaxed);
         let mut panicked = 0;
@@ -118,11 +118,11 @@ impl Clients {
 }
 
 async fn work(shared: Arc<Shared>, pause: Duration) {
-    // What could not be asked for while nobody led is asked for afterwards.
-    let mut pace = tokio::time::interval(pause);
+    // The interval makes up for missed ticks, so the load catches up after an outage.
+    let mut ticker = tokio::time::interval(pause);
     while !shared.stop.load(Ordering::Relaxed) {
         for _ in 0..shared.step().await {
-            pace.tick().await;
+            ticker.tick().await;
         }
     }
 }
@@ -140,7 +140,7 @@ impl Shelf {
         }
     }
 
-    /// In place of a shelf before there is one.
+    /// A placeholder that the first client replaces with a real shelf.
     fn used_up() -> Self {
         let shelf = Self::new(0);
         shelf.used.store(SHELF_OPERATIONS, Ordering::Relaxed);
@@ -148,7 +148,7 @@ impl Shelf {
     }
 }
 
-/// Some element, as it was before it was changed.
+/// Applies `change` to a random element, and returns that element's previous value.
 fn any<T: Clone>(known: &Mutex<Vec<T>>, change: impl FnOnce(&mut T)) -> Option<T> {
     let mut known = known.lock().expect("no client panics");
     let place = (!known.is_empty()).then(|| fastrand::usize(..known.len()))?;
@@ -165,7 +165,7 @@ fn remember<T>(known: &Mutex<Vec<T>>, new: T) {
     }
 }
 
-/// One line or two.
+/// Random quantities for a hold with one or two lines.
 fn lines() -> [u64; 2] {
     let qty = || fastrand::u64(1..=5);
     match fastrand::u32(..10) {
@@ -175,7 +175,8 @@ fn lines() -> [u64; 2] {
     }
 }
 
-/// A part of one line, which leaves something of a hold of both, so that the ledger tells parts from wholes.
+/// A random partial quantity of one line. It never empties a line of a two-line hold, so that the ledger distinguishes partial from
+/// full operations.
 fn part(lines: Lines, item: usize) -> Option<u64> {
     let most = if lines[1 - item] > 0 { lines[item].saturating_sub(1) } else { lines[item] };
     (most > 0).then(|| fastrand::u64(1..=most))
@@ -204,12 +205,13 @@ fn ttl_seconds() -> Option<u64> {
 }
 
 impl Shared {
-    /// One request, a new shelf, or nothing while another client makes one; returns how many turns that took.
+    /// Sends one request or batch, or replaces a used-up shelf unless another client is doing so. Returns how many ticks of the rate
+    /// limit that consumed.
     async fn step(&self) -> usize {
         if fastrand::u32(..STEPS_PER_LATE_RETRY) == 0
             && let Some((shelf, op)) = self.late_retry()
         {
-            self.ask(shelf, &op).await;
+            self.send_request(shelf, &op).await;
             return 1;
         }
         let place = fastrand::usize(..self.shelves.len());
@@ -231,15 +233,15 @@ impl Shared {
         let new = Shelf::new(self.number());
         for item in 0..3 {
             let create = Op::Create { item, opening: fastrand::u64(10..60) };
-            // What was not made is unknown to all who ask for it, and that is checked, too.
+            // If the creation fails, later operations on the row must be refused, which the checkers also verify.
             self.perform(new.number, &create).await;
         }
         *self.shelves[place].lock().expect("no client panics") = Arc::new(new);
         3
     }
 
-    /// Takes an operation from the older half of those that were done, or sometimes a read of its record. Each is taken only once,
-    /// which bounds the length of a shelf's history.
+    /// Picks a retry of an operation from the older half of the acknowledged ones, or sometimes a read of its record. Each is picked
+    /// only once, which bounds the length of a shelf's history.
     fn late_retry(&self) -> Option<(u64, Op)> {
         let mut done = self.done.lock().expect("no client panics");
         let place = fastrand::choice(0..done.len() / 2)?;
@@ -257,7 +259,7 @@ impl Shared {
         self.shelves[place].lock().expect("no client panics").clone()
     }
 
-    /// The shelf there for one more operation, unless it is used up.
+    /// Counts one more operation on the shelf in this slot and returns it, unless it is used up.
     fn use_shelf(&self, place: usize) -> Option<Arc<Shelf>> {
         let shelf = self.shelf(place);
         (shelf.used.fetch_add(1, Ordering::Relaxed) < SHELF_OPERATIONS).then_some(shelf)
@@ -290,9 +292,9 @@ impl Shared {
 
     fn reserve(&self, shelf: &Shelf) -> Op {
         let (hold, lines, ttl_seconds) = (self.number(), lines(), ttl_seconds());
-        let (is_extended, is_sold_in_part, is_given_back_in_part) = (false, false, false);
-        let ends = ttl_seconds.is_some();
-        let new = Held { hold, lines, ends, is_extended, is_sold_in_part, is_given_back_in_part };
+        let (is_extended, is_partly_confirmed, is_partly_released) = (false, false, false);
+        let has_ttl = ttl_seconds.is_some();
+        let new = TrackedHold { hold, lines, has_ttl, is_extended, is_partly_confirmed, is_partly_released };
         remember(&shelf.holds, new);
         Op::Reserve { hold, lines, ttl_seconds }
     }
@@ -300,23 +302,23 @@ impl Shared {
     fn on_hold(&self, shelf: &Shelf) -> Option<Op> {
         let choice = fastrand::u32(..31);
         let known = any(&shelf.holds, |known| match choice {
-            18..=21 => known.is_sold_in_part = true,
-            22..=25 => known.is_given_back_in_part = true,
-            26..=27 => known.is_extended |= known.ends,
+            18..=21 => known.is_partly_confirmed = true,
+            22..=25 => known.is_partly_released = true,
+            26..=27 => known.is_extended |= known.has_ttl,
             _ => {}
         })?;
-        let Held { hold, lines, .. } = known;
+        let TrackedHold { hold, lines, .. } = known;
         Some(match choice {
             0..=10 => Op::Confirm { hold },
             11..=16 => Op::Release { hold },
             17 => Op::Reacquire { hold },
-            18..=21 if !known.is_sold_in_part => {
+            18..=21 if !known.is_partly_confirmed => {
                 Op::ConfirmPart { key: self.number(), hold, lines: [part(lines, 0)?, 0] }
             }
-            22..=25 if !known.is_given_back_in_part => {
+            22..=25 if !known.is_partly_released => {
                 Op::ReleasePart { key: self.number(), hold, lines: [0, part(lines, 1)?] }
             }
-            26..=27 if known.ends && !known.is_extended => {
+            26..=27 if known.has_ttl && !known.is_extended => {
                 Op::Extend { key: self.number(), hold, ttl_seconds: EXTENDED_SECONDS }
             }
             _ => Op::ReadHold { hold },
@@ -340,16 +342,16 @@ impl Shared {
 
     fn send(&self, shelf: &Shelf) -> Op {
         let (transfer, qty) = (self.number(), fastrand::u64(1..=6));
-        remember(&shelf.transfers, Sent { transfer, qty, has_come_in_part: false });
+        remember(&shelf.transfers, TrackedTransfer { transfer, qty, is_partly_received: false });
         Op::Send { transfer, back: fastrand::bool(), qty, at_once: fastrand::u32(..4) == 0 }
     }
 
     fn on_transfer(&self, shelf: &Shelf) -> Option<Op> {
         let choice = fastrand::u32(..10);
-        let known = any(&shelf.transfers, |known| known.has_come_in_part |= choice < 3)?;
+        let known = any(&shelf.transfers, |known| known.is_partly_received |= choice < 3)?;
         let transfer = known.transfer;
         Some(match choice {
-            0..=2 if !known.has_come_in_part => {
+            0..=2 if !known.is_partly_received => {
                 Op::ArrivePart { key: self.number(), transfer, qty: fastrand::u64(1..=known.qty) }
             }
             3..=5 => Op::Arrive { transfer },
@@ -359,7 +361,7 @@ impl Shared {
         })
     }
 
-    /// What changes what is refused from then on.
+    /// A policy change or a retirement, once the shelf has had [`LATE_OPERATIONS`] operations.
     fn late(&self, shelf: &Shelf, item: usize) -> Option<Op> {
         if shelf.used.load(Ordering::Relaxed) < LATE_OPERATIONS {
             return None;
@@ -367,7 +369,7 @@ impl Shared {
         if fastrand::u32(..4) == 0 {
             return Some(Op::Retire { key: self.number(), item });
         }
-        // No two are the same.
+        // Each policy of a shelf has distinct values, so that its ledger record identifies it.
         let number = shelf.policies.fetch_add(1, Ordering::Relaxed) + 1;
         Some(Op::SetPolicy {
             key: self.number(),
@@ -382,8 +384,8 @@ impl Shared {
         fastrand::u64(last.saturating_sub(PAST_RECORDS)..=last)
     }
 
-    /// Asks for several changes at once, on this shelf and others, which are not asked for again: under another route their
-    /// keys are others. Returns how many.
+    /// Sends a batch of writes on this shelf and others, and returns its size. The writes are never retried, because an idempotency
+    /// key is scoped to its route.
     async fn perform_many(&self, first: Arc<Shelf>, by_sdk: bool) -> usize {
         let others = (1..fastrand::usize(2..=BATCH_OPERATIONS))
             .filter_map(|_| self.use_shelf(fastrand::usize(..self.shelves.len())));
@@ -392,36 +394,37 @@ impl Shared {
         if ops.is_empty() {
             return 1;
         }
-        let node = fastrand::usize(..self.web.count());
-        let call = |(shelf, op): &(u64, Op)| self.history.call(*shelf, node, self.web.life(node), op.clone());
+        let node = fastrand::usize(..self.api.count());
+        let call =
+            |(shelf, op): &(u64, Op)| self.history.call(*shelf, node, self.api.incarnation(node), op.clone());
         let calls: Vec<u64> = ops.iter().map(call).collect();
         let ends = if by_sdk {
-            self.web.perform_packed(&ops).await
+            self.api.perform_sdk_batch(&ops).await
         } else {
-            self.web.perform_batch(node, &ops).await
+            self.api.perform_batch(node, &ops).await
         };
         for (call, end) in calls.into_iter().zip(ends) {
-            self.history.end(call, self.web.life(node), end);
+            self.history.end(call, self.api.incarnation(node), end);
         }
         ops.len()
     }
 
-    /// Asks for an operation, again when it may not have been done, and now and then once more when it was.
+    /// Sends an operation. Often retries it after a failure or an unknown outcome, and occasionally after a response.
     async fn perform(&self, shelf: u64, op: &Op) {
         for _ in 0..ATTEMPTS {
-            let end = self.ask(shelf, op).await;
-            if let End::Answered { answer, .. } = &end
-                && !answer.repeated
-                && !matches!(answer.reply, Reply::Refused(_) | Reply::Short(_))
+            let end = self.send_request(shelf, op).await;
+            if let End::Responded { response, .. } = &end
+                && !response.repeated
+                && !matches!(response.reply, Reply::Refused(_) | Reply::Short(_))
                 && has_id_or_key(op)
             {
                 self.done.lock().expect("no client panics").push((shelf, op.clone()));
             }
             let is_repeated = match end {
-                End::Answered { .. } => fastrand::u32(..20) == 0,
-                End::NotDone(_) => fastrand::u32(..2) == 0,
+                End::Responded { .. } => fastrand::u32(..20) == 0,
+                End::Rejected(_) => fastrand::u32(..2) == 0,
                 End::Unknown => fastrand::u32(..3) > 0,
-                End::Senseless(_) => false,
+                End::Invalid(_) => false,
             };
             if !is_repeated {
                 return;
@@ -429,14 +432,14 @@ impl Shared {
         }
     }
 
-    async fn ask(&self, shelf: u64, op: &Op) -> End {
-        let node = fastrand::usize(..self.web.count());
-        let call = self.history.call(shelf, node, self.web.life(node), op.clone());
-        let end = self.web.perform(node, shelf, op).await;
-        if let End::Answered { applied_seq, .. } = &end {
+    async fn send_request(&self, shelf: u64, op: &Op) -> End {
+        let node = fastrand::usize(..self.api.count());
+        let call = self.history.call(shelf, node, self.api.incarnation(node), op.clone());
+        let end = self.api.perform(node, shelf, op).await;
+        if let End::Responded { applied_seq, .. } = &end {
             self.reached.fetch_max(*applied_seq, Ordering::Relaxed);
         }
-        self.history.end(call, self.web.life(node), end.clone());
+        self.history.end(call, self.api.incarnation(node), end.clone());
         end
     }
 }

@@ -1,4 +1,4 @@
-//! Readers of the feed that move from node to node and go on at the cursor that they have reached.
+//! Feed consumers that keep switching between nodes and resume from their last cursor.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
@@ -11,15 +11,15 @@ use holdfast_sdk::{FeedEvent, FeedFilter};
 use serde_json::Value;
 
 use crate::history::{Event, History};
-use crate::web::Web;
+use crate::web::ApiClient;
 
-/// Nothing for so long means that the node is gone: a bookmark comes sooner.
-const SILENCE: Duration = Duration::from_secs(7);
+/// A stream that is silent for this long is considered dead, because a live node sends a bookmark sooner.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(7);
 
-/// Every so many visits one is long enough for a bookmark, without which a reader of few records never learns how far it is.
+/// One connection in this many lasts long enough to receive a bookmark. A filtered consumer needs those to advance its cursor.
 const LONG_VISIT: u32 = 4;
 
-/// A record, as short as a history can hold it.
+/// The hash that stands for a record in the history.
 #[must_use]
 pub fn hash(record: &Value) -> u64 {
     let mut hasher = DefaultHasher::new();
@@ -27,139 +27,140 @@ pub fn hash(record: &Value) -> u64 {
     hasher.finish()
 }
 
-/// How a reader is given the feed.
+/// The transport over which a consumer reads the feed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Way {
-    /// A JSON value a line.
+pub enum Transport {
+    /// Newline-delimited JSON.
     Lines,
     /// Server-sent events, resumed by `Last-Event-ID`.
     Events,
-    /// A subscription of the sdk, which chooses nodes itself.
+    /// An SDK subscription, which chooses nodes itself.
     Sdk,
 }
 
-/// One reader.
+/// One feed consumer.
 pub struct Consumer {
     name: String,
-    way: Way,
+    transport: Transport,
     filter: &'static str,
-    web: Arc<Web>,
+    api: Arc<ApiClient>,
     history: Arc<History>,
     cursor: String,
     reached: Arc<AtomicU64>,
 }
 
-/// Why a stream is left.
-enum Left {
-    /// It ended, or somebody else is to be asked.
+/// Why a consumer stopped reading a stream.
+enum StreamEnd {
+    /// The stream ended, or the connection failed.
     Ended,
-    /// The node would not go on from the cursor.
+    /// The node rejected the cursor or sent an invalid stream.
     Refused(String),
 }
 
 impl Consumer {
-    /// A reader from the beginning; `filter` goes into the query. What it has reached can be asked for.
+    /// Creates a consumer that starts at the beginning of the feed, with `filter` appended to its query. Also returns the sequence
+    /// number that it has reached, which it keeps up to date.
     #[must_use]
     pub fn new(
         name: &str,
-        way: Way,
+        transport: Transport,
         filter: &'static str,
-        web: &Arc<Web>,
+        api: &Arc<ApiClient>,
         history: &Arc<History>,
     ) -> (Self, Arc<AtomicU64>) {
         let reached = Arc::new(AtomicU64::new(0));
-        let (name, web, history) = (name.to_owned(), web.clone(), history.clone());
+        let (name, api, history) = (name.to_owned(), api.clone(), history.clone());
         let (cursor, at) = ("0".to_owned(), reached.clone());
-        (Self { name, way, filter, web, history, cursor, reached: at }, reached)
+        (Self { name, transport, filter, api, history, cursor, reached: at }, reached)
     }
 
-    /// Reads until it is dropped.
+    /// Reads the feed until the future is dropped.
     pub async fn run(mut self) {
         for visit in 1_u32.. {
-            let node = fastrand::usize(..self.web.count());
+            let node = fastrand::usize(..self.api.count());
             let stay = if visit % LONG_VISIT == 0 {
-                SILENCE
+                IDLE_TIMEOUT
             } else {
                 Duration::from_millis(fastrand::u64(200..3000))
             };
-            if let Ok(Left::Refused(code)) = tokio::time::timeout(stay, self.stay(node)).await {
+            if let Ok(StreamEnd::Refused(code)) = tokio::time::timeout(stay, self.stay(node)).await {
                 let consumer = self.name.clone();
                 self.history.write(&Event::FeedRefused { consumer, node, code });
             }
-            // A node that is down refuses at once.
+            // A node that is down refuses the connection at once, so this avoids a busy loop.
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
-    async fn stay(&mut self, node: usize) -> Left {
-        match self.way {
-            Way::Lines | Way::Events => self.read(node).await,
-            Way::Sdk => self.subscribe().await,
+    async fn stay(&mut self, node: usize) -> StreamEnd {
+        match self.transport {
+            Transport::Lines | Transport::Events => self.read(node).await,
+            Transport::Sdk => self.subscribe().await,
         }
     }
 
-    /// Goes on with the subscription from where the last one was left.
-    async fn subscribe(&mut self) -> Left {
+    /// Subscribes through the SDK from the current cursor.
+    async fn subscribe(&mut self) -> StreamEnd {
         let Ok(after) = Cursor::try_from(self.cursor.clone()) else {
-            return Left::Refused("a cursor that is none".to_owned());
+            return StreamEnd::Refused("invalid cursor".to_owned());
         };
-        let mut feed = self.web.sdk().clone().subscribe(Some(after), &FeedFilter::default());
+        let mut feed = self.api.sdk().clone().subscribe(Some(after), &FeedFilter::default());
         while let Some(event) = feed.next().await {
             match event {
                 Ok(event) => {
                     self.cursor = event.cursor().to_string();
                     if let FeedEvent::Record { record, .. } = event {
                         let record = serde_json::to_value(record).expect("a record is JSON");
-                        self.keep(0, &[record]);
+                        self.record_delivery(0, &[record]);
                     }
-                    self.tell();
+                    self.publish_position();
                 }
-                Err(error) if error.is_final() => return Left::Refused(error.to_string()),
-                // It goes on trying when it is asked for more.
+                Err(error) if error.is_final() => return StreamEnd::Refused(error.to_string()),
+                // The subscription retries when it is polled again.
                 Err(_) => {}
             }
         }
-        Left::Ended
+        StreamEnd::Ended
     }
 
-    async fn read(&mut self, node: usize) -> Left {
-        let (path, headers) = if self.way == Way::Events {
+    async fn read(&mut self, node: usize) -> StreamEnd {
+        let (path, headers) = if self.transport == Transport::Events {
             let accept = [("accept", "text/event-stream"), ("last-event-id", self.cursor.as_str())];
             (format!("/feed?{}", self.filter.trim_start_matches('&')), accept.to_vec())
         } else {
             let accept = [("accept", "application/x-ndjson")];
             (format!("/feed?after={}{}", self.cursor, self.filter), accept.to_vec())
         };
-        let Ok(mut response) = self.web.open(node, &path, &headers).await else { return Left::Ended };
+        let Ok(mut response) = self.api.open(node, &path, &headers).await else { return StreamEnd::Ended };
         let is_stream = response.status() == 200;
         let mut buffer = Vec::new();
-        while let Ok(Ok(Some(bytes))) = tokio::time::timeout(SILENCE, response.chunk()).await {
+        while let Ok(Ok(Some(bytes))) = tokio::time::timeout(IDLE_TIMEOUT, response.chunk()).await {
             buffer.extend_from_slice(&bytes);
             if is_stream {
-                let whole: Vec<u8> = buffer.drain(..self.whole(&buffer)).collect();
-                let refused = match self.way {
-                    Way::Events => self.take_events(node, &whole),
-                    Way::Lines | Way::Sdk => self.take(node, &whole),
+                let complete: Vec<u8> = buffer.drain(..self.complete(&buffer)).collect();
+                let refused = match self.transport {
+                    Transport::Events => self.take_events(node, &complete),
+                    Transport::Lines | Transport::Sdk => self.take(node, &complete),
                 };
                 if let Some(code) = refused {
-                    return Left::Refused(code);
+                    return StreamEnd::Refused(code);
                 }
             }
         }
         if is_stream {
-            return Left::Ended;
+            return StreamEnd::Ended;
         }
         let problem: Value = serde_json::from_slice(&buffer).unwrap_or_default();
-        Left::Refused(problem["code"].as_str().unwrap_or("no code").to_owned())
+        StreamEnd::Refused(problem["code"].as_str().unwrap_or("no code").to_owned())
     }
 
-    /// Takes whole lines, without waiting for anything in between: what is written down and the cursor go together.
-    /// Returns the code when the stream ends with a problem.
+    /// Consumes complete NDJSON lines, and returns the error code if the stream ends with one. It never awaits, so cancellation cannot
+    /// separate the recorded history from the cursor.
     fn take(&mut self, node: usize, lines: &[u8]) -> Option<String> {
         let (mut records, mut refused) = (Vec::new(), None);
         for line in lines.split(|&byte| byte == b'\n').filter(|line| !line.is_empty()) {
             let Ok(line) = serde_json::from_slice::<Value>(line) else {
-                refused = Some("a line that is no JSON".to_owned());
+                refused = Some("invalid JSON line".to_owned());
                 break;
             };
             if let Some(code) = line["error"]["code"].as_str() {
@@ -173,19 +174,19 @@ impl Consumer {
                 records.push(line["record"].clone());
             }
         }
-        self.keep(node, &records);
-        self.tell();
+        self.record_delivery(node, &records);
+        self.publish_position();
         refused
     }
 
-    /// How much of what has come is whole: lines, or events, which end in an empty line.
-    fn whole(&self, buffer: &[u8]) -> usize {
-        let end: &[u8] = if self.way == Way::Events { b"\n\n" } else { b"\n" };
+    /// The length of the buffer's prefix that consists of complete lines or events. An event ends with an empty line.
+    fn complete(&self, buffer: &[u8]) -> usize {
+        let end: &[u8] = if self.transport == Transport::Events { b"\n\n" } else { b"\n" };
         let last = buffer.windows(end.len()).rposition(|bytes| bytes == end);
         last.map_or(0, |at| at + end.len())
     }
 
-    /// Takes whole events, as [`Self::take`] does lines.
+    /// Consumes complete server-sent events, as [`Self::take`] does lines.
     fn take_events(&mut self, node: usize, events: &[u8]) -> Option<String> {
         let (mut records, mut refused) = (Vec::new(), None);
         let text = String::from_utf8_lossy(events);
@@ -205,18 +206,18 @@ impl Consumer {
                     records.push(data);
                 }
                 _ => {
-                    refused = Some(format!("an event that is none: {event}"));
+                    refused = Some(format!("invalid event: {event}"));
                     break;
                 }
             }
         }
-        self.keep(node, &records);
-        self.tell();
+        self.record_delivery(node, &records);
+        self.publish_position();
         refused
     }
 
-    /// Writes down what came.
-    fn keep(&self, node: usize, records: &[Value]) {
+    /// Writes the received records to the history.
+    fn record_delivery(&self, node: usize, records: &[Value]) {
         let short = |record: &Value| (record["seq"].as_u64().unwrap_or_default(), hash(record));
         let records: Vec<(u64, u64)> = records.iter().map(short).collect();
         if !records.is_empty() {
@@ -224,8 +225,8 @@ impl Consumer {
         }
     }
 
-    /// Tells how far it has come.
-    fn tell(&self) {
+    /// Publishes the sequence number of the current cursor.
+    fn publish_position(&self) {
         let at = self.cursor.rsplit('.').next().and_then(|seq| seq.parse().ok()).unwrap_or_default();
         self.reached.store(at, Ordering::Relaxed);
     }

@@ -1,7 +1,6 @@
-//! Damage to the files of a node that is down, as a bad disk does it: bits turn, nothing else.
+//! Corrupts the files of a stopped node with bit flips, as a failing disk would.
 //!
-//! A bit is never turned so that its byte becomes zero: at the end of the log that would look like a record of which the
-//! rest was never written, which is no damage.
+//! A flip never produces a zero byte. At the end of the log, that would look like a torn write rather than corruption.
 
 use std::fs;
 use std::io::{self, Write};
@@ -9,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 const ARCHIVE_INDEX: &str = "archive-index";
 
-/// What is damaged.
+/// The files to corrupt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Damage {
     /// The middle of the log's last segment.
@@ -46,7 +45,7 @@ impl Damage {
     /// The message that the node must log at start-up. There is none if a redundant copy covers the damage, or for the ledger, the
     /// archive and its index, whose corruption is detected on read.
     #[must_use]
-    pub const fn complaint(self) -> Option<&'static str> {
+    pub const fn expected_log_message(self) -> Option<&'static str> {
         match self {
             Self::LogMiddle | Self::LogTail => Some("the log is damaged"),
             Self::OneVote | Self::Ledger | Self::Archive | Self::ArchiveIndex => None,
@@ -56,32 +55,32 @@ impl Damage {
     }
 }
 
-/// Where the bits turn in a file.
-type Places = fn(&[u8]) -> Vec<usize>;
+/// Chooses the offsets of the bytes to corrupt, given a file's contents.
+type ChooseOffsets = fn(&[u8]) -> Vec<usize>;
 
-/// A file as it was.
-pub struct Spared {
+/// The contents of a file before it was corrupted.
+pub struct Backup {
     path: PathBuf,
     bytes: Vec<u8>,
 }
 
-impl Spared {
-    /// Puts it back.
+impl Backup {
+    /// Restores the original contents.
     ///
     /// # Errors
-    /// When it cannot be written.
+    /// Fails if the file cannot be written.
     pub fn restore(&self) -> io::Result<()> {
         write_durably(&self.path, &self.bytes)
     }
 }
 
-/// Damages a node's files; returns what they were before. Nothing when there is no such file.
+/// Corrupts a node's files and returns their backups. The result is empty if the node has no such file.
 ///
 /// # Errors
-/// When a file cannot be read or written.
-pub fn inflict(dir: &Path, damage: Damage) -> io::Result<Vec<Spared>> {
+/// Fails if a file cannot be read or written.
+pub fn corrupt(dir: &Path, damage: Damage) -> io::Result<Vec<Backup>> {
     let newest = |prefix: &str| Ok::<_, io::Error>(files(dir, prefix)?.into_iter().next_back());
-    let (paths, place): (Vec<PathBuf>, Places) = match damage {
+    let (paths, place): (Vec<PathBuf>, ChooseOffsets) = match damage {
         Damage::LogMiddle => (newest("log-")?.into_iter().collect(), middle),
         Damage::LogTail => (newest("log-")?.into_iter().collect(), tail),
         Damage::OneVote => (vec![dir.join("vote-a")], middle),
@@ -92,28 +91,28 @@ pub fn inflict(dir: &Path, damage: Damage) -> io::Result<Vec<Spared>> {
         Damage::Archive => (segments(&dir.join("archive"))?, everywhere),
         Damage::ArchiveIndex => (files_under(&dir.join(ARCHIVE_INDEX))?, everywhere),
     };
-    let mut spared = Vec::new();
+    let mut backups = Vec::new();
     for path in paths {
         let before = fs::read(&path)?;
-        let places = place(&before);
-        if places.is_empty() {
+        let offsets = place(&before);
+        if offsets.is_empty() {
             continue;
         }
         let mut after = before.clone();
-        for place in places {
-            // Turns a bit that leaves the byte something.
+        for place in offsets {
+            // Flips a bit without making the byte zero.
             after[place] ^= if after[place] == 0x40 { 0x02 } else { 0x40 };
         }
         write_durably(&path, &after)?;
-        spared.push(Spared { path, bytes: before });
+        backups.push(Backup { path, bytes: before });
     }
-    if damage == Damage::Archive && !spared.is_empty() && dir.join(ARCHIVE_INDEX).exists() {
+    if damage == Damage::Archive && !backups.is_empty() && dir.join(ARCHIVE_INDEX).exists() {
         // Rebuilding the index reads the whole archive. Otherwise undetected corruption could pile up on every member's copy
         // of a record, which nothing can repair.
         fs::remove_dir_all(dir.join(ARCHIVE_INDEX))?;
         fs::File::open(dir)?.sync_all()?;
     }
-    Ok(spared)
+    Ok(backups)
 }
 
 /// Whether the node's ledger is still in the format of earlier releases.
@@ -140,14 +139,14 @@ fn files_under(dir: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// What is on the disk stays there, also when the power goes later.
+/// Writes and fsyncs a file, so that a later power loss does not undo the write.
 fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = fs::File::create(path)?;
     file.write_all(bytes)?;
     file.sync_all()
 }
 
-/// The files whose names begin so, in the order of their names.
+/// The files whose names have this prefix and no extension, sorted by name.
 fn files(dir: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(dir)? {
@@ -162,7 +161,7 @@ fn files(dir: &Path, prefix: &str) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// What is written of a file: a segment may end in zeros that were laid out for later.
+/// The length of a file without its trailing zeros, which a segment may have from preallocation.
 fn written(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|&byte| byte != 0).map_or(0, |last| last + 1)
 }
@@ -176,7 +175,7 @@ fn tail(bytes: &[u8]) -> Vec<usize> {
     written(bytes).checked_sub(12).into_iter().collect()
 }
 
-/// A bit in each of some pages.
+/// Seven offsets spread evenly over the file.
 fn everywhere(bytes: &[u8]) -> Vec<usize> {
     let end = written(bytes);
     (1..8).map(|part| end / 8 * part).filter(|&place| place < end).collect()

@@ -1,4 +1,4 @@
-//! What is done to the cluster while clients work: one fault after another, each held for a while and healed.
+//! The nemesis, which injects faults while the clients run. It injects one after another, and heals each after a while.
 
 mod damage;
 mod isolated;
@@ -16,47 +16,47 @@ use tokio::time::{Instant, sleep};
 
 use crate::history::History;
 use crate::probes::Progress;
-use crate::proxy::Weather;
-use crate::site::{Ground, MEMBERS, ON_SMALL_DISK, Site, State, pairs};
+use crate::proxy::LinkState;
+use crate::site::{Environment, MEMBERS, ON_SMALL_DISK, State, TestCluster, pairs};
 use crate::wire::Request;
 
-pub use made::Made;
+pub use made::FaultCounts;
 
-/// How long a node may take for what it must do: stop on a full disk, refuse a damaged vote, catch up.
-pub const PATIENCE: Duration = Duration::from_secs(90);
+/// The timeout for a node's required reaction to a fault, such as exiting on a full disk, rejecting a corrupt vote or catching up.
+pub const TIME_LIMIT: Duration = Duration::from_secs(90);
 
 /// A class of faults.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Fault {
     /// `kill -9` of the leader.
     LeaderKill,
-    /// `kill -9` of any node, sometimes of two.
+    /// `kill -9` of a random node, sometimes of two.
     Kill,
-    /// SIGSTOP of any node, then SIGCONT.
+    /// SIGSTOP of a random node, then SIGCONT.
     Pause,
-    /// `kill -9` of all, and a start of all.
+    /// `kill -9` and restart of all nodes.
     RestartAll,
-    /// A link passes nothing either way, or a member is cut off.
+    /// One link, or every link of one node, is blocked in both directions.
     Cut,
-    /// A link passes nothing one way.
+    /// One link is blocked in one direction.
     OneWay,
-    /// Links are slow.
+    /// Random links delay their traffic.
     Delay,
-    /// Connections of a link break again and again.
+    /// The connections of one link are reset repeatedly.
     Drop,
     /// A node's disk is full.
     DiskFull,
-    /// Files of one node are damaged while it is down.
+    /// Bits are flipped in the files of a stopped node.
     Damage,
-    /// The kernel loses packets between namespaces, one way or both.
+    /// The kernel drops packets between network namespaces, in one direction or both.
     Partition,
-    /// One node, two or all lose what they had not synced.
+    /// One, two or all nodes lose their unsynced writes.
     PowerLoss,
     /// A node's fsync fails.
     FsyncFails,
-    /// A node's fsync does nothing, and the node loses its power.
+    /// A node's fsync persists nothing, and the node then loses power.
     FsyncLies,
-    /// A node's fsync takes long.
+    /// A node's fsync blocks for up to 5 s.
     FsyncStalls,
     /// SIGSTOP of the leader until every client has recovered.
     LeaderPause,
@@ -69,14 +69,14 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// The only ground on which it can be made, where there is one.
+    /// The environment that this fault needs, if it needs a specific one.
     #[must_use]
-    pub const fn only_on(self) -> Option<Ground> {
+    pub const fn required_environment(self) -> Option<Environment> {
         match self {
-            Self::Partition => Some(Ground::Namespaces),
-            Self::DiskFull => Some(Ground::SmallDisk),
+            Self::Partition => Some(Environment::Namespaces),
+            Self::DiskFull => Some(Environment::SmallDisk),
             Self::PowerLoss | Self::FsyncFails | Self::FsyncLies | Self::FsyncStalls => {
-                Some(Ground::LossyDisks)
+                Some(Environment::LossyDisks)
             }
             Self::Cut | Self::OneWay | Self::Delay | Self::Drop => None,
             Self::LeaderKill | Self::Kill | Self::Pause | Self::RestartAll | Self::Damage => None,
@@ -84,12 +84,12 @@ impl Fault {
         }
     }
 
-    /// Whether it can be made on a ground.
+    /// Whether this fault can be injected in an environment.
     #[must_use]
-    pub fn fits(self, ground: Ground) -> bool {
-        let is_of_links = matches!(self, Self::Cut | Self::OneWay | Self::Delay | Self::Drop);
-        let has_links = ground != Ground::Namespaces;
-        self.only_on().map_or(has_links || !is_of_links, |only| only == ground)
+    pub fn fits(self, environment: Environment) -> bool {
+        let is_link_fault = matches!(self, Self::Cut | Self::OneWay | Self::Delay | Self::Drop);
+        let has_links = environment != Environment::Namespaces;
+        self.required_environment().map_or(has_links || !is_link_fault, |only| only == environment)
     }
 
     /// Whether it is injected into a settled cluster, and its outage measured.
@@ -104,67 +104,75 @@ impl Fault {
         )
     }
 
-    /// Whether processes end or stop and nothing else happens: then links may be in trouble at the same time.
-    const fn is_of_processes(self) -> bool {
+    /// Whether this fault only kills or pauses processes, and so may overlap a network fault.
+    const fn is_process_fault(self) -> bool {
         matches!(self, Self::LeaderKill | Self::Kill | Self::Pause | Self::RestartAll)
     }
 }
 
-/// As it is asked for.
+/// Formats the fault as `--fault` spells it.
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.to_possible_value().map_or(Ok(()), |value| f.write_str(value.get_name()))
     }
 }
 
-/// One who makes faults.
+/// The fault injector of one round.
 pub struct Nemesis<'a> {
-    site: Site,
+    cluster: TestCluster,
     history: Arc<History>,
     progress: Arc<Progress>,
     faults: Vec<Fault>,
     random: fastrand::Rng,
-    /// What was made in this run.
-    run: &'a mut Made,
-    /// What was made by this one.
-    pub made: Made,
+    /// The fault counts of the whole run.
+    run: &'a mut FaultCounts,
+    /// The fault counts of this round.
+    pub injected: FaultCounts,
 }
 
 impl<'a> Nemesis<'a> {
-    /// One for a cluster that runs, which chooses among `faults`, and adds to those of the `run`.
+    /// Creates a nemesis for a running cluster. It chooses among `faults`, and adds each injected fault to the counts in `run`.
     #[must_use]
     pub fn new(
-        site: Site,
+        cluster: TestCluster,
         history: &Arc<History>,
         progress: Arc<Progress>,
         faults: &[Fault],
         seed: u64,
-        run: &'a mut Made,
+        run: &'a mut FaultCounts,
     ) -> Self {
         let (faults, random) = (faults.to_vec(), fastrand::Rng::with_seed(seed));
-        Self { site, history: history.clone(), progress, faults, random, run, made: Made::default() }
+        Self {
+            cluster,
+            history: history.clone(),
+            progress,
+            faults,
+            random,
+            run,
+            injected: FaultCounts::default(),
+        }
     }
 
-    /// The cluster.
-    pub fn site(&mut self) -> &mut Site {
-        &mut self.site
+    /// The cluster under test.
+    pub fn cluster(&mut self) -> &mut TestCluster {
+        &mut self.cluster
     }
 
-    /// The cluster, for good.
+    /// Consumes the nemesis and returns the cluster.
     #[must_use]
-    pub fn into_site(self) -> Site {
-        self.site
+    pub fn into_cluster(self) -> TestCluster {
+        self.cluster
     }
 
-    /// Makes faults for `length`, and heals the last. Before that time starts, it makes each isolated fault that the run has not
-    /// had yet, so that even the shortest run covers them.
+    /// Injects faults for `length`, then heals the cluster. Before that time starts, it injects each isolated fault that the run has
+    /// not had yet, so that even the shortest run covers them.
     ///
     /// # Errors
-    /// When a node does not behave under a fault as it must.
-    pub async fn rage(&mut self, length: Duration) -> Result<(), String> {
+    /// Fails if a node reacts incorrectly to a fault.
+    pub async fn inject_faults(&mut self, length: Duration) -> Result<(), String> {
         for fault in self.faults.clone() {
             if fault.is_isolated() && self.run.times(fault) == 0 {
-                self.make(fault).await?;
+                self.inject(fault).await?;
             }
         }
         let end = Instant::now() + length;
@@ -174,28 +182,30 @@ impl<'a> Nemesis<'a> {
                 self.take_snapshot().await;
             }
             if let Some(fault) = self.choose(|_| true) {
-                self.make(fault).await?;
-                if let Some(fallen) = self.site.fallen().first() {
+                self.inject(fault).await?;
+                if let Some(crashed) = self.cluster.crashed().first() {
                     return Err(format!(
-                        "node {} has ended: {}",
-                        fallen + 1,
-                        last_lines(&self.site.output(*fallen))
+                        "node {} exited unexpectedly: {}",
+                        crashed + 1,
+                        last_lines(&self.cluster.output(*crashed))
                     ));
                 }
             }
         }
-        self.site.heal().await
+        self.cluster.heal().await
     }
 
-    /// Of the faults that are wanted, the one that was made least often here, and then in the whole run; of several, one that
-    /// only this ground has.
+    /// Chooses the wanted fault that was injected least often in this round, and then in the whole run. A tie goes to a fault that
+    /// needs this environment.
     fn choose(&mut self, is_wanted: impl Fn(Fault) -> bool) -> Option<Fault> {
         self.random.shuffle(&mut self.faults);
-        let times = |fault: Fault| (self.made.times(fault), self.run.times(fault), fault.only_on().is_none());
+        let times = |fault: Fault| {
+            (self.injected.times(fault), self.run.times(fault), fault.required_environment().is_none())
+        };
         self.faults.iter().copied().filter(|&fault| is_wanted(fault)).min_by_key(|&fault| times(fault))
     }
 
-    /// Lets some node cut its log, so that who comes back later must be sent a snapshot, and who is damaged has one.
+    /// Makes a random node compact its log, so that a lagging node needs a snapshot and the `damage` fault has one to corrupt.
     async fn take_snapshot(&mut self) {
         let node = self.random.usize(..MEMBERS);
         let request = Request {
@@ -204,8 +214,8 @@ impl<'a> Nemesis<'a> {
             key: None,
             body: Some(json!({})),
         };
-        // It need not come about: the node may have nothing new, or no time.
-        drop(self.site.web.ask(node, request, Duration::from_secs(5)).await);
+        // A failure is acceptable: the node may have nothing new to snapshot, or may time out.
+        drop(self.cluster.api.send_request(node, request, Duration::from_secs(5)).await);
     }
 
     async fn pause(&mut self, least_ms: u64, most_ms: u64) {
@@ -214,19 +224,19 @@ impl<'a> Nemesis<'a> {
 
     fn note(&mut self, fault: Fault, what: &str) {
         self.history.fault(&format!("{fault}: {what}"));
-        self.made.note(fault);
+        self.injected.note(fault);
         self.run.note(fault);
     }
 
-    async fn make(&mut self, fault: Fault) -> Result<(), String> {
+    async fn inject(&mut self, fault: Fault) -> Result<(), String> {
         match fault {
             Fault::LeaderKill => self.kill_leader().await?,
             Fault::LeaderPause => self.pause_leader().await?,
             Fault::LeaderPartition => self.partition_leader().await?,
             Fault::IsolateEach => self.isolate_each().await?,
             Fault::DeadTransfer => self.transfer_to_dead().await?,
-            Fault::Kill | Fault::Pause | Fault::RestartAll => self.trouble_processes(fault).await?,
-            Fault::Cut | Fault::OneWay | Fault::Delay | Fault::Drop => self.trouble_links(fault).await?,
+            Fault::Kill | Fault::Pause | Fault::RestartAll => self.inject_process_fault(fault).await?,
+            Fault::Cut | Fault::OneWay | Fault::Delay | Fault::Drop => self.inject_link_fault(fault).await?,
             Fault::Partition => self.partition().await?,
             Fault::DiskFull => self.fill_disk().await?,
             Fault::PowerLoss => self.lose_power().await?,
@@ -239,49 +249,49 @@ impl<'a> Nemesis<'a> {
         Ok(())
     }
 
-    async fn trouble_processes(&mut self, fault: Fault) -> Result<(), String> {
+    async fn inject_process_fault(&mut self, fault: Fault) -> Result<(), String> {
         let mut nodes: Vec<usize> = (0..MEMBERS).collect();
         self.random.shuffle(&mut nodes);
         match fault {
-            Fault::LeaderKill => nodes = vec![self.site.await_leader(PATIENCE).await?],
+            Fault::LeaderKill => nodes = vec![self.cluster.await_leader(TIME_LIMIT).await?],
             Fault::Kill => nodes.truncate(if self.random.u32(..4) == 0 { 2 } else { 1 }),
             Fault::RestartAll => {}
             _ => {
                 let node = nodes[0];
                 self.note(fault, &format!("node {}", node + 1));
-                self.site.pause(node).await;
+                self.cluster.pause(node).await;
                 self.pause(200, 4000).await;
-                self.site.go_on(node).await;
+                self.cluster.resume(node).await;
                 return Ok(());
             }
         }
         self.note(fault, &format!("nodes {nodes:?} from 0"));
         for &node in &nodes {
-            self.site.kill(node).await;
+            self.cluster.kill(node).await;
         }
         self.pause(0, 3000).await;
         for &node in &nodes {
-            self.site.start_node(node);
+            self.cluster.start_node(node);
         }
         Ok(())
     }
 
-    /// Lets links be in trouble for a while, and now and then a process as well.
-    async fn let_last(&mut self, most_ms: u64) -> Result<(), String> {
+    /// Keeps a network fault active for a while, and sometimes injects a process fault during it.
+    async fn hold_network_fault(&mut self, most_ms: u64) -> Result<(), String> {
         self.pause(500, most_ms).await;
-        match self.choose(Fault::is_of_processes) {
-            Some(second) if self.random.bool() => self.trouble_processes(second).await,
+        match self.choose(Fault::is_process_fault) {
+            Some(second) if self.random.bool() => self.inject_process_fault(second).await,
             _ => Ok(()),
         }
     }
 
-    async fn trouble_links(&mut self, fault: Fault) -> Result<(), String> {
+    async fn inject_link_fault(&mut self, fault: Fault) -> Result<(), String> {
         let from = self.random.usize(..MEMBERS);
         let to = (from + self.random.usize(1..MEMBERS)) % MEMBERS;
         let breaks = self.random.bool();
-        let (weather, links) = match fault {
+        let (link_state, links) = match fault {
             Fault::Cut => {
-                // A link, or all links of a member.
+                // Cuts either one link or all links of one member.
                 let alone = self.random.bool();
                 let is_hit = |(a, b): &(usize, usize)| {
                     if alone {
@@ -290,25 +300,25 @@ impl<'a> Nemesis<'a> {
                         [*a, *b] == [from, to] || [*b, *a] == [from, to]
                     }
                 };
-                (Weather::Cut { breaks }, pairs().filter(is_hit).collect::<Vec<_>>())
+                (LinkState::Cut { breaks }, pairs().filter(is_hit).collect::<Vec<_>>())
             }
-            Fault::OneWay => (Weather::Cut { breaks }, vec![(from, to)]),
+            Fault::OneWay => (LinkState::Cut { breaks }, vec![(from, to)]),
             Fault::Delay => {
                 let max_ms = self.random.u64(2..150);
-                (Weather::Slow { max_ms }, pairs().filter(|_| self.random.bool()).collect())
+                (LinkState::Slow { max_ms }, pairs().filter(|_| self.random.bool()).collect())
             }
             _ => {
                 let permille = self.random.u32(5..200);
-                (Weather::Lossy { permille }, vec![(from, to), (to, from)])
+                (LinkState::Lossy { permille }, vec![(from, to), (to, from)])
             }
         };
-        self.note(fault, &format!("{weather:?} on {links:?} from 0"));
-        let between = self.site.links.as_ref().ok_or("there are no proxies")?;
+        self.note(fault, &format!("{link_state:?} on {links:?} from 0"));
+        let between = self.cluster.links.as_ref().ok_or("there are no proxies")?;
         for &(from, to) in &links {
-            between.set(from, to, weather);
+            between.set(from, to, link_state);
         }
-        self.let_last(5000).await?;
-        self.site.clear_links().await
+        self.hold_network_fault(5000).await?;
+        self.cluster.clear_links().await
     }
 
     async fn partition(&mut self) -> Result<(), String> {
@@ -321,28 +331,28 @@ impl<'a> Nemesis<'a> {
             _ => pairs().filter(|(a, b)| *a == from || *b == from).collect(),
         };
         self.note(Fault::Partition, &format!("{links:?} from 0"));
-        let namespaces = self.site.namespaces.as_ref().ok_or("there are no namespaces")?;
+        let namespaces = self.cluster.namespaces.as_ref().ok_or("there are no namespaces")?;
         for &(from, to) in &links {
             namespaces.cut(from, to).await?;
         }
-        self.let_last(6000).await?;
-        self.site.clear_links().await
+        self.hold_network_fault(6000).await?;
+        self.cluster.clear_links().await
     }
 
-    /// The node stops and says why; with room it starts again.
+    /// Fills a node's disk. The node must exit and log the cause, and must recover once there is space again.
     async fn fill_disk(&mut self) -> Result<(), String> {
         let node = ON_SMALL_DISK;
         self.note(Fault::DiskFull, &format!("node {}", node + 1));
-        let said = self.site.output(node).len();
-        self.site.fill_disk(true).await?;
-        let code = self.site.ends(node, PATIENCE).await?;
-        let output = self.site.output(node);
-        let is_told = output[said..].contains("No space left on device");
-        self.site.fill_disk(false).await?;
-        self.site.start_node(node);
-        if code != 1 || !is_told {
+        let log_offset = self.cluster.output(node).len();
+        self.cluster.fill_disk(true).await?;
+        let code = self.cluster.await_exit(node, TIME_LIMIT).await?;
+        let output = self.cluster.output(node);
+        let is_logged = output[log_offset..].contains("No space left on device");
+        self.cluster.fill_disk(false).await?;
+        self.cluster.start_node(node);
+        if code != 1 || !is_logged {
             return Err(format!(
-                "on a full disk node {} ended with {code}: {}",
+                "on a full disk node {} exited with code {code}: {}",
                 node + 1,
                 last_lines(&output)
             ));
@@ -350,32 +360,32 @@ impl<'a> Nemesis<'a> {
         self.catch_up(node).await
     }
 
-    /// Waits until a node has what the others had when it was asked.
+    /// Waits until a node is ready and has applied everything that any running node had applied when this call began.
     async fn catch_up(&mut self, node: usize) -> Result<(), String> {
-        let look = Duration::from_secs(1);
+        let request_timeout = Duration::from_secs(1);
         let mut wanted = 0;
-        for other in self.site.all(State::Up) {
-            let status = self.site.web.get(other, "/cluster", look).await.unwrap_or_default();
+        for other in self.cluster.all(State::Up) {
+            let status = self.cluster.api.get(other, "/cluster", request_timeout).await.unwrap_or_default();
             wanted = wanted.max(status["appliedIndex"].as_u64().unwrap_or_default());
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIME_LIMIT;
         while Instant::now() < deadline {
-            if self.site.fallen().contains(&node) {
-                let output = self.site.output(node);
-                return Err(format!("node {} has ended: {}", node + 1, last_lines(&output)));
+            if self.cluster.crashed().contains(&node) {
+                let output = self.cluster.output(node);
+                return Err(format!("node {} exited unexpectedly: {}", node + 1, last_lines(&output)));
             }
-            let status = self.site.web.get(node, "/cluster", look).await.unwrap_or_default();
-            let is_ready = self.site.web.get(node, "/readyz", look).await.is_some();
+            let status = self.cluster.api.get(node, "/cluster", request_timeout).await.unwrap_or_default();
+            let is_ready = self.cluster.api.get(node, "/readyz", request_timeout).await.is_some();
             if is_ready && status["appliedIndex"].as_u64() >= Some(wanted) {
                 return Ok(());
             }
             sleep(Duration::from_millis(50)).await;
         }
-        Err(format!("node {} does not catch up: {}", node + 1, last_lines(&self.site.output(node))))
+        Err(format!("node {} did not catch up: {}", node + 1, last_lines(&self.cluster.output(node))))
     }
 }
 
-/// The end of what a node has written.
+/// The last five lines of a node's output.
 #[must_use]
 pub fn last_lines(output: &str) -> String {
     let lines: Vec<&str> = output.lines().collect();

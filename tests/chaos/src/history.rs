@@ -1,7 +1,8 @@
-//! What happened, in the order in which the harness saw it: one JSON value a line, the first of them the format.
+//! The history of a round: its events in the order in which the harness observed them, one JSON value per line. The first line gives
+//! the format version.
 //!
-//! Times are nanoseconds of the harness's steady clock since the history began. A call is written before its request is
-//! sent and its end after the answer was read, so that the operation took effect between the two.
+//! Times are nanoseconds on the harness's monotonic clock since the history began. A call is recorded before its request is sent, and
+//! its end after the response is read, so an acknowledged operation took effect between the two.
 
 mod probes;
 
@@ -15,92 +16,98 @@ use std::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::deferred::Attempt;
-use crate::op::{Answer, Op};
+use crate::op::{Op, OpResponse};
 
 pub use probes::{IsolatedFault, Probe, ProbeWrite, SyncRead, TransferAttempt};
 
-/// Version of the format; raised when a reader of the one before would misread it.
+/// The format version. Increment it when a reader of the previous version would misread the file.
 const FORMAT: u32 = 4;
 
 /// How a call ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum End {
-    /// It was answered.
-    Answered {
-        /// With what.
-        answer: Answer,
-        /// The last movement that the node had applied when it answered.
+    /// The node returned a success or a deterministic refusal.
+    #[serde(rename = "answered")]
+    Responded {
+        /// The response.
+        #[serde(rename = "answer")]
+        response: OpResponse,
+        /// The sequence number of the last movement that the node had applied when it responded.
         applied_seq: u64,
     },
-    /// It may have been done, now or later.
+    /// The operation may have been applied, or may be applied later.
     Unknown,
-    /// It was certainly not done: the code, or what failed before it was sent.
-    NotDone(String),
-    /// The answer is none that the contract knows.
-    Senseless(String),
+    /// The operation was certainly not applied. Holds the error code or the client-side reason.
+    #[serde(rename = "notDone")]
+    Rejected(String),
+    /// The response violates the API contract.
+    #[serde(rename = "senseless")]
+    Invalid(String),
 }
 
-/// One line.
+/// One line of a history.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Event {
     /// The first line.
     History {
-        /// The version of what follows.
+        /// The format version of the file.
         format: u32,
-        /// Where the schedule of faults and the load came from.
+        /// The seed of the round's fault schedule.
         seed: u64,
     },
     /// A request is about to be sent.
     Call {
-        /// When.
+        /// The time of the event.
         at: u64,
-        /// Number of the call.
+        /// The call's unique number.
         call: u64,
-        /// The shelf.
+        /// The shelf that the operation works on.
         shelf: u64,
-        /// The node, from 0.
+        /// The index of the node, from 0.
         node: usize,
-        /// How often the node had been started before.
-        life: u64,
-        /// What is asked.
+        /// The node's incarnation: how many times it had been started.
+        #[serde(rename = "life")]
+        incarnation: u64,
+        /// The requested operation.
         op: Op,
     },
     /// A call has ended.
     End {
-        /// When.
+        /// The time of the event.
         at: u64,
-        /// Number of the call.
+        /// The number of the call that ended.
         call: u64,
-        /// The node's lives by then: another than at the call when it was started in between.
-        life: u64,
-        /// How.
+        /// The node's incarnation at the end. It differs from the call's if the node restarted in between.
+        #[serde(rename = "life")]
+        incarnation: u64,
+        /// The call's outcome.
         end: End,
     },
     /// A fault begins or ends.
     Fault {
-        /// When.
+        /// The time of the event.
         at: u64,
-        /// Which, in words.
+        /// A description of the fault, or `healed`.
         what: String,
     },
-    /// Records that the feed delivered, each with its sequence and a hash of it.
+    /// Records that the feed delivered to a consumer.
     Feed {
-        /// Who reads.
+        /// The consumer's name.
         consumer: String,
-        /// From which node.
+        /// The index of the node that served the feed.
         node: usize,
-        /// What came.
+        /// The sequence number and hash of each record.
         records: Vec<(u64, u64)>,
     },
-    /// The feed refused a cursor that it had given before.
+    /// A node rejected a cursor that the feed had issued earlier.
     FeedRefused {
-        /// Who reads.
+        /// The consumer's name.
         consumer: String,
-        /// From which node.
+        /// The index of the node that rejected the cursor.
         node: usize,
-        /// The code.
+        /// The error code.
         code: String,
     },
     /// A probe's write was acknowledged, or the round ended before it was.
@@ -115,7 +122,7 @@ pub enum Event {
     Deferred(Attempt),
 }
 
-/// A history that is being written. Shared by all who take part.
+/// The writer of a history file, shared by all clients and the nemesis.
 pub struct History {
     start: Instant,
     calls: AtomicU64,
@@ -123,10 +130,10 @@ pub struct History {
 }
 
 impl History {
-    /// Begins one in a new file.
+    /// Starts a history in a new file.
     ///
     /// # Errors
-    /// When the file cannot be made.
+    /// Fails if the file cannot be created.
     pub fn create(path: &Path, seed: u64) -> io::Result<Self> {
         let file = Mutex::new(BufWriter::new(File::create_new(path)?));
         let history = Self { start: Instant::now(), calls: AtomicU64::new(0), file };
@@ -134,46 +141,46 @@ impl History {
         Ok(history)
     }
 
-    /// Nanoseconds since it began.
+    /// Nanoseconds since the history began.
     ///
     /// # Panics
-    /// After 584 years.
+    /// Panics if the count overflows `u64`, which takes 584 years.
     #[must_use]
     pub fn now(&self) -> u64 {
         u64::try_from(self.start.elapsed().as_nanos()).expect("a run is short")
     }
 
-    /// Writes that a call begins; returns its number.
-    pub fn call(&self, shelf: u64, node: usize, life: u64, op: Op) -> u64 {
+    /// Records the start of a call, and returns the call's number.
+    pub fn call(&self, shelf: u64, node: usize, incarnation: u64, op: Op) -> u64 {
         let call = self.calls.fetch_add(1, Ordering::Relaxed);
-        self.write(&Event::Call { at: self.now(), call, shelf, node, life, op });
+        self.write(&Event::Call { at: self.now(), call, shelf, node, incarnation, op });
         call
     }
 
-    /// Writes that a call has ended.
-    pub fn end(&self, call: u64, life: u64, end: End) {
-        self.write(&Event::End { at: self.now(), call, life, end });
+    /// Records the end of a call.
+    pub fn end(&self, call: u64, incarnation: u64, end: End) {
+        self.write(&Event::End { at: self.now(), call, incarnation, end });
     }
 
-    /// Writes what happened to the cluster.
+    /// Records that a fault was injected or healed.
     pub fn fault(&self, what: &str) {
         self.write(&Event::Fault { at: self.now(), what: what.to_owned() });
     }
 
-    /// Writes one line.
+    /// Appends one event.
     ///
     /// # Panics
-    /// When it cannot be written: a history with a hole proves nothing.
+    /// Panics if the write fails, because an incomplete history cannot be checked.
     pub fn write(&self, event: &Event) {
         let mut line = serde_json::to_vec(event).expect("an event is JSON");
         line.push(b'\n');
         self.file.lock().expect("no writer panics").write_all(&line).expect("the history can be written");
     }
 
-    /// Hands everything to the file.
+    /// Flushes buffered events to the file.
     ///
     /// # Panics
-    /// When it cannot be written.
+    /// Panics if the write fails.
     pub fn flush(&self) {
         self.file.lock().expect("no writer panics").flush().expect("the history can be written");
     }
@@ -182,7 +189,7 @@ impl History {
 /// Reads a history.
 ///
 /// # Errors
-/// When it cannot be read, is no history, or one of another format.
+/// Fails if the file cannot be read, is not a history, or has another format version.
 pub fn read(path: &Path) -> io::Result<Vec<Event>> {
     let invalid = |text: String| io::Error::new(io::ErrorKind::InvalidData, text);
     let mut events = Vec::new();
@@ -192,12 +199,12 @@ pub fn read(path: &Path) -> io::Result<Vec<Event>> {
         match (number, &event) {
             (0, Event::History { format: FORMAT, .. }) => {}
             (0, Event::History { format, .. }) => {
-                return Err(invalid(format!("format {format}, but {FORMAT} is known here")));
+                return Err(invalid(format!("unsupported format {format}, expected {FORMAT}")));
             }
             (0, _) => return Err(invalid("the first line does not name the format".to_owned())),
             _ => {}
         }
         events.push(event);
     }
-    if events.is_empty() { Err(invalid("it is empty".to_owned())) } else { Ok(events) }
+    if events.is_empty() { Err(invalid("the history is empty".to_owned())) } else { Ok(events) }
 }

@@ -1,56 +1,56 @@
-//! The leader is killed again and again, and it is measured how long no write is answered.
+//! Implements `--kills`: kills the leader repeatedly, and measures how long writes are unavailable each time.
 
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use crate::faults::{Fault, PATIENCE};
+use crate::faults::{Fault, TIME_LIMIT};
 use crate::history::History;
 use crate::op::Op;
 use crate::probes::{MAX_WAIT, Progress};
-use crate::site::{MEMBERS, Site};
+use crate::site::{MEMBERS, TestCluster};
 use crate::write;
 
-/// A shelf that only the measuring uses.
+/// The shelf that only this measurement uses.
 const SHELF: u64 = 0;
 
-/// Kills the leader `count` times; returns how long after each kill the first write that was begun after it was answered,
-/// whichever of the others was asked. The node stays down until the probes have recovered too.
+/// Kills the leader `count` times. Returns, for each kill, the time until a surviving node responded to a new write. The killed node
+/// stays down until the probes have recovered too.
 ///
 /// # Errors
-/// When there is no leader in time.
+/// Fails if no leader is elected in time.
 pub async fn kill_leaders(
-    site: &mut Site,
+    cluster: &mut TestCluster,
     history: &History,
     progress: &Progress,
     count: u32,
 ) -> Result<Vec<Duration>, String> {
     let create = Op::Create { item: 0, opening: 0 };
-    write::until_answered(site, history, (SHELF, &create), PATIENCE).await?;
+    write::until_completed(cluster, history, (SHELF, &create), TIME_LIMIT).await?;
     let mut outages = Vec::new();
     for number in 0..u64::from(count) {
         progress.await_all(MAX_WAIT).await;
-        let leader = site.await_leader(PATIENCE).await?;
-        // Long enough for clients to have found it.
+        let leader = cluster.await_leader(TIME_LIMIT).await?;
+        // Gives the clients time to find the leader.
         sleep(Duration::from_millis(500)).await;
         history.fault(&format!("leader-kill: node {}", leader + 1));
         let from = history.now();
-        site.kill(leader).await;
-        // Numbers that the load does not come to.
+        cluster.kill(leader).await;
+        // The event numbers are far above those of the main workload.
         let receive = Op::Receive { event: (1 << 40) + number, item: 0, qty: 1 };
-        outages.push(write::until_answered(site, history, (SHELF, &receive), PATIENCE).await?);
+        outages.push(write::until_completed(cluster, history, (SHELF, &receive), TIME_LIMIT).await?);
         progress.observe(Fault::LeaderKill.to_string(), from).await;
-        site.start_node(leader);
-        await_whole(site).await?;
+        cluster.start_node(leader);
+        await_whole(cluster).await?;
     }
     Ok(outages)
 }
 
-/// Waits until all nodes are ready: a kill with another node behind would measure something else.
-async fn await_whole(site: &Site) -> Result<(), String> {
-    let deadline = Instant::now() + PATIENCE;
+/// Waits until all nodes are ready, because a lagging node would distort the next measurement.
+async fn await_whole(cluster: &TestCluster) -> Result<(), String> {
+    let deadline = Instant::now() + TIME_LIMIT;
     for node in 0..MEMBERS {
-        while site.web.get(node, "/readyz", Duration::from_secs(2)).await.is_none() {
+        while cluster.api.get(node, "/readyz", Duration::from_secs(2)).await.is_none() {
             if Instant::now() > deadline {
                 return Err(format!("node {} is not ready", node + 1));
             }

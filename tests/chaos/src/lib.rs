@@ -1,10 +1,10 @@
-//! Chaos with real processes: a cluster of `holdfast-node`s under faults, clients that write down all that they ask and
-//! are told, and checks of what they wrote.
+//! The chaos harness: it runs a cluster of real `holdfast-node` processes under faults, records every request and response in a
+//! history, and checks that history.
 //!
-//! `wire` and `web` speak to the nodes, `clients` and `consumer` are the load, `site`, `proxy` and `namespaces` the
-//! cluster and its network, `faults` and `damage` what is done to it. `history` is the only thing that passes from there
-//! to `check`, which can be run again on the files of a round that failed. `probes` adds light traffic through the SDK, the
-//! order service and the sync service, and `deferred` adds deferred orders, blocks and store-scoped clients.
+//! `wire` and `web` talk to the nodes, and `clients` and `consumer` generate the workload. `site`, `proxy` and `namespaces` run the
+//! cluster and its network, and `faults` and `damage` inject the faults. `check` sees only the history and the ledger, so it can be
+//! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service, and
+//! `deferred` adds deferred orders, blocks and store-scoped clients.
 
 mod archive;
 mod auth;
@@ -29,8 +29,8 @@ mod web;
 pub mod wire;
 mod write;
 
-pub use check::Kinds;
-pub use faults::{Fault, Made};
+pub use check::CountsByKind;
+pub use faults::{Fault, FaultCounts};
 pub use round::{HISTORY, LEDGER, Outcome, Plan, recheck, run};
-pub use site::Ground;
+pub use site::Environment;
 pub use tally::{Load, Tally};

@@ -1,4 +1,4 @@
-//! `holdfast-chaos`: rounds of faults against clusters of real processes, or the check of a round that failed once more.
+//! `holdfast-chaos` runs rounds of faults against clusters of real processes, or rechecks the files of a failed round.
 
 use std::env;
 use std::fs;
@@ -9,18 +9,18 @@ use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Parser, Subcommand, ValueEnum};
-use holdfast_chaos::{Fault, Ground, Load, Outcome, Plan, Tally, recheck, run};
+use holdfast_chaos::{Environment, Fault, Load, Outcome, Plan, Tally, recheck, run};
 use tempfile::TempDir;
 use tokio::signal::unix::{SignalKind, signal};
 
-/// What is asked and answered is made of small pieces, and the nodes need the processors as well.
+/// The workload makes many small allocations, and a fast allocator leaves more CPU time for the nodes.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// How long processes that were killed may take to be gone.
-const GONE_WITHIN: Duration = Duration::from_secs(10);
+/// How long killed processes may take to exit.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Real nodes under faults, and the check of what their clients saw
+/// Run real nodes under faults, and check the history that their clients recorded
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-chaos")]
 struct Cli {
@@ -32,52 +32,52 @@ struct Cli {
 enum Command {
     /// Run rounds of faults
     Run(Run),
-    /// Check a history and a ledger that a round left, once more
+    /// Recheck the history and ledger of a failed round
     Check {
-        /// The directory
+        /// The directory that the round left behind
         dir: PathBuf,
     },
 }
 
 #[derive(Debug, clap::Args)]
 struct Run {
-    /// Minutes of faults; there is at least one round on each ground that they need
+    /// Minutes of fault injection; each environment that the faults need gets at least one round
     #[arg(long, default_value_t = 3.0)]
     minutes: f64,
-    /// Classes of faults, separated by commas
+    /// Faults to inject, separated by commas
     #[arg(long, default_value = MIXED, value_delimiter = ',', value_parser = classes())]
     fault: Vec<String>,
-    /// Seconds of faults in one round, which has a cluster of its own
+    /// Seconds of fault injection per round; each round starts a new cluster
     #[arg(long, default_value_t = 45, value_parser = clap::value_parser!(u64).range(1..))]
     round_seconds: u64,
-    /// Clients
+    /// Number of concurrent clients
     #[arg(long, default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..))]
     clients: u32,
-    /// Operations a second that they ask for altogether
+    /// Target operations per second across all clients
     #[arg(long, default_value_t = 1500, value_parser = clap::value_parser!(u32).range(1..))]
     rate: u32,
-    /// In place of minutes: kill the leader so often in one round, and measure how long no write is answered
+    /// Instead of --minutes, kill the leader this many times in one round and measure each write outage
     #[arg(long)]
     kills: Option<u32>,
-    /// Where the schedule of faults comes from; each round adds 1
+    /// Seed of the fault schedule; each round adds 1
     #[arg(long)]
     seed: Option<u64>,
-    /// Directory for what failing rounds leave [default: the one for temporary files]
+    /// Directory for the files of failed rounds [default: the system's temporary directory]
     #[arg(long)]
     keep: Option<PathBuf>,
 }
 
-/// Findings of each failed round that are told again at the end.
+/// How many findings of each failed round the final summary repeats.
 const FINDINGS_AT_THE_END: usize = 5;
 
-/// The name of all classes together.
+/// The `--fault` value that selects all faults.
 const MIXED: &str = "mixed";
 
-/// Set for a process that has mounts of its own.
+/// The environment variable that marks a process as already running in its own mount namespace.
 const HAS_MOUNTS: &str = "HOLDFAST_CHAOS_HAS_MOUNTS";
 
-/// Goes on in a mount namespace of its own where it may: whatever is mounted there goes with it, even when it is killed.
-fn have_own_mounts() {
+/// Re-executes this program in a private mount namespace if permitted, so that its mounts disappear even if it is killed.
+fn enter_mount_namespace() {
     let unshare = || {
         let mut command = process::Command::new("unshare");
         command.args(["--mount", "--propagation", "private"]);
@@ -92,12 +92,12 @@ fn have_own_mounts() {
     }
     if let Ok(program) = env::current_exe() {
         let error = unshare().arg(program).args(env::args_os().skip(1)).env(HAS_MOUNTS, "1").exec();
-        eprintln!("holdfast-chaos: goes on without mounts of its own: {error}");
+        eprintln!("holdfast-chaos: continuing without a private mount namespace: {error}");
     }
 }
 
 fn main() -> ExitCode {
-    have_own_mounts();
+    enter_mount_namespace();
     let done = match Cli::parse().command {
         Command::Check { dir } => check(&dir),
         Command::Run(run) => soak(&run),
@@ -119,91 +119,94 @@ fn check(dir: &Path) -> Result<ExitCode, String> {
     Ok(if report.violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// What may be asked for.
+/// The values that `--fault` accepts.
 fn classes() -> PossibleValuesParser {
     let classes = Fault::value_variants().iter().filter_map(ValueEnum::to_possible_value);
-    PossibleValuesParser::new(classes.chain([PossibleValue::new(MIXED).help("All of them")]))
+    PossibleValuesParser::new(classes.chain([PossibleValue::new(MIXED).help("All faults")]))
 }
 
-/// The classes that were asked for.
+/// The faults that the `--fault` values select.
 fn faults(names: &[String]) -> Vec<Fault> {
-    let is_asked_for = |fault: &&Fault| {
+    let is_selected = |fault: &&Fault| {
         let class = fault.to_possible_value();
         names
             .iter()
             .any(|name| name == MIXED || class.as_ref().is_some_and(|class| class.matches(name, false)))
     };
-    Fault::value_variants().iter().filter(is_asked_for).copied().collect()
+    Fault::value_variants().iter().filter(is_selected).copied().collect()
 }
 
-/// The grounds that faults need, in turn.
-fn grounds(faults: &[Fault]) -> Vec<Ground> {
-    let mut grounds: Vec<Ground> = Vec::new();
-    for ground in faults.iter().filter_map(|fault| fault.only_on()) {
-        if !grounds.contains(&ground) {
-            grounds.push(ground);
+/// The environments that the faults need.
+fn environments(faults: &[Fault]) -> Vec<Environment> {
+    let mut environments: Vec<Environment> = Vec::new();
+    for environment in faults.iter().filter_map(|fault| fault.required_environment()) {
+        if !environments.contains(&environment) {
+            environments.push(environment);
         }
     }
-    if faults.iter().any(|fault| !grounds.iter().any(|&ground| fault.fits(ground))) {
-        grounds.push(Ground::Proxies);
+    if faults.iter().any(|fault| !environments.iter().any(|&environment| fault.fits(environment))) {
+        environments.push(Environment::Proxies);
     }
-    grounds
+    environments
 }
 
-/// The ground of the next round: the one that had the fewest. Each has one, even when the time is over.
-fn next_ground(faults: &[Fault], used: &[Ground], is_over: bool) -> Option<Ground> {
-    let times = |ground: &Ground| used.iter().filter(|&other| other == ground).count();
-    grounds(faults).into_iter().min_by_key(times).filter(|ground| !is_over || times(ground) == 0)
+/// The least used environment, for the next round. After the time is up, only an environment that has had no round is returned.
+fn next_environment(faults: &[Fault], used: &[Environment], is_over: bool) -> Option<Environment> {
+    let times = |environment: &Environment| used.iter().filter(|&other| other == environment).count();
+    environments(faults)
+        .into_iter()
+        .min_by_key(times)
+        .filter(|environment| !is_over || times(environment) == 0)
 }
 
-fn soak(asked: &Run) -> Result<ExitCode, String> {
-    // Where outages are measured, nothing else is to happen.
-    let mut faults = if asked.kills.is_some() { vec![Fault::LeaderKill] } else { faults(&asked.fault) };
-    let seed = asked.seed.unwrap_or_else(|| fastrand::u64(..1 << 32));
+fn soak(args: &Run) -> Result<ExitCode, String> {
+    // Other faults would distort the outage measurement.
+    let mut faults = if args.kills.is_some() { vec![Fault::LeaderKill] } else { faults(&args.fault) };
+    let seed = args.seed.unwrap_or_else(|| fastrand::u64(..1 << 32));
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| error.to_string())?;
-    let minutes = |rounds: usize| rounds as f64 * asked.round_seconds as f64 / 60.0;
-    let is_over = |rounds| asked.kills.is_some() || minutes(rounds) >= asked.minutes;
+    let minutes = |rounds: usize| rounds as f64 * args.round_seconds as f64 / 60.0;
+    let is_over = |rounds| args.kills.is_some() || minutes(rounds) >= args.minutes;
     let (mut used, mut failed, mut tally, mut is_interrupted) =
         (Vec::new(), Vec::new(), Tally::default(), false);
-    while let Some(ground) = next_ground(&faults, &used, is_over(used.len())) {
+    while let Some(environment) = next_environment(&faults, &used, is_over(used.len())) {
         let plan = Plan {
-            faults: faults.iter().filter(|fault| fault.fits(ground)).copied().collect(),
-            ground,
-            length: Duration::from_secs(asked.round_seconds),
+            faults: faults.iter().filter(|fault| fault.fits(environment)).copied().collect(),
+            environment,
+            length: Duration::from_secs(args.round_seconds),
             seed: seed + used.len() as u64,
-            clients: asked.clients,
-            rate: asked.rate,
-            kills: asked.kills,
+            clients: args.clients,
+            rate: args.rate,
+            kills: args.kills,
         };
-        let base = asked.keep.clone().unwrap_or_else(env::temp_dir);
+        let base = args.keep.clone().unwrap_or_else(env::temp_dir);
         let dir = tempfile::Builder::new().prefix("holdfast-chaos-").tempdir_in(base);
-        let dir = dir.map_err(|error| format!("no directory: {error}"))?;
-        let round = runtime.block_on(unless_interrupted(run(dir.path(), &plan, &mut tally.made)));
+        let dir = dir.map_err(|error| format!("cannot create the round's directory: {error}"))?;
+        let round = runtime.block_on(unless_interrupted(run(dir.path(), &plan, &mut tally.injected)));
         let Some(done) = round? else {
             is_interrupted = true;
             remove(dir);
             break;
         };
         let Some(done) = done.transpose() else {
-            // What needs that ground is left out from now on.
-            faults.retain(|fault| fault.only_on() != Some(ground));
+            // The environment is unavailable on this machine, so skip the faults that need it.
+            faults.retain(|fault| fault.required_environment() != Some(environment));
             continue;
         };
-        used.push(ground);
-        print!("round {}, seed {}, {ground:?}: ", used.len(), plan.seed);
+        used.push(environment);
+        print!("round {}, seed {}, {environment:?}: ", used.len(), plan.seed);
         let findings = findings(done, &mut tally);
         if !findings.is_empty() {
-            println!("  failed; everything is kept in {}", dir.keep().display());
+            println!("  failed; its files are kept in {}", dir.keep().display());
             failed.push((used.len(), findings));
         }
     }
-    // A check that goes on is not waited for.
+    // Do not wait for a checker that is still running after an interrupt.
     runtime.shutdown_background();
     println!("{tally}");
-    let gaps = if asked.kills.is_some() || is_interrupted { Vec::new() } else { tally.gaps(&faults) };
+    let gaps = if args.kills.is_some() || is_interrupted { Vec::new() } else { tally.gaps(&faults) };
     gaps.iter().for_each(|gap| println!("failed: {gap}"));
-    // Once more, since the last lines are what is read, and may be all that is left.
+    // Repeat the findings at the end, because a truncated log may keep only the last lines.
     for (round, findings) in &failed {
         findings
             .iter()
@@ -217,10 +220,10 @@ fn soak(asked: &Run) -> Result<ExitCode, String> {
     Ok(if failed.is_empty() && gaps.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// What work comes to; none when this process is asked to end meanwhile. The work is dropped then, and the nodes end with it.
+/// Runs `work`, or returns `None` on SIGINT or SIGTERM. In that case `work` is dropped, which kills its nodes.
 async fn unless_interrupted<T>(work: impl Future<Output = T>) -> Result<Option<T>, String> {
-    let told = |kind| signal(kind).map_err(|error| format!("signals: {error}"));
-    let (mut interrupt, mut terminate) = (told(SignalKind::interrupt())?, told(SignalKind::terminate())?);
+    let listen = |kind| signal(kind).map_err(|error| format!("cannot install a signal handler: {error}"));
+    let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
     tokio::select! {
         done = work => Ok(Some(done)),
         _ = interrupt.recv() => Ok(None),
@@ -228,16 +231,16 @@ async fn unless_interrupted<T>(work: impl Future<Output = T>) -> Result<Option<T
     }
 }
 
-/// Removes what a round has left. Its nodes are killed, but some may not be gone yet, and still write.
+/// Removes a round's directory. It retries, because a killed node may still write until it has exited.
 fn remove(dir: TempDir) {
     let dir = dir.keep();
     let start = Instant::now();
-    while fs::remove_dir_all(&dir).is_err() && dir.exists() && start.elapsed() < GONE_WITHIN {
+    while fs::remove_dir_all(&dir).is_err() && dir.exists() && start.elapsed() < EXIT_TIMEOUT {
         std::thread::sleep(Duration::from_millis(10));
     }
 }
 
-/// Tells what came of a round, and adds it to the others; returns what must not be.
+/// Prints a round's outcome and adds it to the tally. Returns its error or its violations.
 fn findings(done: Result<Outcome, String>, tally: &mut Tally) -> Vec<String> {
     let outcome = match done {
         Ok(outcome) => outcome,
@@ -255,17 +258,17 @@ fn findings(done: Result<Outcome, String>, tally: &mut Tally) -> Vec<String> {
 }
 
 fn describe(outcome: &Outcome) -> String {
-    let load = Load(outcome.report.operations(), outcome.worked);
+    let load = Load(outcome.report.operations(), outcome.load_duration);
     let mut text = format!(
         "{load}; {}; {} archive hits; faults: {}",
-        outcome.report, outcome.archive_hits, outcome.made
+        outcome.report, outcome.archive_hits, outcome.injected
     );
     let mut outages = outcome.outages.clone();
     outages.sort_unstable();
     if let Some(most) = outages.last() {
         let part = |percent: usize| outages[(outages.len() * percent).div_ceil(100) - 1].as_millis();
         text += &format!(
-            "; {} leader kills: no write answered for p50 {} ms, p99 {} ms, max {} ms",
+            "; {} leader kills: write outage p50 {} ms, p99 {} ms, max {} ms",
             outages.len(),
             part(50),
             part(99),

@@ -1,8 +1,8 @@
-//! A network of the kernel's own: each node in a network namespace, joined by a bridge in another. A partition is a
-//! neighbour's false hardware address, so that packets vanish in silence, in one direction if so wished.
+//! Runs each node in its own network namespace, connected by a bridge in another one. A partition is a neighbour entry with a wrong
+//! MAC address, so that packets are dropped silently and in one direction at a time.
 //!
-//! Each namespace belongs to a keeper process that ends when its standard input closes, and goes with it, as do the links
-//! into it: nothing is left, even when the harness is killed. Needs root.
+//! A keeper process owns each namespace and exits when its standard input closes. The namespace and its links disappear with it, so
+//! nothing is left behind even if the harness is killed. This needs root.
 
 use std::process::Stdio;
 use std::time::Duration;
@@ -11,16 +11,16 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
-/// Says that it is there, and stays until its standard input closes.
+/// The keeper's shell script: it prints `ready`, and then waits until its standard input closes.
 const KEEPER: &str = "ip link set lo up && echo ready && read -r _";
 
-/// A port that nobody listens on.
-const NOBODY: u16 = 1;
+/// A port on which nothing listens.
+const CLOSED_PORT: u16 = 1;
 
 /// How long a node may take to refuse a connection.
-const REACH: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The keeper of one namespace.
+/// The process that keeps one namespace alive.
 struct Keeper {
     child: Child,
     pid: u32,
@@ -28,13 +28,13 @@ struct Keeper {
 
 /// A network of namespaces.
 pub struct Namespaces {
-    /// Of the nodes, in order; then the bridge's.
+    /// One keeper per node, in order, followed by the bridge's.
     keepers: Vec<Keeper>,
-    /// Second and third number of the addresses, so that runs do not meet.
+    /// The second and third octets of the addresses. They derive from the process ID, so that concurrent runs do not collide.
     net: (u32, u32),
 }
 
-/// Runs a program to its end.
+/// Runs a command to completion and returns its standard output.
 async fn run(line: &[&str]) -> Result<String, String> {
     let output = Command::new(line[0]).args(&line[1..]).stdin(Stdio::null()).output().await;
     let output = output.map_err(|error| format!("{}: {error}", line[0]))?;
@@ -55,12 +55,12 @@ impl Keeper {
             .kill_on_drop(true)
             .spawn()
             .map_err(|error| format!("unshare: {error}"))?;
-        let mut said = String::new();
-        let stdout = child.stdout.take().expect("its output is a pipe");
-        let told = BufReader::new(stdout).read_line(&mut said).await;
+        let mut greeting = String::new();
+        let stdout = child.stdout.take().expect("stdout is piped");
+        let read = BufReader::new(stdout).read_line(&mut greeting).await;
         match child.id() {
-            Some(pid) if told.is_ok() && said.trim() == "ready" => Ok(Self { child, pid }),
-            _ => Err("this user may not make network namespaces".to_owned()),
+            Some(pid) if read.is_ok() && greeting.trim() == "ready" => Ok(Self { child, pid }),
+            _ => Err("this user may not create network namespaces".to_owned()),
         }
     }
 
@@ -76,10 +76,10 @@ impl Keeper {
 }
 
 impl Namespaces {
-    /// Makes a network of `count` nodes, which this process can reach as well.
+    /// Creates a network of `count` nodes that this process can also reach.
     ///
     /// # Errors
-    /// When this user may not, or a program is missing: why, in one line.
+    /// Fails with a one-line reason if the user lacks permission or a program is missing.
     pub async fn make(count: usize) -> Result<Self, String> {
         let process = std::process::id();
         let net = (64 + (process >> 8) % 128, process & 0xff);
@@ -95,17 +95,17 @@ impl Namespaces {
             network.plug(&network.keepers[node], node).await?;
         }
         network.plug_harness().await?;
-        network.prove().await?;
+        network.self_test().await?;
         Ok(network)
     }
 
-    /// Not every kernel that makes such a network passes packets through it, or lets a neighbour be a false one.
-    async fn prove(&self) -> Result<(), String> {
+    /// Checks that the network works. Some kernels can create it, but do not forward packets or accept a static neighbour entry.
+    async fn self_test(&self) -> Result<(), String> {
         let (from, to) = (0, 1);
         for node in [from, to] {
-            let asked = TcpStream::connect((self.address(node), NOBODY));
-            // Nobody listens there, and a node that can be reached says so.
-            if tokio::time::timeout(REACH, asked).await.is_err() {
+            let connecting = TcpStream::connect((self.address(node), CLOSED_PORT));
+            // The port is closed, so a reachable node refuses the connection instead of timing out.
+            if tokio::time::timeout(CONNECT_TIMEOUT, connecting).await.is_err() {
                 return Err(format!("{} cannot be reached", self.address(node)));
             }
         }
@@ -122,7 +122,7 @@ impl Namespaces {
         keeper.run("ip link set eth0 up").await.map(drop)
     }
 
-    /// The harness's own way in: it goes with the bridge's namespace.
+    /// Connects the harness to the bridge. The link disappears with the bridge's namespace.
     async fn plug_harness(&self) -> Result<(), String> {
         let hub = &self.keepers[self.keepers.len() - 1];
         let (near, far) = (format!("hf{}", std::process::id()), "harness");
@@ -140,16 +140,16 @@ impl Namespaces {
         format!("10.{}.{}.{}", self.net.0, self.net.1, node + 1)
     }
 
-    /// What a command line begins with that is to run as a node.
+    /// The command prefix that runs a program in a node's namespace.
     #[must_use]
     pub fn inside(&self, node: usize) -> Vec<String> {
         self.keepers[node].enter()
     }
 
-    /// Lets every packet from one node to another vanish.
+    /// Silently drops every packet from one node to another.
     ///
     /// # Errors
-    /// When that cannot be done.
+    /// Fails if the `ip` command fails.
     pub async fn cut(&self, from: usize, to: usize) -> Result<(), String> {
         let line =
             format!("ip neigh replace {} lladdr 02:00:00:00:00:01 dev eth0 nud permanent", self.address(to));
@@ -159,10 +159,10 @@ impl Namespaces {
     /// Lets packets from one node to another pass again.
     ///
     /// # Errors
-    /// When that cannot be done.
+    /// Fails if the `ip` command fails.
     pub async fn heal(&self, from: usize, to: usize) -> Result<(), String> {
         let entry = format!("{} dev eth0", self.address(to));
-        // The entry is not there when nothing was cut.
+        // The entry exists only if the link was cut.
         let known = self.keepers[from].run(&format!("ip neigh show {entry} nud permanent")).await?;
         if known.is_empty() {
             return Ok(());
@@ -170,11 +170,11 @@ impl Namespaces {
         self.keepers[from].run(&format!("ip neigh del {entry}")).await.map(drop)
     }
 
-    /// Ends every namespace and waits until it is gone.
+    /// Stops every keeper and waits for it to exit, which removes its namespace.
     pub async fn remove(mut self) {
         for keeper in &mut self.keepers {
             drop(keeper.child.stdin.take());
-            // It has nothing to do but to end.
+            // The keeper exits as soon as its standard input closes.
             drop(keeper.child.wait().await);
         }
     }

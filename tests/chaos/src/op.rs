@@ -1,235 +1,234 @@
-//! What clients ask for and what they are told, in the few words that the checks need.
+//! The operations of the main workload and their responses, reduced to the fields that the checkers need.
 //!
-//! Stock lies on *shelves*: two rows of one store and one of another, which only operations of that shelf touch. So the
-//! history falls into parts that are checked by themselves, a hold over two rows is still a hold of two lines, and goods go
-//! from store to store.
+//! Each operation works on one *shelf*: a group of two rows in one store and one row in a second store. Shelves are independent, so
+//! the history of each can be checked separately, and still includes multi-line holds and transfers between stores.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The rows of a shelf, by their items: two of its own store, and one of the other.
+/// The item IDs of a shelf's rows: two in its first store, and one in its second.
 pub const ITEMS: [&str; 3] = ["A", "B", "A"];
 
-/// The row of the other store. Holds have none of it.
+/// The index of the row in the second store. Holds never use it.
 pub const AWAY: usize = 2;
 
-/// The row of a shelf's own store from which goods go to the other, and back.
+/// The index of the first store's row that sends and receives transfers.
 pub const HOME: usize = 0;
 
-/// A number for each line of a hold.
+/// A quantity for each line of a hold.
 pub type Lines = [u64; 2];
 
-/// Something that is asked of one shelf. Numbers that name a thing are never used for another within a run.
+/// An operation on one shelf. The numbers of holds, orders, transfers, keys and events are unique within a round.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Op {
-    /// A new row.
+    /// Creates a row.
     Create {
-        /// Its place on the shelf.
+        /// The row's index on the shelf.
         item: usize,
-        /// What is on hand.
+        /// The opening stock.
         opening: u64,
     },
-    /// A hold; a line of 0 is none.
+    /// Creates a hold. A line with quantity 0 is omitted.
     Reserve {
-        /// Its number.
+        /// The hold.
         hold: u64,
-        /// How much of each row.
+        /// The quantity of each line.
         lines: Lines,
-        /// When it ends, in seconds.
+        /// The hold's TTL in seconds, or `None` if it never expires.
         ttl_seconds: Option<u64>,
     },
-    /// The hold is sold.
+    /// Confirms a hold.
     Confirm {
-        /// Its number.
+        /// The hold.
         hold: u64,
     },
-    /// The hold is given back.
+    /// Releases a hold.
     Release {
-        /// Its number.
+        /// The hold.
         hold: u64,
     },
-    /// A part of the hold is sold.
+    /// Confirms part of a hold.
     ConfirmPart {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The hold's number.
+        /// The hold.
         hold: u64,
-        /// How much of each row.
+        /// The quantity of each line.
         lines: Lines,
     },
-    /// A part of the hold is given back.
+    /// Releases part of a hold.
     ReleasePart {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The hold's number.
+        /// The hold.
         hold: u64,
-        /// How much of each row.
+        /// The quantity of each line.
         lines: Lines,
     },
-    /// The hold is sold, even when its time is over, if the stock is there.
+    /// Confirms a hold, and first reserves its stock again if it has expired.
     Reacquire {
-        /// Its number.
+        /// The hold.
         hold: u64,
     },
-    /// The hold lasts longer, once, under an idempotency key.
+    /// Extends a hold's TTL under an idempotency key. Each hold is extended at most once.
     Extend {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The hold's number.
+        /// The hold.
         hold: u64,
-        /// How long from now on, in seconds: longer than any hold lasts.
+        /// The new TTL in seconds, which exceeds every initial TTL.
         ttl_seconds: u64,
     },
-    /// What is kept back and what may be sold beyond what is there, under an idempotency key. No two of a row are the same.
+    /// Sets a row's safety stock and backorder limit under an idempotency key. No two policies of a row have the same values.
     SetPolicy {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// What is kept back.
+        /// The units that may not be sold.
         safety_stock: u64,
-        /// What may be owed.
+        /// The units that may be sold beyond the available stock.
         backorder_limit: u64,
     },
-    /// No new holds, under an idempotency key.
+    /// Retires a row under an idempotency key, so that it accepts no new holds.
     Retire {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
     },
-    /// A stocktake, as an event.
+    /// Reports a stock count as a store event.
     Count {
-        /// Number of the event.
+        /// The number of the event.
         event: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// How much was there.
+        /// The counted units.
         counted: u64,
     },
-    /// Goods for the other store, or from there.
+    /// Ships a transfer between the shelf's two stores.
     Send {
-        /// Number of the transfer.
+        /// The number of the transfer.
         transfer: u64,
-        /// From the other store.
+        /// Whether the transfer goes from the second store to the first.
         back: bool,
-        /// How much.
+        /// The number of units.
         qty: u64,
-        /// Whether they arrive in the same step.
+        /// Whether the transfer is received in the same operation.
         at_once: bool,
     },
-    /// What is under way arrives.
+    /// Receives all units of a transfer that are in transit.
     Arrive {
         /// The transfer.
         transfer: u64,
     },
-    /// A part of what is under way arrives.
+    /// Receives some units of a transfer.
     ArrivePart {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
         /// The transfer.
         transfer: u64,
-        /// How much.
+        /// The number of units.
         qty: u64,
     },
-    /// What is under way will not arrive.
+    /// Closes a transfer, and records the units in transit as a shortfall.
     Close {
         /// The transfer.
         transfer: u64,
     },
-    /// The goods go back.
+    /// Cancels a transfer, and returns its units to the source.
     Recall {
         /// The transfer.
         transfer: u64,
     },
-    /// A correction, under an idempotency key.
+    /// Adjusts a row's stock under an idempotency key.
     Adjust {
-        /// Number of the key.
+        /// The number of the idempotency key.
         key: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// By how much.
+        /// The change in available units.
         delta: i64,
     },
-    /// A store's sale, as an event.
+    /// Reports a sale as a store event.
     Sale {
-        /// Number of the event.
+        /// The number of the event.
         event: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// How much.
+        /// The number of units.
         qty: u64,
     },
-    /// A delivery, as an event.
+    /// Reports a delivery as a store event.
     Receive {
-        /// Number of the event.
+        /// The number of the event.
         event: u64,
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// How much.
+        /// The number of units.
         qty: u64,
     },
-    /// An order and its hold.
+    /// Places an order, which creates its hold.
     Place {
-        /// Number of the order and of its hold.
+        /// The number of the order and of its hold.
         order: u64,
-        /// How much of each row.
+        /// The quantity of each line.
         lines: Lines,
-        /// When the hold ends, in seconds.
+        /// The hold's TTL in seconds, or `None` if it never expires.
         ttl_seconds: Option<u64>,
     },
-    /// A payment that succeeded.
+    /// Reports a successful payment.
     Pay {
         /// The order.
         order: u64,
-        /// Number of the payment.
+        /// The number of the payment.
         payment: u64,
     },
-    /// The order is taken back.
+    /// Cancels an order.
     Cancel {
         /// The order.
         order: u64,
     },
-    /// A look at a row.
+    /// Reads a row.
     ReadRow {
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// Whether any past state will do.
+        /// Whether the read is local, and so may be stale, rather than linearizable.
         local: bool,
     },
-    /// A look at a hold.
+    /// Reads a hold.
     ReadHold {
-        /// Its number.
+        /// The hold.
         hold: u64,
     },
-    /// A look at an order.
+    /// Reads an order.
     ReadOrder {
-        /// Its number.
+        /// The order.
         order: u64,
     },
-    /// A look at a transfer.
+    /// Reads a transfer.
     ReadTransfer {
-        /// Its number.
+        /// The transfer.
         transfer: u64,
     },
-    /// A look at a row as it was.
+    /// Reads a row as of an earlier sequence number.
     ReadPast {
-        /// The row.
+        /// The row's index on the shelf.
         item: usize,
-        /// Right after this movement.
+        /// The sequence number of the last movement to include.
         seq: u64,
     },
-    /// What nobody asks for: the hold's time is over.
+    /// Expires a hold. The cluster does this by itself, and no client sends it.
     Expire {
-        /// Its number.
+        /// The hold.
         hold: u64,
     },
 }
 
 impl Op {
-    /// The kinds of what clients ask for.
+    /// The kinds of operation that clients send, as the report names them.
     pub const KINDS: [&str; 26] = [
         "create",
         "reserve",
@@ -256,10 +255,10 @@ impl Op {
         "read",
         "read local",
         "read past",
-        "look",
+        "read by id",
     ];
 
-    /// Its kind, in the words of [`Self::KINDS`].
+    /// The operation's kind, as the report names it.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
         match self {
@@ -288,12 +287,12 @@ impl Op {
             Self::ReadRow { local: false, .. } => "read",
             Self::ReadRow { local: true, .. } => "read local",
             Self::ReadPast { .. } => "read past",
-            Self::ReadHold { .. } | Self::ReadOrder { .. } | Self::ReadTransfer { .. } => "look",
+            Self::ReadHold { .. } | Self::ReadOrder { .. } | Self::ReadTransfer { .. } => "read by id",
             Self::Expire { .. } => "expire",
         }
     }
 
-    /// Whether it changes nothing.
+    /// Whether the operation is read-only.
     #[must_use]
     pub const fn is_read(&self) -> bool {
         matches!(
@@ -306,13 +305,13 @@ impl Op {
         )
     }
 
-    /// Whether it is a look that shows the past, or may.
+    /// Whether the operation is a local or historical read, which need not be linearizable.
     #[must_use]
-    pub const fn is_of_the_past(&self) -> bool {
+    pub const fn may_be_stale(&self) -> bool {
         matches!(self, Self::ReadRow { local: true, .. } | Self::ReadPast { .. })
     }
 
-    /// Whether another operation can have done the same before, so that it is told that it repeats.
+    /// Whether a different operation can have made the same change, so that this one is acknowledged as a replay.
     #[must_use]
     pub const fn may_repeat_another(&self) -> bool {
         matches!(
@@ -326,9 +325,9 @@ impl Op {
         )
     }
 
-    /// The hold that it makes, and how many seconds that has, when it has an end.
+    /// The number and TTL in seconds of the hold that the operation creates, if that hold has a TTL.
     #[must_use]
-    pub const fn makes_ending_hold(&self) -> Option<(u64, u64)> {
+    pub const fn expiring_hold(&self) -> Option<(u64, u64)> {
         match self {
             Self::Reserve { hold, ttl_seconds: Some(seconds), .. } => Some((*hold, *seconds)),
             Self::Place { order, ttl_seconds: Some(seconds), .. } => Some((*order, *seconds)),
@@ -337,165 +336,165 @@ impl Op {
     }
 }
 
-/// Where a hold stands.
+/// The status of a hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum HoldStatus {
-    /// Open.
+    /// The hold still reserves stock.
     Held,
-    /// Sold.
+    /// The hold has ended, and at least some of its units were sold.
     Confirmed,
-    /// Given back.
+    /// The hold was released.
     Released,
-    /// Over.
+    /// The hold's TTL elapsed.
     Expired,
 }
 
-/// Where an order stands.
+/// The status of an order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum OrderStatus {
-    /// Its hold is open.
+    /// The order is unpaid, and its hold is open.
     Placed,
-    /// Sold.
+    /// The order was paid, and its hold confirmed.
     Paid,
-    /// Taken back.
+    /// The order was cancelled.
     Cancelled,
-    /// Not paid in time.
+    /// The order was not paid in time.
     Expired,
 }
 
-/// Where a payment stands.
+/// The status of a payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum PaymentStatus {
-    /// The goods were sold for it.
+    /// The payment paid for the order.
     Accepted,
-    /// It is owed to the buyer.
+    /// The payment must be refunded to the buyer.
     RefundDue,
 }
 
-/// Where a transfer stands.
+/// The status of a transfer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum TransferStatus {
-    /// Something is under way.
+    /// Some units are in transit.
     Shipped,
-    /// It is over.
+    /// The transfer was fully received, or closed with a shortfall.
     Received,
-    /// It was taken back.
+    /// The transfer was cancelled.
     Cancelled,
 }
 
-/// A row as somebody was told of it.
+/// A row as a response reports it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct RowSeen {
-    /// Not held.
+pub struct RowView {
+    /// The available units.
     pub available: i64,
-    /// Held.
+    /// The reserved units.
     pub reserved: u64,
     /// The row's change counter.
     pub version: u64,
-    /// Its last movement.
+    /// The sequence number of the row's last movement.
     pub last_seq: u64,
-    /// Arrived since it was made.
+    /// The units received since the row was created.
     pub received: u64,
-    /// Sum of its corrections.
+    /// The sum of all adjustments.
     pub adjusted: i64,
-    /// Sold.
+    /// The units sold.
     pub sold: u64,
-    /// Sum of what stocktakes corrected.
+    /// The sum of the corrections made by stock counts.
     pub counted: i64,
-    /// Came from the other store.
+    /// The units transferred into this row.
     pub transferred_in: u64,
-    /// Went to the other store.
+    /// The units transferred out of this row.
     pub transferred_out: u64,
-    /// Kept back.
+    /// The units that may not be sold.
     pub safety_stock: u64,
-    /// May be owed.
+    /// The units that may be sold beyond the available stock.
     pub backorder_limit: u64,
-    /// No new holds.
+    /// Whether the row refuses new holds.
     pub retired: bool,
 }
 
-/// A row as it was, as somebody was told of it.
+/// A row as a historical read reports it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct PastSeen {
-    /// Not held.
+pub struct HistoricalRowView {
+    /// The available units.
     pub available: i64,
-    /// Held.
+    /// The reserved units.
     pub reserved: u64,
     /// The row's change counter.
     pub version: u64,
-    /// Its last movement.
+    /// The sequence number of the row's last movement.
     pub last_seq: u64,
 }
 
-/// A hold as somebody was told of it: status, and of each line what is reserved, confirmed, released and expired.
+/// A hold as a response reports it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct HoldSeen {
-    /// Where it stands.
+pub struct HoldView {
+    /// The hold's status.
     pub status: HoldStatus,
-    /// What became of its lines.
+    /// The reserved, confirmed, released and expired units of each line.
     pub lines: [[u64; 4]; 2],
 }
 
-/// An order as somebody was told of it.
+/// An order as a response reports it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct OrderSeen {
-    /// Where it stands.
+pub struct OrderView {
+    /// The order's status.
     pub status: OrderStatus,
-    /// What became of its hold's lines.
+    /// The reserved, confirmed, released and expired units of each line of the order's hold.
     pub lines: [[u64; 4]; 2],
-    /// Its payments.
+    /// The status of each payment, by its number.
     pub payments: BTreeMap<u64, PaymentStatus>,
 }
 
-/// A transfer as somebody was told of it.
+/// A transfer as a response reports it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct TransferSeen {
-    /// Where it stands.
+pub struct TransferView {
+    /// The transfer's status.
     pub status: TransferStatus,
-    /// Sent.
+    /// The units shipped.
     pub qty: u64,
-    /// Arrived.
+    /// The units received.
     pub received: u64,
-    /// Will not arrive.
+    /// The units that were still in transit when the transfer was closed.
     pub shortfall: u64,
-    /// Went back.
+    /// The units returned to the source by a cancellation.
     pub returned: u64,
 }
 
-/// What came of an operation.
+/// The result of an operation.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Reply {
-    /// The row after it.
-    Row(RowSeen),
-    /// The hold after it.
-    Hold(HoldSeen),
-    /// The order after it.
-    Order(OrderSeen),
-    /// The transfer after it.
-    Transfer(TransferSeen),
-    /// The row as it was.
-    Past(PastSeen),
+    /// The row after the operation.
+    Row(RowView),
+    /// The hold after the operation.
+    Hold(HoldView),
+    /// The order after the operation.
+    Order(OrderView),
+    /// The transfer after the operation.
+    Transfer(TransferView),
+    /// The row as of the requested sequence number.
+    Past(HistoricalRowView),
     /// A probe's write succeeded. The body is not recorded, because each service has its own.
     Acknowledged,
-    /// A deterministic no, by its code.
+    /// A deterministic refusal, with its error code.
     Refused(String),
-    /// A no for lack of stock: what was to be had of each row that was short.
+    /// An `insufficient_stock` refusal, with the reported availability of each row that had too little stock.
     Short([Option<i64>; 3]),
 }
 
-/// An answer: what came of the operation, and whether it had been done before.
+/// A response: the result of an operation, and whether it was a replay.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Answer {
-    /// What came of it.
+pub struct OpResponse {
+    /// The operation's result.
     pub reply: Reply,
-    /// It repeats what was done before, and changed nothing.
+    /// Whether the response replays an earlier result, so that this call changed nothing.
     pub repeated: bool,
 }

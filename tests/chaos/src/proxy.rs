@@ -1,7 +1,7 @@
-//! The network between the nodes: each directed link of two members is a pair of proxies, one for each port, whose
-//! weather the harness makes.
+//! The network between the nodes. Each directed link between two members is a pair of TCP proxies, one per port, into which the
+//! harness injects faults.
 //!
-//! Bytes that are held up by a cut are delivered when it ends, as TCP's repeats would, unless the connection broke.
+//! Bytes blocked by a cut are delivered when it heals, as TCP retransmission would do, unless the connection was reset.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -14,92 +14,93 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// Bytes that travel in one piece.
-const PIECE_BYTES: usize = 64 << 10;
+/// The most bytes that a proxy forwards in one chunk.
+const CHUNK_BYTES: usize = 64 << 10;
 
-/// How bytes fare from one member to another.
+/// The condition of a directed link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Weather {
-    /// They pass.
+pub enum LinkState {
+    /// The link forwards traffic normally.
     Clear,
-    /// None pass; open connections break, or wait.
+    /// The link forwards nothing.
     Cut {
-        /// Whether they break.
+        /// Whether open connections are reset. Otherwise they stall.
         breaks: bool,
     },
-    /// Each piece takes up to so many milliseconds longer.
+    /// The link delays each chunk by a random time.
     Slow {
-        /// At most.
+        /// The longest delay, in milliseconds.
         max_ms: u64,
     },
-    /// A connection breaks at so many of a thousand pieces.
+    /// The link resets connections at random.
     Lossy {
-        /// Of a thousand.
+        /// The probability of a reset per chunk, in thousandths.
         permille: u32,
     },
 }
 
 /// All links of a cluster.
 pub struct Links {
-    weather: BTreeMap<(usize, usize), watch::Sender<Weather>>,
+    link_state: BTreeMap<(usize, usize), watch::Sender<LinkState>>,
     via: Vec<String>,
     _proxies: JoinSet<()>,
 }
 
-/// What one direction of a link is told.
-type Forecast = watch::Receiver<Weather>;
+/// Watches the state of one direction of a link.
+type LinkWatch = watch::Receiver<LinkState>;
 
 impl Links {
-    /// Links between members with these peer and HTTP addresses.
+    /// Starts proxies between all members, given each member's peer and HTTP address.
     ///
     /// # Errors
-    /// When no port is free.
+    /// Fails if no port is free.
     pub async fn between(members: &[(String, String)]) -> io::Result<Self> {
         let count = members.len();
         let pairs = (0..count).flat_map(|from| (0..count).map(move |to| (from, to)));
-        let weather: BTreeMap<(usize, usize), watch::Sender<Weather>> = pairs
+        let link_state: BTreeMap<(usize, usize), watch::Sender<LinkState>> = pairs
             .filter(|(from, to)| from != to)
-            .map(|pair| (pair, watch::Sender::new(Weather::Clear)))
+            .map(|pair| (pair, watch::Sender::new(LinkState::Clear)))
             .collect();
         let mut proxies = JoinSet::new();
         let mut via = vec![Vec::new(); count];
-        for &(from, to) in weather.keys() {
+        for &(from, to) in link_state.keys() {
             let (peer, http) = &members[to];
             for target in [peer, http] {
                 let listener = TcpListener::bind("127.0.0.1:0").await?;
                 via[from].push(format!("{target}={}", listener.local_addr()?));
                 let target: SocketAddr = target.parse().expect("a node has an address");
-                let (there, back) = (weather[&(from, to)].subscribe(), weather[&(to, from)].subscribe());
+                let (there, back) =
+                    (link_state[&(from, to)].subscribe(), link_state[&(to, from)].subscribe());
                 proxies.spawn(serve(listener, target, there, back));
             }
         }
         let via = via.into_iter().map(|list| list.join(",")).collect();
-        Ok(Self { weather, via, _proxies: proxies })
+        Ok(Self { link_state, via, _proxies: proxies })
     }
 
-    /// The detours that a member is started with.
+    /// The `--via` value that routes a member's outgoing connections through its proxies.
     #[must_use]
     pub fn via(&self, member: usize) -> &str {
         &self.via[member]
     }
 
-    /// Makes the weather from one member to another.
+    /// Sets the state of the link from one member to another.
     ///
     /// # Panics
-    /// When there is no such link.
-    pub fn set(&self, from: usize, to: usize, weather: Weather) {
-        self.weather[&(from, to)].send_replace(weather);
+    /// Panics if there is no such link.
+    pub fn set(&self, from: usize, to: usize, link_state: LinkState) {
+        self.link_state[&(from, to)].send_replace(link_state);
     }
 
-    /// Makes all weather clear.
+    /// Heals all links.
     pub fn clear(&self) {
-        for weather in self.weather.values() {
-            weather.send_replace(Weather::Clear);
+        for link_state in self.link_state.values() {
+            link_state.send_replace(LinkState::Clear);
         }
     }
 }
 
-async fn serve(listener: TcpListener, target: SocketAddr, there: Forecast, back: Forecast) {
+async fn serve(listener: TcpListener, target: SocketAddr, there: LinkWatch, back: LinkWatch) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {
@@ -113,10 +114,10 @@ async fn serve(listener: TcpListener, target: SocketAddr, there: Forecast, back:
     }
 }
 
-/// One connection, until it ends at either side or breaks.
-async fn carry(near: TcpStream, target: SocketAddr, mut there: Forecast, back: Forecast) {
-    // A SYN gets through no cut.
-    if there.wait_for(|weather| !matches!(weather, Weather::Cut { .. })).await.is_err() {
+/// Proxies one connection until it is closed or reset.
+async fn carry(near: TcpStream, target: SocketAddr, mut there: LinkWatch, back: LinkWatch) {
+    // A cut also blocks new connections.
+    if there.wait_for(|state| !matches!(state, LinkState::Cut { .. })).await.is_err() {
         return;
     }
     let Ok(far) = TcpStream::connect(target).await else { return };
@@ -125,49 +126,49 @@ async fn carry(near: TcpStream, target: SocketAddr, mut there: Forecast, back: F
     }
     let (near_read, near_write) = near.into_split();
     let (far_read, far_write) = far.into_split();
-    // When one direction breaks, both do.
+    // An error in either direction closes both.
     let both = tokio::try_join!(pipe(near_read, far_write, there), pipe(far_read, near_write, back));
     drop(both);
 }
 
-async fn pipe(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, mut weather: Forecast) -> io::Result<()> {
-    let mut piece = vec![0; PIECE_BYTES];
+async fn pipe(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, mut link_state: LinkWatch) -> io::Result<()> {
+    let mut chunk = vec![0; CHUNK_BYTES];
     loop {
         let length = tokio::select! {
-            read = from.read(&mut piece) => read?,
-            () = broken(&mut weather) => return Err(io::ErrorKind::ConnectionReset.into()),
+            read = from.read(&mut chunk) => read?,
+            () = broken(&mut link_state) => return Err(io::ErrorKind::ConnectionReset.into()),
         };
-        pass(&mut weather).await?;
+        pass(&mut link_state).await?;
         if length == 0 {
             return to.shutdown().await;
         }
-        to.write_all(&piece[..length]).await?;
+        to.write_all(&chunk[..length]).await?;
     }
 }
 
-/// Resolves when the weather breaks connections.
-async fn broken(weather: &mut Forecast) {
-    let breaks = weather.wait_for(|weather| matches!(weather, Weather::Cut { breaks: true })).await.is_ok();
+/// Resolves when the link enters a state that resets open connections.
+async fn broken(link_state: &mut LinkWatch) {
+    let breaks = link_state.wait_for(|state| matches!(state, LinkState::Cut { breaks: true })).await.is_ok();
     if !breaks {
         std::future::pending::<()>().await;
     }
 }
 
-/// Waits until a piece may pass.
-async fn pass(weather: &mut Forecast) -> io::Result<()> {
+/// Waits until the link may forward a chunk, or fails if the connection must be reset.
+async fn pass(link_state: &mut LinkWatch) -> io::Result<()> {
     loop {
-        let now = *weather.borrow_and_update();
+        let now = *link_state.borrow_and_update();
         match now {
-            Weather::Clear => return Ok(()),
-            Weather::Cut { breaks: true } => return Err(io::ErrorKind::ConnectionReset.into()),
-            Weather::Cut { breaks: false } => {
-                weather.changed().await.map_err(|_| io::ErrorKind::ConnectionReset)?;
+            LinkState::Clear => return Ok(()),
+            LinkState::Cut { breaks: true } => return Err(io::ErrorKind::ConnectionReset.into()),
+            LinkState::Cut { breaks: false } => {
+                link_state.changed().await.map_err(|_| io::ErrorKind::ConnectionReset)?;
             }
-            Weather::Slow { max_ms } => {
+            LinkState::Slow { max_ms } => {
                 tokio::time::sleep(Duration::from_millis(fastrand::u64(0..=max_ms))).await;
                 return Ok(());
             }
-            Weather::Lossy { permille } => {
+            LinkState::Lossy { permille } => {
                 return if fastrand::u32(0..1000) < permille {
                     Err(io::ErrorKind::ConnectionReset.into())
                 } else {
@@ -182,7 +183,7 @@ async fn pass(weather: &mut Forecast) -> io::Result<()> {
 mod tests {
     use super::*;
 
-    /// Two members, of which the second sends back what it gets; and a connection from the first to it.
+    /// Creates links between two members, of which the second is an echo server, and connects from the first to the second.
     async fn connected() -> (Links, TcpStream) {
         let echo = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = echo.local_addr().unwrap().to_string();
@@ -194,8 +195,8 @@ mod tests {
                 });
             }
         });
-        let nobody = "127.0.0.1:1".to_owned();
-        let links = Links::between(&[(nobody.clone(), nobody.clone()), (address, nobody)]).await.unwrap();
+        let unused = "127.0.0.1:1".to_owned();
+        let links = Links::between(&[(unused.clone(), unused.clone()), (address, unused)]).await.unwrap();
         let proxy = links.via(0).split([',', '=']).nth(1).unwrap();
         let stream = TcpStream::connect(proxy).await.unwrap();
         (links, stream)
@@ -208,14 +209,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_a_cut_holds_up_is_delivered_when_it_ends() {
+    async fn bytes_blocked_by_a_cut_are_delivered_when_it_heals() {
         let (links, mut stream) = connected().await;
         assert!(echoes(&mut stream, b"before").await);
         for (from, to) in [(0, 1), (1, 0)] {
-            links.set(from, to, Weather::Cut { breaks: false });
+            links.set(from, to, LinkState::Cut { breaks: false });
             stream.write_all(b"during").await.unwrap();
             let none = tokio::time::timeout(Duration::from_millis(30), stream.peek(&mut [0])).await;
-            assert!(none.is_err(), "nothing passes");
+            assert!(none.is_err(), "a cut link delivers nothing");
             links.clear();
             let mut back = [0; 6];
             stream.read_exact(&mut back).await.unwrap();
@@ -224,19 +225,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_cut_that_breaks_ends_open_connections() {
+    async fn a_breaking_cut_resets_open_connections() {
         let (links, mut stream) = connected().await;
         assert!(echoes(&mut stream, b"before").await);
-        links.set(1, 0, Weather::Cut { breaks: true });
+        links.set(1, 0, LinkState::Cut { breaks: true });
         assert!(!echoes(&mut stream, b"during").await);
     }
 
     #[tokio::test]
-    async fn slow_and_lossy_links_deliver_whole_or_break() {
+    async fn a_slow_link_delivers_all_bytes_and_a_lossy_link_resets_the_connection() {
         let (links, mut stream) = connected().await;
-        links.set(0, 1, Weather::Slow { max_ms: 5 });
+        links.set(0, 1, LinkState::Slow { max_ms: 5 });
         assert!(echoes(&mut stream, &[7; 50_000]).await);
-        links.set(0, 1, Weather::Lossy { permille: 1000 });
+        links.set(0, 1, LinkState::Lossy { permille: 1000 });
         assert!(!echoes(&mut stream, b"lost").await);
     }
 }

@@ -1,5 +1,5 @@
-//! One round: a new cluster, clients and readers, faults, then everything healed, life demanded, and all that was seen
-//! checked. A round that passes leaves nothing; one that fails leaves its directory.
+//! Runs one round: starts a cluster, its clients and its feed consumers, injects faults, heals them, waits for recovery and checks the
+//! history. Only a failed round keeps its directory.
 
 use std::fs;
 use std::io::Write;
@@ -16,22 +16,22 @@ use crate::archive::{self, HitCounter};
 use crate::auth::{self, StoreKeys};
 use crate::check::{Report, check};
 use crate::clients::Clients;
-use crate::consumer::{Consumer, Way};
+use crate::consumer::{Consumer, Transport};
 use crate::deferred::DeferredClients;
-use crate::faults::{Fault, Made, Nemesis, last_lines};
+use crate::faults::{Fault, FaultCounts, Nemesis, last_lines};
 use crate::history::{self, History};
 use crate::kills;
 use crate::probes::Probes;
-use crate::site::{Ground, MEMBERS, Site};
-use crate::web::Web;
+use crate::site::{Environment, MEMBERS, TestCluster};
+use crate::web::ApiClient;
 
-/// How long the healed cluster may take to be whole again: a bound on liveness.
-const RECOVERY: Duration = Duration::from_secs(90);
+/// The liveness bound: how long the healed cluster may take to recover.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// How long one page of the ledger, or an audit, may take.
-const PAGE: Duration = Duration::from_secs(60);
+/// The timeout for reading one ledger page or running one audit.
+const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Records on one page.
+/// The number of records per ledger page.
 const PAGE_RECORDS: u64 = 5000;
 
 /// A round at least this long fails unless a look-up has found an archived record.
@@ -40,97 +40,104 @@ const MIN_LENGTH_FOR_HITS: Duration = Duration::from_secs(10);
 /// A round at least this long fails unless the deferred workload has reached every required case.
 const MIN_LENGTH_FOR_COVERAGE: Duration = Duration::from_secs(45);
 
-/// The file of the history.
+/// The name of the history file in a round's directory.
 pub const HISTORY: &str = "history.jsonl";
 
-/// The file of the ledger.
+/// The name of the ledger file in a round's directory.
 pub const LEDGER: &str = "ledger.jsonl";
 
-/// What a round is made of.
+/// The parameters of a round.
 #[derive(Debug, Clone)]
 pub struct Plan {
     /// The faults to choose from.
     pub faults: Vec<Fault>,
-    /// What is between the nodes.
-    pub ground: Ground,
-    /// How long there are faults.
+    /// The network and disks that the nodes run on.
+    pub environment: Environment,
+    /// How long faults are injected.
     pub length: Duration,
-    /// Where the schedule of faults comes from.
+    /// The seed of the fault schedule.
     pub seed: u64,
-    /// Clients.
+    /// The number of concurrent clients.
     pub clients: u32,
-    /// Operations a second that they ask for altogether.
+    /// The target operations per second across all clients.
     pub rate: u32,
-    /// In place of a length: kill the leader so often, and measure.
+    /// If set, the round ignores `length`, kills the leader this many times and measures each outage.
     pub kills: Option<u32>,
 }
 
-/// What came of a round.
+/// The results of a round.
 #[derive(Debug, Default)]
 pub struct Outcome {
-    /// What the checks say.
+    /// The checkers' report.
     pub report: Report,
-    /// How long clients worked.
-    pub worked: Duration,
-    /// What was made.
-    pub made: Made,
-    /// How long no write was answered after each kill of a leader.
+    /// How long the clients ran.
+    pub load_duration: Duration,
+    /// The counts of injected faults.
+    pub injected: FaultCounts,
+    /// The write outage after each leader kill, with `--kills`.
     pub outages: Vec<Duration>,
     /// A lower bound on the look-ups that found an archived record.
     pub archive_hits: u64,
 }
 
-/// Runs a round in a directory, and adds its faults to those of the run. None when its ground cannot be had here.
+/// Runs a round in `dir`, and adds its faults to the run's counts. Returns `None` if its environment is unavailable on this machine.
 ///
 /// # Errors
-/// When the cluster does not behave as it must; the checks' own findings are in the report.
-pub async fn run(dir: &Path, plan: &Plan, made: &mut Made) -> Result<Option<Outcome>, String> {
-    let Some(site) = Site::start(dir, plan.ground).await? else { return Ok(None) };
+/// Fails if the cluster does not start, react to a fault or recover correctly. The checkers' violations are in the report instead.
+pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<Option<Outcome>, String> {
+    let Some(cluster) = TestCluster::start(dir, plan.environment).await? else { return Ok(None) };
     let history = History::create(&dir.join(HISTORY), plan.seed).map_err(|error| error.to_string())?;
     let history = Arc::new(history);
-    let web = site.web.clone();
-    let started = match prepare(&web, plan).await {
-        Ok(keys) => Probes::start(&site, &history, dir, RECOVERY).await.map(|probes| (probes, keys)),
+    let api = cluster.api.clone();
+    let started = match prepare(&api, plan).await {
+        Ok(keys) => {
+            Probes::start(&cluster, &history, dir, RECOVERY_TIMEOUT).await.map(|probes| (probes, keys))
+        }
         Err(why) => Err(why),
     };
     let (probes, keys) = match started {
         Ok(started) => started,
         Err(why) => {
-            site.end(true).await?;
+            cluster.end(true).await?;
             return Err(why);
         }
     };
-    let readers = Readers::start(&web, &history);
-    let mut nemesis = Nemesis::new(site, &history, probes.progress(), &plan.faults, plan.seed, made);
+    let readers = Readers::start(&api, &history);
+    let mut nemesis = Nemesis::new(cluster, &history, probes.progress(), &plan.faults, plan.seed, injected);
     let mut outcome = Outcome::default();
-    let survived = live_through(&mut nemesis, probes, keys, plan, &history, &mut outcome).await;
-    let site = nemesis.into_site();
+    let survived = run_workload(&mut nemesis, probes, keys, plan, &history, &mut outcome).await;
+    let cluster = nemesis.into_cluster();
     let settled = match survived {
-        Ok(()) => settle(&web, readers, &history, dir).await,
+        Ok(()) => settle(&api, readers, &history, dir).await,
         Err(why) => Err(why),
     };
     history.flush();
-    let judged = match settled {
-        Ok(()) => judge(dir, &site, plan, outcome).await,
+    let verdict = match settled {
+        Ok(()) => check_round(dir, &cluster, plan, outcome).await,
         Err(why) => Err(why),
     };
-    let passed = judged.as_ref().is_ok_and(|outcome| outcome.report.violations.is_empty());
-    site.end(!passed).await?;
-    judged.map(Some)
+    let passed = verdict.as_ref().is_ok_and(|outcome| outcome.report.violations.is_empty());
+    cluster.end(!passed).await?;
+    verdict.map(Some)
 }
 
 /// Waits for the new cluster, configures it and creates the stores' API keys. A round that measures failover keeps the default
 /// settings.
-async fn prepare(web: &Web, plan: &Plan) -> Result<StoreKeys, String> {
-    await_all(web, "the new cluster", "/readyz").await?;
+async fn prepare(api: &ApiClient, plan: &Plan) -> Result<StoreKeys, String> {
+    await_all(api, "the new cluster", "/readyz").await?;
     if plan.kills.is_none() {
-        archive::shrink_recent_history(web, plan.seed, RECOVERY).await?;
+        archive::shrink_recent_history(api, plan.seed, RECOVERY_TIMEOUT).await?;
     }
-    auth::create_store_keys(web, RECOVERY).await
+    auth::create_store_keys(api, RECOVERY_TIMEOUT).await
 }
 
-/// Checks what was seen, and what the nodes wrote.
-async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Result<Outcome, String> {
+/// Checks the history and the round's coverage, and looks for panics in the nodes' output.
+async fn check_round(
+    dir: &Path,
+    cluster: &TestCluster,
+    plan: &Plan,
+    mut outcome: Outcome,
+) -> Result<Outcome, String> {
     let seen = dir.to_owned();
     let checked = spawn_blocking(move || recheck(&seen)).await;
     outcome.report = checked.map_err(|error| error.to_string())??;
@@ -144,8 +151,8 @@ async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Re
         outcome.report.violation("coverage", format_args!("the deferred workload never reached {missing:?}"));
     }
     for node in 0..MEMBERS {
-        let output = site.output(node);
-        // A damaged ledger makes its library panic, which the node catches, and says each time.
+        let output = cluster.output(node);
+        // A corrupt ledger makes sled panic. The node catches and logs each such panic, so those are not violations.
         let mut caught = output.matches("a panic of sled was caught").count();
         let mut is_panic = |line: &&str| {
             let is_panic = line.contains("panicked at");
@@ -160,8 +167,8 @@ async fn judge(dir: &Path, site: &Site, plan: &Plan, mut outcome: Outcome) -> Re
     Ok(outcome)
 }
 
-/// Clients work, faults are made and healed, and life is demanded under load.
-async fn live_through(
+/// Runs the clients while faults are injected and healed, and requires the cluster to recover under load.
+async fn run_workload(
     nemesis: &mut Nemesis<'_>,
     probes: Probes,
     keys: StoreKeys,
@@ -170,48 +177,48 @@ async fn live_through(
     outcome: &mut Outcome,
 ) -> Result<(), String> {
     let begun = Instant::now();
-    let hits = HitCounter::start(&nemesis.site().web);
-    let clients = Clients::start(&nemesis.site().web.clone(), history, plan.clients, plan.rate);
-    let deferred = DeferredClients::start(&nemesis.site().web, history, keys);
-    let raged = match plan.kills {
+    let hits = HitCounter::start(&nemesis.cluster().api);
+    let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan.clients, plan.rate);
+    let deferred = DeferredClients::start(&nemesis.cluster().api, history, keys);
+    let injection = match plan.kills {
         Some(count) => {
-            let outages = kills::kill_leaders(nemesis.site(), history, &probes.progress(), count).await;
+            let outages = kills::kill_leaders(nemesis.cluster(), history, &probes.progress(), count).await;
             outages.map(|outages| outcome.outages = outages)
         }
-        None => nemesis.rage(plan.length).await,
+        None => nemesis.inject_faults(plan.length).await,
     };
-    let lives = match raged {
-        Ok(()) => demand_life(nemesis.site()).await,
+    let recovered = match injection {
+        Ok(()) => await_liveness(nemesis.cluster()).await,
         Err(why) => Err(why),
     };
     let panicked = clients.stop().await + deferred.stop().await;
     outcome.archive_hits = hits.total();
-    outcome.worked = begun.elapsed();
-    outcome.made = std::mem::take(&mut nemesis.made);
+    outcome.load_duration = begun.elapsed();
+    outcome.injected = std::mem::take(&mut nemesis.injected);
     let probed = probes.stop().await;
-    lives?;
+    recovered?;
     probed?;
     if panicked > 0 { Err(format!("{panicked} clients panicked")) } else { Ok(()) }
 }
 
-/// Those who read the feed, and how far each has come.
+/// The feed consumers, and the sequence number that each has reached.
 struct Readers {
     tasks: JoinSet<()>,
     reached: Vec<Arc<AtomicU64>>,
 }
 
 impl Readers {
-    /// Those who want all, in each way that there is, and those who want one kind of records.
-    fn start(web: &Arc<Web>, history: &Arc<History>) -> Self {
+    /// Starts an unfiltered consumer for each transport, and two consumers that filter by record kind.
+    fn start(api: &Arc<ApiClient>, history: &Arc<History>) -> Self {
         let mut readers = Self { tasks: JoinSet::new(), reached: Vec::new() };
-        for (name, way, filter) in [
-            ("lines", Way::Lines, ""),
-            ("events", Way::Events, ""),
-            ("sdk", Way::Sdk, ""),
-            ("only RESERVED", Way::Lines, "&kind=RESERVED"),
-            ("only EXPIRED", Way::Events, "&kind=EXPIRED"),
+        for (name, transport, filter) in [
+            ("lines", Transport::Lines, ""),
+            ("events", Transport::Events, ""),
+            ("sdk", Transport::Sdk, ""),
+            ("only RESERVED", Transport::Lines, "&kind=RESERVED"),
+            ("only EXPIRED", Transport::Events, "&kind=EXPIRED"),
         ] {
-            let (consumer, at) = Consumer::new(name, way, filter, web, history);
+            let (consumer, at) = Consumer::new(name, transport, filter, api, history);
             readers.tasks.spawn(consumer.run());
             readers.reached.push(at);
         }
@@ -219,10 +226,10 @@ impl Readers {
     }
 }
 
-/// Checks the history and the ledger that lie in a directory.
+/// Checks the history and the ledger in a round's directory.
 ///
 /// # Errors
-/// When they cannot be read.
+/// Fails if either file cannot be read.
 pub fn recheck(dir: &Path) -> Result<Report, String> {
     let named = |path: PathBuf| move |error: std::io::Error| format!("{}: {error}", path.display());
     let events = history::read(&dir.join(HISTORY)).map_err(named(dir.join(HISTORY)))?;
@@ -232,12 +239,15 @@ pub fn recheck(dir: &Path) -> Result<Report, String> {
     Ok(check(&events, &ledger))
 }
 
-async fn await_all(web: &Web, what: &str, path: &str) -> Result<(), String> {
-    let deadline = Instant::now() + RECOVERY;
-    for node in 0..web.count() {
-        while web.get(node, path, Duration::from_secs(2)).await.is_none() {
+async fn await_all(api: &ApiClient, what: &str, path: &str) -> Result<(), String> {
+    let deadline = Instant::now() + RECOVERY_TIMEOUT;
+    for node in 0..api.count() {
+        while api.get(node, path, Duration::from_secs(2)).await.is_none() {
             if Instant::now() > deadline {
-                return Err(format!("{what}: node {} does not answer {path} within {RECOVERY:?}", node + 1));
+                return Err(format!(
+                    "{what}: node {} did not return 200 for {path} within {RECOVERY_TIMEOUT:?}",
+                    node + 1
+                ));
             }
             sleep(Duration::from_millis(50)).await;
         }
@@ -245,23 +255,28 @@ async fn await_all(web: &Web, what: &str, path: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// All nodes give up-to-date answers again.
-async fn demand_life(site: &mut Site) -> Result<(), String> {
-    let lives = await_all(&site.web.clone(), "after the faults", "/readyz").await;
-    match site.fallen().first() {
-        Some(node) => Err(format!("node {} has ended: {}", node + 1, last_lines(&site.output(*node)))),
-        None => lives,
+/// Waits until every node is ready again, and fails if one has exited.
+async fn await_liveness(cluster: &mut TestCluster) -> Result<(), String> {
+    let recovered = await_all(&cluster.api.clone(), "after the faults", "/readyz").await;
+    match cluster.crashed().first() {
+        Some(node) => {
+            Err(format!("node {} exited unexpectedly: {}", node + 1, last_lines(&cluster.output(*node))))
+        }
+        None => recovered,
     }
 }
 
-/// Waits until every reader of the feed has come to where the cluster stands.
-async fn await_readers(web: &Web, readers: &Readers) -> Result<(), String> {
-    let last = agree(web).await?;
-    let deadline = Instant::now() + RECOVERY;
+/// Waits until every feed consumer has reached the cluster's last sequence number.
+async fn await_readers(api: &ApiClient, readers: &Readers) -> Result<(), String> {
+    let last = await_convergence(api).await?;
+    let deadline = Instant::now() + RECOVERY_TIMEOUT;
     for at in &readers.reached {
         while at.load(Ordering::Relaxed) < last {
             if Instant::now() > deadline {
-                return Err(format!("a reader of the feed is at {} of {last}", at.load(Ordering::Relaxed)));
+                return Err(format!(
+                    "a feed consumer is stuck at record {} of {last}",
+                    at.load(Ordering::Relaxed)
+                ));
             }
             sleep(Duration::from_millis(50)).await;
         }
@@ -269,33 +284,33 @@ async fn await_readers(web: &Web, readers: &Readers) -> Result<(), String> {
     Ok(())
 }
 
-/// Reads everything from every node and compares; writes the ledger down, which reaches as far as any reader came.
-async fn settle(web: &Web, mut readers: Readers, history: &History, dir: &Path) -> Result<(), String> {
-    let arrived = await_readers(web, &readers).await;
+/// Stops the consumers once they have caught up, audits every node and compares the ledgers. The saved ledger covers every record that
+/// a consumer received.
+async fn settle(api: &ApiClient, mut readers: Readers, history: &History, dir: &Path) -> Result<(), String> {
+    let arrived = await_readers(api, &readers).await;
     readers.tasks.shutdown().await;
     history.flush();
     arrived?;
-    let last = agree(web).await?;
+    let last = await_convergence(api).await?;
     for node in 0..MEMBERS {
-        let audit = web.get(node, "/audit", PAGE).await;
-        let Some(audit) = audit else { return Err(format!("node {} gives no audit", node + 1)) };
+        let audit = api.get(node, "/audit", PAGE_TIMEOUT).await;
+        let Some(audit) = audit else { return Err(format!("node {} did not return an audit", node + 1)) };
         if audit["violations"].as_array().is_none_or(|violations| !violations.is_empty()) {
-            return Err(format!("the audit of node {}: {}", node + 1, audit["violations"]));
+            return Err(format!("the audit of node {} failed: {}", node + 1, audit["violations"]));
         }
     }
-    archive::await_complete(web, RECOVERY).await?;
-    compare_ledgers(web, last, dir).await
+    archive::await_complete(api, RECOVERY_TIMEOUT).await?;
+    compare_ledgers(api, last, dir).await
 }
 
-/// Waits until all nodes stand at the same index with the same digest, and no hold is due that was not ended; returns the
-/// last sequence.
-async fn agree(web: &Web) -> Result<u64, String> {
-    let deadline = Instant::now() + RECOVERY;
+/// Waits until all nodes have the same applied index and digest, and no hold is overdue for expiry. Returns the last sequence number.
+async fn await_convergence(api: &ApiClient) -> Result<u64, String> {
+    let deadline = Instant::now() + RECOVERY_TIMEOUT;
     let mut seen = Vec::new();
     while Instant::now() < deadline {
         seen.clear();
         for node in 0..MEMBERS {
-            let status = web.get(node, "/cluster", Duration::from_secs(2)).await.unwrap_or_default();
+            let status = api.get(node, "/cluster", Duration::from_secs(2)).await.unwrap_or_default();
             seen.push(["appliedIndex", "digest", "appliedSeq", "holdsDue"].map(|part| status[part].clone()));
         }
         let is_over = seen[0][3] == 0 && seen.iter().all(|other| *other == seen[0]);
@@ -304,14 +319,14 @@ async fn agree(web: &Web) -> Result<u64, String> {
         }
         sleep(Duration::from_millis(100)).await;
     }
-    Err(format!("the nodes do not come to the same state within {RECOVERY:?}: {seen:?}"))
+    Err(format!("the nodes did not converge within {RECOVERY_TIMEOUT:?}: {seen:?}"))
 }
 
-/// Reads the whole ledger of every node; the first one's is written down.
-async fn compare_ledgers(web: &Web, last: u64, dir: &Path) -> Result<(), String> {
+/// Compares the full ledgers of all nodes, and saves that of the first.
+async fn compare_ledgers(api: &ApiClient, last: u64, dir: &Path) -> Result<(), String> {
     let mut first: Vec<Value> = Vec::new();
     for node in 0..MEMBERS {
-        let ledger = read_ledger(web, node, last).await?;
+        let ledger = read_ledger(api, node, last).await?;
         if node == 0 {
             write_ledger(&dir.join(LEDGER), &ledger).map_err(|error| error.to_string())?;
             first = ledger;
@@ -334,22 +349,22 @@ fn write_ledger(path: &Path, ledger: &[Value]) -> std::io::Result<()> {
     file.flush()
 }
 
-async fn read_ledger(web: &Web, node: usize, last: u64) -> Result<Vec<Value>, String> {
+async fn read_ledger(api: &ApiClient, node: usize, last: u64) -> Result<Vec<Value>, String> {
     let mut ledger: Vec<Value> = Vec::new();
-    let deadline = Instant::now() + RECOVERY;
+    let deadline = Instant::now() + RECOVERY_TIMEOUT;
     while (ledger.len() as u64) < last {
         let path = format!("/movements?after={}&limit={PAGE_RECORDS}", ledger.len());
-        let mut page = web.get(node, &path, PAGE).await.unwrap_or_default();
+        let mut page = api.get(node, &path, PAGE_TIMEOUT).await.unwrap_or_default();
         match page["movements"].as_array_mut() {
             Some(records) if !records.is_empty() => ledger.append(records),
-            // A ledger that is being rebuilt says so, and is asked again.
+            // A node returns an error while it rebuilds its ledger, so retry until the deadline.
             _ if Instant::now() > deadline => {
-                return Err(format!("node {} gives {} of {last} records", node + 1, ledger.len()));
+                return Err(format!("node {} returned only {} of {last} records", node + 1, ledger.len()));
             }
             _ => sleep(Duration::from_millis(100)).await,
         }
     }
-    // Holds may have ended since.
+    // Holds that expired in the meantime may have added records.
     ledger.truncate(usize::try_from(last).unwrap_or(usize::MAX));
     Ok(ledger)
 }

@@ -1,6 +1,6 @@
-//! A shelf as one thread alone would keep it: the sequential model that the checks compare with.
+//! The sequential model of a shelf, with which the checkers compare the cluster.
 //!
-//! It shares no code with the product. The time of holds is not in it: that a hold ends is an operation like any other.
+//! It shares no code with the product. It has no clock: the expiry of a hold is an explicit operation.
 
 mod orders;
 mod transfers;
@@ -11,16 +11,16 @@ use std::hash::{Hash, Hasher};
 use orders::Order;
 use transfers::Transfer;
 
-use crate::op::{Answer, HoldSeen, HoldStatus, Lines, Op, OrderStatus, Reply, RowSeen};
+use crate::op::{HoldStatus, HoldView, Lines, Op, OpResponse, OrderStatus, Reply, RowView};
 
 /// One row.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Row {
-    /// Not held.
+    /// The available units.
     pub available: i64,
-    /// Held.
+    /// The reserved units.
     pub reserved: u64,
-    /// Change counter.
+    /// The row's change counter.
     pub version: u64,
     received: u64,
     adjusted: i64,
@@ -34,18 +34,18 @@ pub struct Row {
 }
 
 impl Row {
-    /// What a transfer may take.
+    /// The most units that a transfer may take.
     fn sendable(&self) -> i64 {
         self.available - signed(self.safety_stock)
     }
 
-    /// What a hold may take.
+    /// The most units that a hold may reserve.
     fn sellable(&self) -> i64 {
         self.sendable() + signed(self.backorder_limit)
     }
 }
 
-/// How a hold came to its end.
+/// The action that ended a hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum EndedBy {
     Confirm,
@@ -59,7 +59,7 @@ struct Hold {
     ttl_seconds: Option<u64>,
     confirmed: Lines,
     released: Lines,
-    /// What its end gave back.
+    /// The units that were freed when the hold expired.
     expired: Lines,
     ended_by: Option<EndedBy>,
     order: bool,
@@ -81,26 +81,27 @@ impl Hold {
     }
 }
 
-/// What is remembered of a first answer: of a hold or a transfer, which it was, since a repeat shows it as it is then.
+/// The stored result of an idempotent operation. For a hold or a transfer it is only the number, because a replay returns the current
+/// state.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-enum Told {
+enum StoredResult {
     Reply(Reply),
     Hold(u64),
     Transfer(u64),
 }
 
-/// All that is known of a shelf.
+/// The state of a shelf.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Shelf {
     rows: [Option<Row>; 3],
     holds: BTreeMap<u64, Hold>,
     orders: BTreeMap<u64, Order>,
     transfers: BTreeMap<u64, Transfer>,
-    /// First answers under a key or to an event.
-    told: BTreeMap<u64, Told>,
+    /// The stored results, by the number of the idempotency key or event.
+    stored: BTreeMap<u64, StoredResult>,
 }
 
-/// The search remembers a shelf together with the calls that led to it, which say nearly all: what is left is their order.
+/// Hashes only the balances. The search memoizes a state together with the set of applied calls, which nearly determines the rest.
 impl Hash for Shelf {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for row in self.rows.iter().flatten() {
@@ -110,56 +111,60 @@ impl Hash for Shelf {
 }
 
 fn signed(qty: u64) -> i64 {
-    i64::try_from(qty).expect("clients ask for small quantities")
+    i64::try_from(qty).expect("the workload uses small quantities")
 }
 
-fn refused(code: &str) -> Answer {
-    Answer { reply: Reply::Refused(code.to_owned()), repeated: false }
+fn refused(code: &str) -> OpResponse {
+    OpResponse { reply: Reply::Refused(code.to_owned()), repeated: false }
 }
 
-const fn now(reply: Reply) -> Answer {
-    Answer { reply, repeated: false }
+const fn fresh(reply: Reply) -> OpResponse {
+    OpResponse { reply, repeated: false }
 }
 
-const fn before(reply: Reply) -> Answer {
-    Answer { reply, repeated: true }
+const fn replayed(reply: Reply) -> OpResponse {
+    OpResponse { reply, repeated: true }
 }
 
 impl Shelf {
-    /// A row, once it was made.
+    /// A row, if it has been created.
     #[must_use]
     pub fn row(&self, item: usize) -> Option<&Row> {
         self.rows[item].as_ref()
     }
 
-    /// How much open holds with an end have of a row.
+    /// The units of a row that are reserved by holds with a TTL.
     #[must_use]
-    pub fn may_end(&self, item: usize) -> i64 {
+    pub fn expirable_units(&self, item: usize) -> i64 {
         let ending = self.holds.values().filter(|hold| hold.ttl_seconds.is_some());
         ending.filter_map(|hold| hold.reserved().get(item).copied()).map(signed).sum()
     }
 
-    /// What a hold still has of each row; nothing when there is no such hold.
+    /// The units that a hold still reserves on each row, or `None` if the hold does not exist.
     #[must_use]
     pub fn reserved_by(&self, hold: u64) -> Option<Lines> {
         self.holds.get(&hold).map(Hold::reserved)
     }
 
-    /// Carries out an operation. The answer's `last_seq` is 0: a shelf knows no sequence.
-    pub fn apply(&mut self, op: &Op) -> Answer {
+    /// Applies an operation. A returned row has `last_seq` 0, because the model has no sequence numbers.
+    pub fn apply(&mut self, op: &Op) -> OpResponse {
         match *op {
             Op::Create { item, opening } => self.create(item, opening),
             Op::Reserve { hold, lines, ttl_seconds } => self.reserve(hold, lines, ttl_seconds),
             Op::Confirm { hold } => self.confirm(hold, None, false),
             Op::Reacquire { hold } => self.confirm(hold, None, true),
             Op::Release { hold } => self.release(hold, None),
-            Op::ConfirmPart { key, hold, lines } => {
-                self.once(key, |shelf| shelf.confirm(hold, Some(lines), false).reply, Told::Hold(hold))
-            }
+            Op::ConfirmPart { key, hold, lines } => self.once(
+                key,
+                |shelf| shelf.confirm(hold, Some(lines), false).reply,
+                StoredResult::Hold(hold),
+            ),
             Op::ReleasePart { key, hold, lines } => {
-                self.once(key, |shelf| shelf.release(hold, Some(lines)).reply, Told::Hold(hold))
+                self.once(key, |shelf| shelf.release(hold, Some(lines)).reply, StoredResult::Hold(hold))
             }
-            Op::Extend { key, hold, .. } => self.once(key, |shelf| shelf.extend(hold), Told::Hold(hold)),
+            Op::Extend { key, hold, .. } => {
+                self.once(key, |shelf| shelf.extend(hold), StoredResult::Hold(hold))
+            }
             Op::SetPolicy { key, item, safety_stock, backorder_limit } => self.once_row(key, |shelf| {
                 shelf.change(item, |row| {
                     (row.safety_stock, row.backorder_limit) = (safety_stock, backorder_limit);
@@ -175,9 +180,11 @@ impl Shelf {
             }),
             Op::Send { transfer, back, qty, at_once } => self.send(transfer, back, qty, at_once),
             Op::Arrive { transfer } => self.arrive(transfer, None),
-            Op::ArrivePart { key, transfer, qty } => {
-                self.once(key, |shelf| shelf.arrive(transfer, Some(qty)).reply, Told::Transfer(transfer))
-            }
+            Op::ArrivePart { key, transfer, qty } => self.once(
+                key,
+                |shelf| shelf.arrive(transfer, Some(qty)).reply,
+                StoredResult::Transfer(transfer),
+            ),
             Op::Close { transfer } => self.close(transfer),
             Op::Recall { transfer } => self.recall(transfer),
             Op::Adjust { key, item, delta } => self.once_row(key, |shelf| shelf.adjust(item, delta)),
@@ -196,55 +203,56 @@ impl Shelf {
             Op::Place { order, lines, ttl_seconds } => self.place(order, lines, ttl_seconds),
             Op::Pay { order, payment } => self.pay(order, payment),
             Op::Cancel { order } => self.cancel(order),
-            // What was is for those to say who have a ledger.
-            Op::ReadRow { item, .. } | Op::ReadPast { item, .. } => now(self.show_row(item)),
-            Op::ReadTransfer { transfer } => now(self.show_transfer(transfer)),
-            Op::ReadHold { hold } => now(self.show_hold(hold)),
-            Op::ReadOrder { order } => now(self.show_order(order)),
+            // The model keeps no history. The `reads` checker verifies historical reads against the ledger.
+            Op::ReadRow { item, .. } | Op::ReadPast { item, .. } => fresh(self.show_row(item)),
+            Op::ReadTransfer { transfer } => fresh(self.show_transfer(transfer)),
+            Op::ReadHold { hold } => fresh(self.show_hold(hold)),
+            Op::ReadOrder { order } => fresh(self.show_order(order)),
             Op::Expire { hold } => self.expire(hold),
         }
     }
 
-    fn create(&mut self, item: usize, opening: u64) -> Answer {
+    fn create(&mut self, item: usize, opening: u64) -> OpResponse {
         if self.rows[item].is_some() {
             return refused("sku_exists");
         }
         self.rows[item] = Some(Row { available: signed(opening), version: 1, ..Row::default() });
-        now(self.show_row(item))
+        fresh(self.show_row(item))
     }
 
-    /// What is known under a key is answered again, a refusal too; `told` is what is remembered of what went well.
-    fn once(&mut self, key: u64, act: impl FnOnce(&mut Self) -> Reply, told: Told) -> Answer {
-        match self.told.get(&key) {
-            Some(Told::Reply(reply)) => before(reply.clone()),
-            Some(Told::Hold(hold)) => before(self.show_hold(*hold)),
-            Some(Told::Transfer(transfer)) => before(self.show_transfer(*transfer)),
+    /// Runs `act` once per idempotency key, and replays its result afterwards. A refusal is stored as it is, and a success as
+    /// `stored`.
+    fn once(&mut self, key: u64, act: impl FnOnce(&mut Self) -> Reply, stored: StoredResult) -> OpResponse {
+        match self.stored.get(&key) {
+            Some(StoredResult::Reply(reply)) => replayed(reply.clone()),
+            Some(StoredResult::Hold(hold)) => replayed(self.show_hold(*hold)),
+            Some(StoredResult::Transfer(transfer)) => replayed(self.show_transfer(*transfer)),
             None => {
                 let reply = act(self);
-                let is_no = matches!(reply, Reply::Refused(_) | Reply::Short(_));
-                self.told.insert(key, if is_no { Told::Reply(reply.clone()) } else { told });
-                now(reply)
+                let is_refusal = matches!(reply, Reply::Refused(_) | Reply::Short(_));
+                self.stored.insert(key, if is_refusal { StoredResult::Reply(reply.clone()) } else { stored });
+                fresh(reply)
             }
         }
     }
 
-    /// A row is answered as it was.
-    fn once_row(&mut self, key: u64, act: impl FnOnce(&mut Self) -> Reply) -> Answer {
-        if let Some(Told::Reply(reply)) = self.told.get(&key) {
-            return before(reply.clone());
+    /// Like [`Self::once`], for an operation whose replay returns the row as it was originally.
+    fn once_row(&mut self, key: u64, act: impl FnOnce(&mut Self) -> Reply) -> OpResponse {
+        if let Some(StoredResult::Reply(reply)) = self.stored.get(&key) {
+            return replayed(reply.clone());
         }
         let reply = act(self);
-        self.told.insert(key, Told::Reply(reply.clone()));
-        now(reply)
+        self.stored.insert(key, StoredResult::Reply(reply.clone()));
+        fresh(reply)
     }
 
-    /// An event is remembered when it was taken: one that was refused may be corrected.
-    fn event(&mut self, event: u64, act: impl FnOnce(&mut Self) -> Reply) -> Answer {
-        let answer = self.once_row(event, act);
-        if matches!(answer.reply, Reply::Refused(_)) {
-            self.told.remove(&event);
+    /// Applies a store event once. A refused event is not stored, so the client may correct and resend it.
+    fn event(&mut self, event: u64, act: impl FnOnce(&mut Self) -> Reply) -> OpResponse {
+        let response = self.once_row(event, act);
+        if matches!(response.reply, Reply::Refused(_)) {
+            self.stored.remove(&event);
         }
-        answer
+        response
     }
 
     fn adjust(&mut self, item: usize, delta: i64) -> Reply {
@@ -265,27 +273,28 @@ impl Shelf {
         self.show_row(item)
     }
 
-    fn reserve(&mut self, hold: u64, lines: Lines, ttl_seconds: Option<u64>) -> Answer {
+    fn reserve(&mut self, hold: u64, lines: Lines, ttl_seconds: Option<u64>) -> OpResponse {
         if let Some(known) = self.holds.get(&hold) {
             return if (known.lines, known.ttl_seconds) == (lines, ttl_seconds) {
-                before(self.show_hold(hold))
+                replayed(self.show_hold(hold))
             } else {
                 refused("hold_exists")
             };
         }
         match self.take(hold, lines, ttl_seconds, false) {
-            Ok(()) => now(self.show_hold(hold)),
-            Err(no) => now(no),
+            Ok(()) => fresh(self.show_hold(hold)),
+            Err(refusal) => fresh(refusal),
         }
     }
 
-    /// Makes a hold of all lines, or says which are short.
+    /// Creates a hold on all lines, or returns the refusal.
     fn take(&mut self, hold: u64, lines: Lines, ttl_seconds: Option<u64>, order: bool) -> Result<(), Reply> {
-        let asked = || (0..2).filter(|&item| lines[item] > 0).map(|item| (item, self.rows[item].as_ref()));
-        if asked().any(|(_, row)| row.is_none()) {
+        let requested =
+            || (0..2).filter(|&item| lines[item] > 0).map(|item| (item, self.rows[item].as_ref()));
+        if requested().any(|(_, row)| row.is_none()) {
             return Err(Reply::Refused("unknown_item".to_owned()));
         }
-        if asked().any(|(_, row)| row.is_some_and(|row| row.retired)) {
+        if requested().any(|(_, row)| row.is_some_and(|row| row.retired)) {
             return Err(Reply::Refused("item_retired".to_owned()));
         }
         self.claim(lines)?;
@@ -295,7 +304,7 @@ impl Shelf {
         Ok(())
     }
 
-    /// Moves quantities from available to reserved, or says what is short.
+    /// Moves units from available to reserved, or returns the rows that have too little stock.
     fn claim(&mut self, lines: Lines) -> Result<(), Reply> {
         let mut short = [None; 3];
         for item in (0..2).filter(|&item| lines[item] > 0) {
@@ -316,8 +325,8 @@ impl Shelf {
         Ok(())
     }
 
-    /// The hold, when it is one that may be acted on by itself.
-    fn free_hold(&self, hold: u64) -> Result<&Hold, Answer> {
+    /// Looks up a hold, and refuses if it is unknown or belongs to an order.
+    fn standalone_hold(&self, hold: u64) -> Result<&Hold, OpResponse> {
         match self.holds.get(&hold) {
             None => Err(refused("unknown_hold")),
             Some(known) if known.order => Err(refused("hold_of_order")),
@@ -325,10 +334,10 @@ impl Shelf {
         }
     }
 
-    fn confirm(&mut self, hold: u64, part: Option<Lines>, reacquire: bool) -> Answer {
-        let known = match self.free_hold(hold) {
+    fn confirm(&mut self, hold: u64, part: Option<Lines>, reacquire: bool) -> OpResponse {
+        let known = match self.standalone_hold(hold) {
             Ok(known) => known,
-            Err(no) => return no,
+            Err(refusal) => return refusal,
         };
         match known.ended_by {
             None => self.settle_part(hold, part, EndedBy::Confirm),
@@ -336,38 +345,38 @@ impl Shelf {
             Some(EndedBy::Expiry) => refused("hold_expired"),
             Some(EndedBy::Release) => refused("hold_released"),
             Some(EndedBy::Confirm) if part.is_some() => refused("exceeds_hold"),
-            Some(EndedBy::Confirm) => before(self.show_hold(hold)),
+            Some(EndedBy::Confirm) => replayed(self.show_hold(hold)),
         }
     }
 
-    fn release(&mut self, hold: u64, part: Option<Lines>) -> Answer {
-        let known = match self.free_hold(hold) {
+    fn release(&mut self, hold: u64, part: Option<Lines>) -> OpResponse {
+        let known = match self.standalone_hold(hold) {
             Ok(known) => known,
-            Err(no) => return no,
+            Err(refusal) => return refusal,
         };
         match known.ended_by {
             None => self.settle_part(hold, part, EndedBy::Release),
             Some(EndedBy::Confirm) => refused("hold_confirmed"),
             Some(EndedBy::Release | EndedBy::Expiry) if part.is_some() => refused("exceeds_hold"),
-            // Nothing is left to give back, and that is what was wanted.
-            Some(EndedBy::Release | EndedBy::Expiry) => before(self.show_hold(hold)),
+            // The stock is already free, so the release succeeds as a replay.
+            Some(EndedBy::Release | EndedBy::Expiry) => replayed(self.show_hold(hold)),
         }
     }
 
-    /// Sells or gives back a part of an open hold, or all that it has.
-    fn settle_part(&mut self, hold: u64, part: Option<Lines>, how: EndedBy) -> Answer {
+    /// Confirms or releases part of an open hold, or all of it if `part` is `None`.
+    fn settle_part(&mut self, hold: u64, part: Option<Lines>, how: EndedBy) -> OpResponse {
         let reserved = self.holds[&hold].reserved();
         let part = part.unwrap_or(reserved);
         if (0..2).any(|item| part[item] > reserved[item]) {
             return refused("exceeds_hold");
         }
         self.settle(hold, part, how);
-        now(self.show_hold(hold))
+        fresh(self.show_hold(hold))
     }
 
-    /// Ends an open hold, or a part of it.
+    /// Takes units out of a hold, and ends the hold if none remain.
     fn settle(&mut self, hold: u64, part: Lines, how: EndedBy) {
-        let known = self.holds.get_mut(&hold).expect("it was looked up");
+        let known = self.holds.get_mut(&hold).expect("the caller checked that the hold exists");
         let sum = match how {
             EndedBy::Confirm => &mut known.confirmed,
             EndedBy::Release => &mut known.released,
@@ -391,30 +400,30 @@ impl Shelf {
         }
     }
 
-    /// Takes again what has expired, and sells it.
-    fn reacquire(&mut self, hold: u64) -> Answer {
+    /// Reserves a hold's expired units again, and confirms them.
+    fn reacquire(&mut self, hold: u64) -> OpResponse {
         let expired = self.holds[&hold].expired;
-        if let Err(no) = self.claim(expired) {
-            return now(no);
+        if let Err(refusal) = self.claim(expired) {
+            return fresh(refusal);
         }
-        let known = self.holds.get_mut(&hold).expect("it was looked up");
+        let known = self.holds.get_mut(&hold).expect("the caller checked that the hold exists");
         known.expired = [0, 0];
         self.settle(hold, expired, EndedBy::Confirm);
-        now(self.show_hold(hold))
+        fresh(self.show_hold(hold))
     }
 
     fn extend(&mut self, hold: u64) -> Reply {
         let Some(known) = self.holds.get(&hold) else { return Reply::Refused("unknown_hold".to_owned()) };
-        let no = match known.ended_by {
+        let refusal = match known.ended_by {
             None => None,
             Some(EndedBy::Expiry) => Some("hold_expired"),
             Some(EndedBy::Release) => Some("hold_released"),
             Some(EndedBy::Confirm) => Some("hold_confirmed"),
         };
-        if let Some(no) = no {
-            return Reply::Refused(no.to_owned());
+        if let Some(refusal) = refusal {
+            return Reply::Refused(refusal.to_owned());
         }
-        // One that does not end by itself stays as it is.
+        // Extending a hold without a TTL changes nothing.
         if known.ttl_seconds.is_some() {
             let reserved = known.reserved();
             for item in (0..2).filter(|&item| reserved[item] > 0) {
@@ -424,30 +433,30 @@ impl Shelf {
         self.show_hold(hold)
     }
 
-    fn expire(&mut self, hold: u64) -> Answer {
+    fn expire(&mut self, hold: u64) -> OpResponse {
         let Some(reserved) = self.reserved_by(hold).filter(|reserved| *reserved != [0, 0]) else {
-            return before(self.show_hold(hold));
+            return replayed(self.show_hold(hold));
         };
         self.settle(hold, reserved, EndedBy::Expiry);
         if let Some(order) = self.orders.get_mut(&hold) {
             order.status = OrderStatus::Expired;
         }
-        now(self.show_hold(hold))
+        fresh(self.show_hold(hold))
     }
 
-    fn retire(&mut self, key: u64, item: usize) -> Answer {
+    fn retire(&mut self, key: u64, item: usize) -> OpResponse {
         let is_retired = self.row(item).is_some_and(|row| row.retired);
-        let answer = self.once_row(key, |shelf| {
+        let response = self.once_row(key, |shelf| {
             if is_retired { shelf.show_row(item) } else { shelf.change(item, |row| row.retired = true) }
         });
-        // Under whichever key it was done.
-        Answer { repeated: answer.repeated || is_retired, ..answer }
+        // Retiring a retired row is a replay, even under a different key.
+        OpResponse { repeated: response.repeated || is_retired, ..response }
     }
 
     fn show_row(&self, item: usize) -> Reply {
         match self.row(item) {
             None => Reply::Refused("unknown_item".to_owned()),
-            Some(row) => Reply::Row(RowSeen {
+            Some(row) => Reply::Row(RowView {
                 available: row.available,
                 reserved: row.reserved,
                 version: row.version,
@@ -475,32 +484,32 @@ impl Shelf {
     fn show_hold(&self, hold: u64) -> Reply {
         match self.lines(hold) {
             None => Reply::Refused("unknown_hold".to_owned()),
-            Some((status, lines)) => Reply::Hold(HoldSeen { status, lines }),
+            Some((status, lines)) => Reply::Hold(HoldView { status, lines }),
         }
     }
 }
 
-impl Answer {
-    /// Whether this answer of the cluster is what `shelf`, as it stood before the operation, makes of it.
+impl OpResponse {
+    /// Whether this response from the cluster matches the model's `expected` one. `shelf` is the state before the operation.
     #[must_use]
     pub fn agrees(&self, expected: &Self, shelf: &Shelf) -> bool {
         match (&self.reply, &expected.reply) {
-            // A repeat has the balances of then and the counters of now.
+            // A replay has the original balances but the current counters, so only the balances are compared.
             (Reply::Row(seen), Reply::Row(row)) if expected.repeated => {
-                let balances = |row: &RowSeen| (row.available, row.reserved, row.version);
+                let balances = |row: &RowView| (row.available, row.reserved, row.version);
                 self.repeated && balances(seen) == balances(row)
             }
             (Reply::Row(seen), Reply::Row(row)) => {
-                !self.repeated && RowSeen { last_seq: 0, ..seen.clone() } == *row
+                !self.repeated && RowView { last_seq: 0, ..seen.clone() } == *row
             }
-            // Holds that are due but not ended count as if they were.
+            // The cluster counts the units of overdue holds as available, even before it has expired them.
             (Reply::Short(seen), Reply::Short(short)) => (0..3).all(|item| match (seen[item], short[item]) {
                 (None, None) => true,
                 (Some(seen), Some(there)) => {
-                    seen >= there.max(0) && seen <= (there + shelf.may_end(item)).max(0)
+                    seen >= there.max(0) && seen <= (there + shelf.expirable_units(item)).max(0)
                 }
-                // It is short, but for what is due.
-                (None, Some(_)) => shelf.may_end(item) > 0,
+                // The row is short in the model, but overdue holds may cover the difference.
+                (None, Some(_)) => shelf.expirable_units(item) > 0,
                 (Some(_), None) => false,
             }),
             (seen, reply) => self.repeated == expected.repeated && seen == reply,

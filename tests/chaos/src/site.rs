@@ -1,4 +1,4 @@
-//! Three nodes, what is between them, and what was done to them.
+//! The cluster under test: three node processes, their network and their disks.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
@@ -10,60 +10,62 @@ use tokio::time::{Instant, sleep};
 use crate::auth;
 use crate::disk::LossyDisk;
 use crate::namespaces::Namespaces;
-use crate::proxy::{Links, Weather};
-use crate::web::Web;
+use crate::proxy::{LinkState, Links};
+use crate::web::ApiClient;
 
-/// Members of the cluster.
+/// The number of nodes in the cluster.
 pub const MEMBERS: usize = 3;
 
-/// The member that lies on a small disk, where there is one.
+/// The index of the node that runs on the small disk, in the environment that has one.
 pub const ON_SMALL_DISK: usize = 2;
 
 /// Size of the small disk, in MiB: more than a round writes.
 const SMALL_DISK_MIB: u32 = 256;
 
-/// The nodes' addresses, the same in each round of this process: there are not enough of them for a long run.
+/// The nodes' IP addresses. All rounds reuse them, because a long run would otherwise exhaust the available ones.
 static ADDRESSES: LazyLock<Vec<String>> = LazyLock::new(|| {
     let nodes = (1..=MEMBERS as u64).map(|id| Node::new(id, Path::new("")));
-    nodes.map(|node| node.http_address.rsplit_once(':').expect("it ends in a port").0.to_owned()).collect()
+    nodes
+        .map(|node| node.http_address.rsplit_once(':').expect("the address has a port").0.to_owned())
+        .collect()
 });
 
-/// How long a node may take to say how it stands.
-const LOOK: Duration = Duration::from_millis(500);
+/// The timeout of a request for a node's status.
+const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// What is between the nodes, and what they lie on.
+/// The network and disks that a round's nodes run on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ground {
-    /// Proxies of the harness on loopback addresses.
+pub enum Environment {
+    /// The nodes connect through the harness's proxies on loopback addresses.
     Proxies,
-    /// The same, and one member lies on a small disk.
+    /// Like `Proxies`, with one node on a small disk that can be filled.
     SmallDisk,
-    /// The same, and each member lies on a disk of the harness.
+    /// Like `Proxies`, with every node on a [`LossyDisk`].
     LossyDisks,
-    /// The kernel, between namespaces.
+    /// Each node runs in its own network namespace, without proxies.
     Namespaces,
 }
 
-/// How a node is meant to be.
+/// The state that the harness has put a node in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum State {
-    /// It runs.
+    /// The node is expected to be running.
     Up,
-    /// It was ended, or was made to end.
+    /// The node was killed, or exited because of an injected fault.
     Down,
-    /// It is stopped, and goes on when it is told to.
+    /// The node is stopped by SIGSTOP.
     Paused,
 }
 
 /// A cluster of processes.
-pub struct Site {
-    /// Clients' way to the nodes.
-    pub web: Arc<Web>,
+pub struct TestCluster {
+    /// The HTTP client for the nodes.
+    pub api: Arc<ApiClient>,
     /// The path of the file with the admin key.
     pub admin_key_file: String,
-    /// Proxies, on that ground.
+    /// The proxies, unless the environment uses namespaces.
     pub links: Option<Links>,
-    /// Namespaces, on that ground.
+    /// The network namespaces, if the environment uses them.
     pub namespaces: Option<Namespaces>,
     small: Option<SmallDisk>,
     lossy: Vec<LossyDisk>,
@@ -71,22 +73,22 @@ pub struct Site {
     states: [State; MEMBERS],
 }
 
-impl Site {
-    /// Prepares a cluster in a directory and starts it. None, and a line that says why, when the ground cannot be had.
+impl TestCluster {
+    /// Starts a cluster in `dir`. If the environment is unavailable on this machine, reports a skip and returns `None`.
     ///
     /// # Errors
-    /// When it does not come up.
-    pub async fn start(dir: &Path, ground: Ground) -> Result<Option<Self>, String> {
+    /// Fails if the admin key cannot be written or the proxies cannot be started.
+    pub async fn start(dir: &Path, environment: Environment) -> Result<Option<Self>, String> {
         let admin_key_file = auth::write_admin_key(dir)?;
-        let namespaces = match ground {
-            Ground::Namespaces => match Namespaces::make(MEMBERS).await {
+        let namespaces = match environment {
+            Environment::Namespaces => match Namespaces::make(MEMBERS).await {
                 Ok(namespaces) => Some(namespaces),
                 Err(why) => {
                     skip(Requirement::NetworkNamespace, &why.to_string());
                     return Ok(None);
                 }
             },
-            Ground::Proxies | Ground::SmallDisk | Ground::LossyDisks => None,
+            Environment::Proxies | Environment::SmallDisk | Environment::LossyDisks => None,
         };
         let address =
             |node: usize| namespaces.as_ref().map_or(ADDRESSES[node].clone(), |net| net.address(node));
@@ -99,15 +101,15 @@ impl Site {
             }
         }
         let mut small = None;
-        if ground == Ground::SmallDisk {
+        if environment == Environment::SmallDisk {
             let node = &mut nodes[ON_SMALL_DISK];
             let Some(mounted) = SmallDisk::mount(&node.dir, SMALL_DISK_MIB).await else { return Ok(None) };
             node.run_on(&mounted);
             small = Some(mounted);
         }
         let mut lossy = Vec::new();
-        if ground == Ground::LossyDisks {
-            let mounted = LossyDisk::prove(&dir.join("proof"))
+        if environment == Environment::LossyDisks {
+            let mounted = LossyDisk::self_test(&dir.join("proof"))
                 .and_then(|()| nodes.iter().map(|node| LossyDisk::mount(&node.dir)).collect());
             match mounted {
                 Ok(mounted) => lossy = mounted,
@@ -117,16 +119,16 @@ impl Site {
                 }
             }
         }
-        let links = if ground == Ground::Namespaces {
+        let links = if environment == Environment::Namespaces {
             None
         } else {
             let members: Vec<(String, String)> =
                 nodes.iter().map(|node| (node.peer_address.clone(), node.http_address.clone())).collect();
             Some(Links::between(&members).await.map_err(|error| error.to_string())?)
         };
-        let web = Arc::new(Web::new(nodes.iter().map(|node| node.http_address.clone()).collect()));
-        let mut site = Self {
-            web,
+        let api = Arc::new(ApiClient::new(nodes.iter().map(|node| node.http_address.clone()).collect()));
+        let mut cluster = Self {
+            api,
             admin_key_file,
             links,
             namespaces,
@@ -136,33 +138,33 @@ impl Site {
             states: [State::Down; MEMBERS],
         };
         for node in 0..MEMBERS {
-            site.start_node(node);
+            cluster.start_node(node);
         }
-        Ok(Some(site))
+        Ok(Some(cluster))
     }
 
-    /// Those that are meant to be like that.
+    /// The nodes that are in the given state.
     #[must_use]
     pub fn all(&self, state: State) -> Vec<usize> {
         (0..MEMBERS).filter(|&node| self.states[node] == state).collect()
     }
 
-    /// A node's directory, where this process sees it.
+    /// A node's data directory, or `None` if it is on the small disk, which this process cannot access.
     #[must_use]
     pub fn dir(&self, node: usize) -> Option<PathBuf> {
         let is_hidden = node == ON_SMALL_DISK && self.small.is_some();
         (!is_hidden).then(|| self.nodes[node].dir.clone())
     }
 
-    /// A node's disk of the harness.
+    /// A node's [`LossyDisk`].
     ///
     /// # Errors
-    /// When it lies on another.
+    /// Fails if the environment has no such disks.
     pub fn disk(&self, node: usize) -> Result<&LossyDisk, String> {
-        self.lossy.get(node).ok_or_else(|| "the nodes lie on real disks".to_owned())
+        self.lossy.get(node).ok_or_else(|| "the nodes run on real disks".to_owned())
     }
 
-    /// What a node has written.
+    /// A node's log output so far.
     #[must_use]
     pub fn output(&self, node: usize) -> String {
         self.nodes[node].output()
@@ -178,46 +180,46 @@ impl Site {
         } else {
             flags.push("--insecure-listen-any");
         }
-        // The first asks the others before it answers a read.
+        // The first node has no read lease, so it confirms every linearizable read with a quorum.
         if node > 0 {
             flags.extend(["--read-lease-ms", "100"]);
         }
-        self.web.begin_life(node);
+        self.api.next_incarnation(node);
         self.nodes[node].start(&flags);
         self.states[node] = State::Up;
     }
 
-    /// Ends a node at once.
+    /// Kills a node with SIGKILL.
     pub async fn kill(&mut self, node: usize) {
         self.nodes[node].kill().await;
         self.states[node] = State::Down;
     }
 
-    /// Waits until a node ends by itself; returns its exit code.
+    /// Waits until a node exits by itself, and returns its exit code.
     ///
     /// # Errors
-    /// When it does not within `patience`.
-    pub async fn ends(&mut self, node: usize, patience: Duration) -> Result<i32, String> {
+    /// Fails if the node is still running after `time_limit`.
+    pub async fn await_exit(&mut self, node: usize, time_limit: Duration) -> Result<i32, String> {
         let ended = async {
             while self.nodes[node].is_running() {
-                // Between two looks; nothing counts on how long it is.
+                // The polling interval is arbitrary.
                 sleep(Duration::from_millis(20)).await;
             }
         };
-        let in_time = tokio::time::timeout(patience, ended).await;
-        in_time.map_err(|_| format!("node {} does not end", node + 1))?;
+        let in_time = tokio::time::timeout(time_limit, ended).await;
+        in_time.map_err(|_| format!("node {} did not exit", node + 1))?;
         self.states[node] = State::Down;
         Ok(self.nodes[node].wait().await)
     }
 
-    /// Stops a node without ending it.
+    /// Pauses a node with SIGSTOP.
     pub async fn pause(&mut self, node: usize) {
         self.nodes[node].signal("STOP").await;
         self.states[node] = State::Paused;
     }
 
-    /// Lets a stopped node go on.
-    pub async fn go_on(&mut self, node: usize) {
+    /// Resumes a paused node with SIGCONT.
+    pub async fn resume(&mut self, node: usize) {
         self.nodes[node].signal("CONT").await;
         self.states[node] = State::Up;
     }
@@ -229,7 +231,7 @@ impl Site {
     pub async fn isolate(&self, node: usize) -> Result<(), String> {
         for (from, to) in pairs().filter(|&(from, to)| from == node || to == node) {
             if let Some(links) = &self.links {
-                links.set(from, to, Weather::Cut { breaks: false });
+                links.set(from, to, LinkState::Cut { breaks: false });
             }
             if let Some(namespaces) = &self.namespaces {
                 namespaces.cut(from, to).await?;
@@ -242,7 +244,7 @@ impl Site {
     async fn leader(&self) -> Option<(usize, u64)> {
         let mut best: Option<(u64, u64)> = None;
         for node in self.all(State::Up) {
-            let Some(status) = self.web.get(node, "/cluster", LOOK).await else { continue };
+            let Some(status) = self.api.get(node, "/cluster", STATUS_TIMEOUT).await else { continue };
             let leads = status["role"] == "LEADER";
             if let (true, Some(term), Some(id)) = (leads, status["term"].as_u64(), status["nodeId"].as_u64())
             {
@@ -252,43 +254,45 @@ impl Site {
         best.and_then(|(term, id)| Some((usize::try_from(id - 1).ok()?, term)))
     }
 
-    /// The leader, once there is one.
+    /// Waits for a leader and returns its index.
     ///
     /// # Errors
-    /// When there is none within `patience`.
-    pub async fn await_leader(&self, patience: Duration) -> Result<usize, String> {
-        self.await_leader_and_term(patience).await.map(|(leader, _)| leader)
+    /// Fails if there is none within `time_limit`.
+    pub async fn await_leader(&self, time_limit: Duration) -> Result<usize, String> {
+        self.await_leader_and_term(time_limit).await.map(|(leader, _)| leader)
     }
 
     /// Waits for a leader, and returns it with its term.
     ///
     /// # Errors
-    /// Fails if there is none within `patience`.
-    pub async fn await_leader_and_term(&self, patience: Duration) -> Result<(usize, u64), String> {
-        let deadline = Instant::now() + patience;
+    /// Fails if there is none within `time_limit`.
+    pub async fn await_leader_and_term(&self, time_limit: Duration) -> Result<(usize, u64), String> {
+        let deadline = Instant::now() + time_limit;
         loop {
             match self.leader().await {
                 Some(leader) => return Ok(leader),
-                None if Instant::now() > deadline => return Err(format!("nobody leads within {patience:?}")),
+                None if Instant::now() > deadline => {
+                    return Err(format!("no leader was elected within {time_limit:?}"));
+                }
                 None => sleep(Duration::from_millis(50)).await,
             }
         }
     }
 
-    /// Nodes that have ended though nobody made them.
-    pub fn fallen(&mut self) -> Vec<usize> {
+    /// The nodes that have exited unexpectedly.
+    pub fn crashed(&mut self) -> Vec<usize> {
         let up = self.all(State::Up);
         up.into_iter().filter(|&node| !self.nodes[node].is_running()).collect()
     }
 
-    /// Lets everything be as it should: links, processes.
+    /// Heals all links, resumes paused nodes and restarts stopped ones.
     ///
     /// # Errors
-    /// When a partition cannot be healed.
+    /// Fails if a partition cannot be healed.
     pub async fn heal(&mut self) -> Result<(), String> {
         self.clear_links().await?;
         for node in self.all(State::Paused) {
-            self.go_on(node).await;
+            self.resume(node).await;
         }
         for node in self.all(State::Down) {
             self.start_node(node);
@@ -296,10 +300,10 @@ impl Site {
         Ok(())
     }
 
-    /// Lets all links be as they should.
+    /// Heals all links.
     ///
     /// # Errors
-    /// When a partition cannot be healed.
+    /// Fails if a partition cannot be healed.
     pub async fn clear_links(&self) -> Result<(), String> {
         if let Some(links) = &self.links {
             links.clear();
@@ -312,10 +316,10 @@ impl Site {
         Ok(())
     }
 
-    /// Fills the small disk to its last byte, or makes room again.
+    /// Fills the small disk completely with a ballast file, or removes that file.
     ///
     /// # Errors
-    /// When the ballast cannot be removed.
+    /// Fails if the ballast cannot be written or removed.
     pub async fn fill_disk(&self, is_full: bool) -> Result<(), String> {
         let disk = self.small.as_ref().ok_or("there is no small disk")?;
         let ballast = self.nodes[ON_SMALL_DISK].dir.join("ballast");
@@ -326,17 +330,21 @@ impl Site {
         let path = ballast.display().to_string();
         line.push(if is_full { format!("of={path}") } else { path });
         let mut command = tokio::process::Command::new(&line[0]);
-        // It fails once the disk is full, as it should.
+        // `dd` is expected to fail once the disk is full.
         let status = command.args(&line[1..]).stderr(std::process::Stdio::null()).status().await;
         let status = status.map_err(|error| error.to_string())?;
-        if is_full != status.success() { Ok(()) } else { Err(format!("the ballast is wrong: {status}")) }
+        if is_full != status.success() {
+            Ok(())
+        } else {
+            Err(format!("unexpected result of the ballast command: {status}"))
+        }
     }
 
-    /// Ends everything; `keeps` what lay on disks of the harness in the nodes' directories.
+    /// Stops the cluster. If `keep_files` is set, the contents of the lossy disks are copied into the nodes' directories.
     ///
     /// # Errors
-    /// When that cannot be written.
-    pub async fn end(mut self, keeps: bool) -> Result<(), String> {
+    /// Fails if those contents cannot be copied.
+    pub async fn end(mut self, keep_files: bool) -> Result<(), String> {
         for node in 0..MEMBERS {
             if self.states[node] != State::Down {
                 self.nodes[node].kill().await;
@@ -346,7 +354,7 @@ impl Site {
             namespaces.remove().await;
         }
         for disk in std::mem::take(&mut self.lossy) {
-            if keeps {
+            if keep_files {
                 disk.keep().map_err(|error| format!("cannot keep a node's files: {error}"))?;
             }
         }

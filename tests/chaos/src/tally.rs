@@ -1,30 +1,30 @@
-//! What came of the rounds of a run: together they may have shown too little, though each of them passed.
+//! Totals over all rounds of a run. A run can fail for insufficient coverage even if every round passed.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use crate::check::{Coverage, Kinds};
-use crate::faults::{Fault, Made};
+use crate::check::{CountsByKind, Coverage};
+use crate::faults::{Fault, FaultCounts};
 use crate::history::Probe;
 use crate::round::Outcome;
 
-/// Operations a second under which the load is called small.
-const FAIR_RATE: f64 = 1000.0;
+/// The report flags a load below this many operations per second.
+const LOW_RATE: f64 = 1000.0;
 
-/// Searches for an order that may be given up: so many of a hundred, and this many in any case.
-const MOST_UNDECIDED_PERCENT: usize = 2;
+/// A run fails if the abandoned linearizability searches exceed both this percentage and [`FEW_UNDECIDED`].
+const MAX_UNDECIDED_PERCENT: usize = 2;
 const FEW_UNDECIDED: usize = 5;
 
-/// The rounds of a run.
+/// The totals of a run.
 #[derive(Debug, Default)]
 pub struct Tally {
-    /// The faults that were made.
-    pub made: Made,
-    kinds: Kinds,
+    /// The counts of injected faults.
+    pub injected: FaultCounts,
+    kinds: CountsByKind,
     deferred: Coverage,
     operations: usize,
-    worked: Duration,
+    load_duration: Duration,
     linearizable: usize,
     undecided: usize,
     archive_hits: u64,
@@ -32,25 +32,25 @@ pub struct Tally {
     outages: BTreeMap<String, BTreeMap<Probe, Vec<Duration>>>,
 }
 
-/// Operations in some time.
+/// A number of operations and the time that they took, displayed as a throughput.
 pub struct Load(pub usize, pub Duration);
 
 impl fmt::Display for Load {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(operations, time) = self;
         let rate = *operations as f64 / time.as_secs_f64().max(1.0);
-        let small = if rate < FAIR_RATE { format!(", less than {FAIR_RATE}") } else { String::new() };
+        let small = if rate < LOW_RATE { format!(", less than {LOW_RATE}") } else { String::new() };
         write!(f, "{operations} operations in {:.0} s ({rate:.0}/s{small})", time.as_secs_f64())
     }
 }
 
 impl Tally {
-    /// Adds a round, but for its faults.
+    /// Adds a round's results, except for its fault counts, which the nemesis adds itself.
     pub fn add(&mut self, outcome: &Outcome) {
         self.kinds.add(&outcome.report.kinds);
         self.deferred.add(&outcome.report.deferred);
         self.operations += outcome.report.operations();
-        self.worked += outcome.worked;
+        self.load_duration += outcome.load_duration;
         self.linearizable += outcome.report.linearizable;
         self.archive_hits += outcome.archive_hits;
         self.undecided += outcome.report.undecided;
@@ -60,14 +60,17 @@ impl Tally {
         }
     }
 
-    /// What the run has not shown: faults of these that never came up, and orders that were not found in time.
+    /// The run's coverage gaps: each of `faults` that was never injected, and an excess of abandoned searches.
     #[must_use]
     pub fn gaps(&self, faults: &[Fault]) -> Vec<String> {
-        let never = faults.iter().filter(|&&fault| self.made.times(fault) == 0);
-        let mut gaps: Vec<String> = never.map(|fault| format!("never made: {fault}")).collect();
+        let never = faults.iter().filter(|&&fault| self.injected.times(fault) == 0);
+        let mut gaps: Vec<String> = never.map(|fault| format!("never injected: {fault}")).collect();
         let shelves = self.linearizable + self.undecided;
-        if self.undecided > FEW_UNDECIDED && self.undecided * 100 > shelves * MOST_UNDECIDED_PERCENT {
-            gaps.push(format!("too many searches were given up: {} of {shelves}", self.undecided));
+        if self.undecided > FEW_UNDECIDED && self.undecided * 100 > shelves * MAX_UNDECIDED_PERCENT {
+            gaps.push(format!(
+                "too many linearizability searches were abandoned: {} of {shelves}",
+                self.undecided
+            ));
         }
         gaps
     }
@@ -75,15 +78,15 @@ impl Tally {
 
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let load = Load(self.operations, self.worked);
+        let load = Load(self.operations, self.load_duration);
         let (found, undecided) = (self.linearizable, self.undecided);
         writeln!(
             f,
-            "in all, {load}; {found} shelves linearizable, {undecided} undecided; {} archive hits; faults: {}",
-            self.archive_hits, self.made
+            "total: {load}; {found} shelves linearizable, {undecided} undecided; {} archive hits; faults: {}",
+            self.archive_hits, self.injected
         )?;
-        writeln!(f, "in all, done+refused: {}", self.kinds)?;
-        write!(f, "in all, deferred workload: {}", self.deferred)?;
+        writeln!(f, "total done+refused: {}", self.kinds)?;
+        write!(f, "total deferred workload: {}", self.deferred)?;
         if !self.outages.is_empty() {
             write!(f, "\nclient-visible outage in ms, median/worst:")?;
         }

@@ -1,4 +1,4 @@
-//! HTTP to the nodes, with what the checks need to know of a failure: whether the request can have been taken.
+//! The HTTP client for the nodes. It classifies each failure by whether the node may have received the request.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -15,52 +15,52 @@ use crate::op::Op;
 use crate::wire;
 
 /// How long a node may work on a request, in milliseconds.
-const WORK_MS: u64 = 2000;
+const NODE_TIMEOUT_MS: u64 = 2000;
 
-/// How long a client waits for an answer.
-const PATIENCE: Duration = Duration::from_millis(4000);
+/// How long a client waits for a response.
+const TIME_LIMIT: Duration = Duration::from_millis(4000);
 
-/// The nodes' addresses for clients, and how often each was started.
-pub struct Web {
+/// A client for all nodes, which also tracks each node's incarnation.
+pub struct ApiClient {
     client: reqwest::Client,
     sdk: Client,
     addresses: Vec<String>,
-    lives: Vec<AtomicU64>,
+    incarnations: Vec<AtomicU64>,
 }
 
-/// An answer.
-pub struct Got {
-    /// Its status.
+/// An HTTP response.
+pub struct HttpResponse {
+    /// The HTTP status code.
     pub status: u16,
-    /// It repeats what was done before.
+    /// Whether the response has `Idempotency-Replayed: true`.
     pub repeated: bool,
-    /// The last movement that the node had applied.
+    /// The sequence number of the last movement that the node had applied.
     pub applied_seq: u64,
-    /// Its body; null when it is no JSON.
+    /// The body, or null if it is not JSON.
     pub body: Value,
 }
 
-/// Why there is no answer.
-pub enum Lost {
-    /// No connection came to be, so nothing was sent.
+/// Why a request got no response.
+pub enum NoResponse {
+    /// The connection failed, so the request was never sent.
     NotSent,
-    /// It may have been taken.
+    /// The node may have received the request.
     Sent,
 }
 
-impl Web {
-    /// A client of these nodes.
+impl ApiClient {
+    /// Creates a client for the nodes at these addresses.
     ///
     /// # Panics
-    /// When no client can be made.
+    /// Panics if the HTTP client or the SDK client cannot be built.
     #[must_use]
     pub fn new(addresses: Vec<String>) -> Self {
-        let client = auth::http_client().build().expect("a plain client");
-        let lives = addresses.iter().map(|_| AtomicU64::new(0)).collect();
+        let client = auth::http_client().build().expect("the client's settings are valid");
+        let incarnations = addresses.iter().map(|_| AtomicU64::new(0)).collect();
         let options =
-            Options { call_timeout: PATIENCE, attempt_timeout: PATIENCE / 2, ..auth::sdk_options() };
-        let sdk = Client::new(&addresses, options).expect("the addresses are some");
-        Self { client, sdk, addresses, lives }
+            Options { call_timeout: TIME_LIMIT, attempt_timeout: TIME_LIMIT / 2, ..auth::sdk_options() };
+        let sdk = Client::new(&addresses, options).expect("the addresses are valid");
+        Self { client, sdk, addresses, incarnations }
     }
 
     /// How many nodes there are.
@@ -75,120 +75,131 @@ impl Web {
         &self.addresses
     }
 
-    /// How often a node was started.
+    /// A node's incarnation: how many times it has been started.
     #[must_use]
-    pub fn life(&self, node: usize) -> u64 {
-        self.lives[node].load(Ordering::SeqCst)
+    pub fn incarnation(&self, node: usize) -> u64 {
+        self.incarnations[node].load(Ordering::SeqCst)
     }
 
-    /// A node is about to be started.
-    pub fn begin_life(&self, node: usize) {
-        self.lives[node].fetch_add(1, Ordering::SeqCst);
+    /// Increments the incarnation of a node that is about to start.
+    pub fn next_incarnation(&self, node: usize) {
+        self.incarnations[node].fetch_add(1, Ordering::SeqCst);
     }
 
-    /// The sdk's client of all nodes.
+    /// The SDK client for the whole cluster.
     #[must_use]
     pub fn sdk(&self) -> &Client {
         &self.sdk
     }
 
-    /// Opens a stream.
+    /// Sends a GET request, and returns the response for streaming.
     ///
     /// # Errors
-    /// When the node does not answer.
+    /// Fails if the node does not respond.
     pub async fn open(
         &self,
         node: usize,
         path: &str,
         headers: &[(&str, &str)],
     ) -> reqwest::Result<reqwest::Response> {
-        let mut asked = self.client.get(format!("http://{}{path}", self.addresses[node]));
+        let mut builder = self.client.get(format!("http://{}{path}", self.addresses[node]));
         for (name, value) in headers {
-            asked = asked.header(*name, *value);
+            builder = builder.header(*name, *value);
         }
-        asked.send().await
+        builder.send().await
     }
 
-    /// Asks a node and reads its answer.
+    /// Sends a request to a node and reads the response.
     ///
     /// # Errors
-    /// When there is none within `patience`.
-    pub async fn ask(&self, node: usize, request: wire::Request, patience: Duration) -> Result<Got, Lost> {
-        self.ask_as(None, node, request, patience).await
+    /// Fails if there is no response within `time_limit`.
+    pub async fn send_request(
+        &self,
+        node: usize,
+        request: wire::Request,
+        time_limit: Duration,
+    ) -> Result<HttpResponse, NoResponse> {
+        self.send_as(None, node, request, time_limit).await
     }
 
-    /// Like [`Self::ask`], but authenticates with the API key `secret`, if given, instead of the admin key.
+    /// Like [`Self::send_request`], but authenticates with the API key `secret`, if given, instead of the admin key.
     ///
     /// # Errors
-    /// Fails if there is no response within `patience`.
-    pub async fn ask_as(
+    /// Fails if there is no response within `time_limit`.
+    pub async fn send_as(
         &self,
         secret: Option<&str>,
         node: usize,
         request: wire::Request,
-        patience: Duration,
-    ) -> Result<Got, Lost> {
+        time_limit: Duration,
+    ) -> Result<HttpResponse, NoResponse> {
         let url = format!("http://{}{}", self.addresses[node], request.path);
-        let mut asked = self.client.request(request.method, url).timeout(patience);
-        asked = asked.header("holdfast-timeout-ms", WORK_MS);
+        let mut builder = self.client.request(request.method, url).timeout(time_limit);
+        builder = builder.header("holdfast-timeout-ms", NODE_TIMEOUT_MS);
         if let Some(secret) = secret {
-            asked = asked.bearer_auth(secret);
+            builder = builder.bearer_auth(secret);
         }
         if let Some(key) = request.key {
-            asked = asked.header("idempotency-key", key);
+            builder = builder.header("idempotency-key", key);
         }
         if let Some(body) = request.body {
-            asked = asked.json(&body);
+            builder = builder.json(&body);
         }
-        let lost = |error: reqwest::Error| if error.is_connect() { Lost::NotSent } else { Lost::Sent };
-        let response = asked.send().await.map_err(lost)?;
+        let lost =
+            |error: reqwest::Error| if error.is_connect() { NoResponse::NotSent } else { NoResponse::Sent };
+        let response = builder.send().await.map_err(lost)?;
         let status = response.status().as_u16();
         let header = |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok());
         let repeated = header("idempotency-replayed") == Some("true");
         let applied_seq =
             header("holdfast-applied-seq").and_then(|text| text.parse().ok()).unwrap_or_default();
-        let bytes = response.bytes().await.map_err(|_| Lost::Sent)?;
+        let bytes = response.bytes().await.map_err(|_| NoResponse::Sent)?;
         let body = serde_json::from_slice(&bytes).unwrap_or(Value::Null);
-        Ok(Got { status, repeated, applied_seq, body })
+        Ok(HttpResponse { status, repeated, applied_seq, body })
     }
 
-    /// Asks for an operation.
+    /// Sends an operation to a node and classifies the outcome.
     pub async fn perform(&self, node: usize, shelf: u64, op: &Op) -> End {
-        match self.ask(node, wire::request(shelf, op), PATIENCE).await {
-            Ok(got) => wire::end(op, got.status, got.repeated, got.applied_seq, &got.body),
-            Err(Lost::NotSent) => End::NotDone("not sent".to_owned()),
-            Err(Lost::Sent) if op.is_read() => End::NotDone("no answer".to_owned()),
-            Err(Lost::Sent) => End::Unknown,
+        match self.send_request(node, wire::request(shelf, op), TIME_LIMIT).await {
+            Ok(response) => {
+                wire::end(op, response.status, response.repeated, response.applied_seq, &response.body)
+            }
+            Err(NoResponse::NotSent) => End::Rejected("not sent".to_owned()),
+            Err(NoResponse::Sent) if op.is_read() => End::Rejected("no answer".to_owned()),
+            Err(NoResponse::Sent) => End::Unknown,
         }
     }
 
-    /// Asks for several changes at once, each on a shelf, as JSON.
+    /// Sends writes, each with its shelf, as one JSON batch.
     pub async fn perform_batch(&self, node: usize, ops: &[(u64, Op)]) -> Vec<End> {
         let commands: Vec<Value> = ops.iter().map(|(shelf, op)| wire::command(*shelf, op)).collect();
         let body = Some(json!({"commands": commands}));
         let request = wire::Request { method: Method::POST, path: "/batch".to_owned(), key: None, body };
         let same = |end: &End| vec![end.clone(); ops.len()];
-        let got = match self.ask(node, request, PATIENCE).await {
-            Ok(got) => got,
-            Err(Lost::NotSent) => return same(&End::NotDone("not sent".to_owned())),
-            Err(Lost::Sent) => return same(&End::Unknown),
+        let response = match self.send_request(node, request, TIME_LIMIT).await {
+            Ok(response) => response,
+            Err(NoResponse::NotSent) => return same(&End::Rejected("not sent".to_owned())),
+            Err(NoResponse::Sent) => return same(&End::Unknown),
         };
-        if got.status != 200 {
-            let end =
-                |(_, op): &(u64, Op)| wire::end(op, got.status, got.repeated, got.applied_seq, &got.body);
+        if response.status != 200 {
+            let end = |(_, op): &(u64, Op)| {
+                wire::end(op, response.status, response.repeated, response.applied_seq, &response.body)
+            };
             return ops.iter().map(end).collect();
         }
-        let outcomes = got.body["outcomes"].as_array().map_or(&[][..], Vec::as_slice);
+        let outcomes = response.body["outcomes"].as_array().map_or(&[][..], Vec::as_slice);
         let none = Value::Null;
         let outcome = |place: usize| outcomes.get(place).unwrap_or(&none);
-        let end = |(place, (_, op)): (usize, &(u64, Op))| outcome_end(op, outcome(place), got.applied_seq);
+        let end =
+            |(place, (_, op)): (usize, &(u64, Op))| outcome_end(op, outcome(place), response.applied_seq);
         ops.iter().enumerate().map(end).collect()
     }
 
-    /// Asks for several changes at once by the sdk, which finds the leader and repeats what is safe to repeat.
-    pub async fn perform_packed(&self, ops: &[(u64, Op)]) -> Vec<End> {
+    /// Sends writes as one batch through the SDK, which finds the leader and retries where that is safe.
+    pub async fn perform_sdk_batch(&self, ops: &[(u64, Op)]) -> Vec<End> {
         let commands: Vec<Value> = ops.iter().map(|(shelf, op)| wire::command(*shelf, op)).collect();
-        let body = BatchBody::deserialize(json!({"commands": commands})).expect("the contract has them");
+        let body =
+            BatchBody::deserialize(json!({"commands": commands})).expect("the commands match the API schema");
         let Ok(replies) = self.sdk.batch(body.commands).await else {
             return vec![End::Unknown; ops.len()];
         };
@@ -199,20 +210,20 @@ impl Web {
         ops.iter().zip(&replies).map(end).collect()
     }
 
-    /// The body of a page, when it is answered with 200.
-    pub async fn get(&self, node: usize, path: &str, patience: Duration) -> Option<Value> {
-        let got = self.look(node, path, patience).await?;
-        (got.status == 200).then_some(got.body)
+    /// Sends a GET request, and returns the body if the status is 200.
+    pub async fn get(&self, node: usize, path: &str, time_limit: Duration) -> Option<Value> {
+        let response = self.get_response(node, path, time_limit).await?;
+        (response.status == 200).then_some(response.body)
     }
 
-    /// A page, or why there is none now, as the node tells it; nothing when it does not answer.
-    pub async fn look(&self, node: usize, path: &str, patience: Duration) -> Option<Got> {
+    /// Sends a GET request, and returns the response whatever its status, or `None` if there is none.
+    pub async fn get_response(&self, node: usize, path: &str, time_limit: Duration) -> Option<HttpResponse> {
         let request = wire::Request { method: Method::GET, path: path.to_owned(), key: None, body: None };
-        self.ask(node, request, patience).await.ok()
+        self.send_request(node, request, time_limit).await.ok()
     }
 }
 
-/// What one command of a batch came to.
+/// Classifies the outcome of one command in a batch.
 fn outcome_end(op: &Op, outcome: &Value, applied_seq: u64) -> End {
     let status = outcome["status"].as_u64().and_then(|status| u16::try_from(status).ok()).unwrap_or_default();
     wire::end(op, status, outcome["replayed"] == true, applied_seq, &outcome["body"])

@@ -1,46 +1,46 @@
-//! Operations as HTTP requests, and answers as what came of them.
+//! Encodes operations as HTTP requests, and decodes responses into outcomes.
 
 use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::history::End;
 use crate::op::{
-    AWAY, Answer, HOME, HoldSeen, HoldStatus, ITEMS, Lines, Op, OrderSeen, OrderStatus, PastSeen,
-    PaymentStatus, Reply, RowSeen, TransferSeen, TransferStatus,
+    AWAY, HOME, HistoricalRowView, HoldStatus, HoldView, ITEMS, Lines, Op, OpResponse, OrderStatus,
+    OrderView, PaymentStatus, Reply, RowView, TransferStatus, TransferView,
 };
 
-/// When the stores' events are said to have happened: never before what is remembered.
+/// The `occurredAt` of every store event. It is in the future, so that no event is ever treated as late.
 const OCCURRED_AT: &str = "2999-01-01T00:00:00Z";
 
-/// The code of a node whose ledger cannot be read.
+/// The error code of a node whose ledger is corrupt.
 pub const LEDGER_DAMAGED: &str = "ledger_damaged";
 
-/// A request.
+/// An HTTP request.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Request {
-    /// Its method.
+    /// The HTTP method.
     pub method: Method,
-    /// Its path and query.
+    /// The path and query string.
     pub path: String,
-    /// Its idempotency key.
+    /// The idempotency key, if any.
     pub key: Option<String>,
-    /// Its body.
+    /// The JSON body, if any.
     pub body: Option<Value>,
 }
 
-/// A shelf's store that a row is of.
+/// The store ID of a shelf's row.
 #[must_use]
 pub fn store(shelf: u64, item: usize) -> String {
     if item == AWAY { format!("T{shelf}") } else { format!("S{shelf}") }
 }
 
-/// The shelf that a store is of.
+/// The shelf that a store ID belongs to.
 #[must_use]
 pub fn shelf(store: &str) -> Option<u64> {
     store.strip_prefix(['S', 'T'])?.parse().ok()
 }
 
-/// The row that a record or a line is about.
+/// The index of the row that a ledger record or a line refers to.
 #[must_use]
 pub fn item_of(line: &Value) -> Option<usize> {
     let store = line["storeId"].as_str()?;
@@ -74,7 +74,7 @@ pub fn number(id: &str) -> Option<u64> {
     u64::from_str_radix(id.rsplit('-').next()?, 16).ok()
 }
 
-fn put(path: String, key: Option<String>, body: Value) -> Request {
+fn post(path: String, key: Option<String>, body: Value) -> Request {
     Request { method: Method::POST, path, key, body: Some(body) }
 }
 
@@ -83,15 +83,16 @@ fn get(path: String) -> Request {
 }
 
 fn lines_body(shelf: u64, lines: Lines) -> Value {
-    let asked = ITEMS.iter().zip(lines).filter(|(_, qty)| *qty > 0);
-    let lines = asked.map(|(item, qty)| json!({"storeId": store(shelf, HOME), "itemId": item, "qty": qty}));
+    let requested = ITEMS.iter().zip(lines).filter(|(_, qty)| *qty > 0);
+    let lines =
+        requested.map(|(item, qty)| json!({"storeId": store(shelf, HOME), "itemId": item, "qty": qty}));
     lines.collect()
 }
 
-/// The request that asks for an operation.
+/// The HTTP request for an operation.
 ///
 /// # Panics
-/// For what nobody asks for.
+/// Panics for [`Op::Expire`], which has no request.
 #[must_use]
 pub fn request(shelf: u64, op: &Op) -> Request {
     let item = |item: usize| format!("/inventory/{}/items/{}", store(shelf, item), ITEMS[item]);
@@ -101,23 +102,23 @@ pub fn request(shelf: u64, op: &Op) -> Request {
     match *op {
         Op::Create { item, opening } => {
             let body = json!({"storeId": store(shelf, item), "itemId": ITEMS[item], "available": opening});
-            put("/admin/newSKU".to_owned(), None, body)
+            post("/admin/newSKU".to_owned(), None, body)
         }
         Op::Reserve { hold, lines, ttl_seconds } => {
             let body = json!({"holdId": hold_id(hold), "lines": lines_body(shelf, lines), "ttlSeconds": ttl_seconds});
-            put("/holds".to_owned(), None, body)
+            post("/holds".to_owned(), None, body)
         }
-        Op::Confirm { hold } => put(hold_path(hold, "confirm"), None, json!({})),
-        Op::Reacquire { hold } => put(hold_path(hold, "confirm"), None, json!({"reacquire": true})),
-        Op::Release { hold } => put(hold_path(hold, "release"), None, json!({})),
+        Op::Confirm { hold } => post(hold_path(hold, "confirm"), None, json!({})),
+        Op::Reacquire { hold } => post(hold_path(hold, "confirm"), None, json!({"reacquire": true})),
+        Op::Release { hold } => post(hold_path(hold, "release"), None, json!({})),
         Op::ConfirmPart { key, hold, lines } => {
-            put(hold_path(hold, "confirm"), under(key), json!({"lines": lines_body(shelf, lines)}))
+            post(hold_path(hold, "confirm"), under(key), json!({"lines": lines_body(shelf, lines)}))
         }
         Op::ReleasePart { key, hold, lines } => {
-            put(hold_path(hold, "release"), under(key), json!({"lines": lines_body(shelf, lines)}))
+            post(hold_path(hold, "release"), under(key), json!({"lines": lines_body(shelf, lines)}))
         }
         Op::Extend { key, hold, ttl_seconds } => {
-            put(hold_path(hold, "extend"), under(key), json!({"ttlSeconds": ttl_seconds}))
+            post(hold_path(hold, "extend"), under(key), json!({"ttlSeconds": ttl_seconds}))
         }
         Op::SetPolicy { key, item: at, safety_stock, backorder_limit } => Request {
             method: Method::PUT,
@@ -125,50 +126,50 @@ pub fn request(shelf: u64, op: &Op) -> Request {
             key: under(key),
             body: Some(json!({"safetyStock": safety_stock, "backorderLimit": backorder_limit})),
         },
-        Op::Retire { key, item: at } => put(item(at) + "/retire", under(key), json!({})),
+        Op::Retire { key, item: at } => post(item(at) + "/retire", under(key), json!({})),
         Op::Count { event, item: at, counted } => {
             let mut body = event_body(event);
             body["counted"] = counted.into();
             body["reason"] = "chaos".into();
-            put(item(at) + "/count", None, body)
+            post(item(at) + "/count", None, body)
         }
         Op::Send { transfer, back, qty, at_once } => {
             let (from, to) = if back { (AWAY, HOME) } else { (HOME, AWAY) };
             let (from, to) = (store(shelf, from), store(shelf, to));
             let (id, item) = (transfer_id(transfer), ITEMS[HOME]);
             let body = json!({"transferId": id, "itemId": item, "fromStoreId": from, "toStoreId": to, "qty": qty, "atOnce": at_once});
-            put("/transfers".to_owned(), None, body)
+            post("/transfers".to_owned(), None, body)
         }
-        Op::Arrive { transfer } => put(transfer_path(transfer, "receive"), None, json!({})),
+        Op::Arrive { transfer } => post(transfer_path(transfer, "receive"), None, json!({})),
         Op::ArrivePart { key, transfer, qty } => {
-            put(transfer_path(transfer, "receive"), under(key), json!({"qty": qty}))
+            post(transfer_path(transfer, "receive"), under(key), json!({"qty": qty}))
         }
-        Op::Close { transfer } => put(transfer_path(transfer, "close"), None, json!({"reason": "chaos"})),
-        Op::Recall { transfer } => put(transfer_path(transfer, "cancel"), None, json!({})),
+        Op::Close { transfer } => post(transfer_path(transfer, "close"), None, json!({"reason": "chaos"})),
+        Op::Recall { transfer } => post(transfer_path(transfer, "cancel"), None, json!({})),
         Op::Adjust { key, item: at, delta } => {
             let body = json!({"delta": delta, "reason": "chaos", "reference": key.to_string()});
-            put(item(at) + "/adjust", under(key), body)
+            post(item(at) + "/adjust", under(key), body)
         }
-        Op::Sale { event, item: at, qty } => put(item(at) + "/sale", None, event_of(event, qty)),
-        Op::Receive { event, item: at, qty } => put(item(at) + "/receive", None, event_of(event, qty)),
+        Op::Sale { event, item: at, qty } => post(item(at) + "/sale", None, event_of(event, qty)),
+        Op::Receive { event, item: at, qty } => post(item(at) + "/receive", None, event_of(event, qty)),
         Op::Place { order, lines, ttl_seconds } => {
             let lines = lines_body(shelf, lines);
             let (order, hold) = (order_id(order), hold_id(order));
             let body = json!({"orderId": order, "holdId": hold, "lines": lines, "ttlSeconds": ttl_seconds});
-            put("/orders".to_owned(), None, body)
+            post("/orders".to_owned(), None, body)
         }
         Op::Pay { order, payment } => {
             let body = json!({"paymentId": format!("p{payment}"), "outcome": "SUCCEEDED"});
-            put(format!("/orders/{}/payment", order_id(order)), None, body)
+            post(format!("/orders/{}/payment", order_id(order)), None, body)
         }
-        Op::Cancel { order } => put(format!("/orders/{}/cancel", order_id(order)), None, json!({})),
+        Op::Cancel { order } => post(format!("/orders/{}/cancel", order_id(order)), None, json!({})),
         Op::ReadTransfer { transfer } => get(format!("/transfers/{}", transfer_id(transfer))),
         Op::ReadPast { item: at, seq } => get(format!("{}?atSeq={seq}", item(at))),
         Op::ReadRow { item: at, local: true } => get(item(at) + "?consistency=local"),
         Op::ReadRow { item: at, local: false } => get(item(at)),
         Op::ReadHold { hold } => get(format!("/holds/{}", hold_id(hold))),
         Op::ReadOrder { order } => get(format!("/orders/{}", order_id(order))),
-        Op::Expire { .. } => panic!("a hold's end is not asked for"),
+        Op::Expire { .. } => panic!("an expiry has no request"),
     }
 }
 
@@ -182,10 +183,10 @@ fn event_of(event: u64, qty: u64) -> Value {
     body
 }
 
-/// A change as a command of a batch.
+/// Encodes a write as a batch command.
 ///
 /// # Panics
-/// For what changes nothing.
+/// Panics for a read or an expiry.
 #[must_use]
 pub fn command(shelf: u64, op: &Op) -> Value {
     let row = |item: usize| json!({"storeId": store(shelf, item), "itemId": ITEMS[item]});
@@ -217,42 +218,42 @@ pub fn command(shelf: u64, op: &Op) -> Value {
         | Op::ReadOrder { .. }
         | Op::ReadTransfer { .. }
         | Op::ReadPast { .. }
-        | Op::Expire { .. } => panic!("{op:?} is no command"),
+        | Op::Expire { .. } => panic!("{op:?} is not a batch command"),
     };
-    let asked = request(shelf, op);
-    let mut command = asked.body.unwrap_or_default();
+    let requested = request(shelf, op);
+    let mut command = requested.body.unwrap_or_default();
     command["op"] = name.into();
     for (name, value) in names.as_object().into_iter().flatten() {
         command[name] = value.clone();
     }
-    if let Some(key) = asked.key {
+    if let Some(key) = requested.key {
         command["idempotencyKey"] = key.into();
     }
     command
 }
 
-/// How a call ended that was answered with this.
+/// Classifies an HTTP response to an operation.
 #[must_use]
 pub fn end(op: &Op, status: u16, repeated: bool, applied_seq: u64, body: &Value) -> End {
     if (200..300).contains(&status) {
-        return match seen(op, body) {
-            Some(reply) => End::Answered { answer: Answer { reply, repeated }, applied_seq },
-            None => End::Senseless(format!("{status} {body}")),
+        return match parse_reply(op, body) {
+            Some(reply) => End::Responded { response: OpResponse { reply, repeated }, applied_seq },
+            None => End::Invalid(format!("{status} {body}")),
         };
     }
-    let Some(code) = body["code"].as_str() else { return End::Senseless(format!("{status} {body}")) };
+    let Some(code) = body["code"].as_str() else { return End::Invalid(format!("{status} {body}")) };
     match (status, code) {
         (503, "outcome_unknown") => End::Unknown,
-        (503 | 408, _) | (500, LEDGER_DAMAGED) => End::NotDone(code.to_owned()),
+        (503 | 408, _) | (500, LEDGER_DAMAGED) => End::Rejected(code.to_owned()),
         (409, "insufficient_stock") => {
-            let answer = Answer { reply: Reply::Short(short(body)), repeated };
-            End::Answered { answer, applied_seq }
+            let response = OpResponse { reply: Reply::Short(short(body)), repeated };
+            End::Responded { response, applied_seq }
         }
         (400..500, _) => {
-            let answer = Answer { reply: Reply::Refused(code.to_owned()), repeated };
-            End::Answered { answer, applied_seq }
+            let response = OpResponse { reply: Reply::Refused(code.to_owned()), repeated };
+            End::Responded { response, applied_seq }
         }
-        _ => End::Senseless(format!("{status} {body}")),
+        _ => End::Invalid(format!("{status} {body}")),
     }
 }
 
@@ -266,7 +267,7 @@ fn short(body: &Value) -> [Option<i64>; 3] {
     short
 }
 
-fn seen(op: &Op, body: &Value) -> Option<Reply> {
+fn parse_reply(op: &Op, body: &Value) -> Option<Reply> {
     Some(match op {
         Op::Create { .. }
         | Op::Adjust { .. }
@@ -284,7 +285,7 @@ fn seen(op: &Op, body: &Value) -> Option<Reply> {
         | Op::ReleasePart { .. }
         | Op::Extend { .. }
         | Op::ReadHold { .. } => {
-            Reply::Hold(HoldSeen { status: hold_status(&body["status"])?, lines: lines(body)? })
+            Reply::Hold(HoldView { status: hold_status(&body["status"])?, lines: lines(body)? })
         }
         Op::Place { .. } | Op::Pay { .. } | Op::Cancel { .. } | Op::ReadOrder { .. } => {
             Reply::Order(order(body)?)
@@ -300,10 +301,10 @@ fn seen(op: &Op, body: &Value) -> Option<Reply> {
     })
 }
 
-fn transfer(body: &Value) -> Option<TransferSeen> {
+fn transfer(body: &Value) -> Option<TransferView> {
     let status: TransferStatus = serde_json::from_value(body["status"].clone()).ok()?;
     let number = |name: &str| body[name].as_u64();
-    Some(TransferSeen {
+    Some(TransferView {
         status,
         qty: number("qty")?,
         received: number("received")?,
@@ -312,8 +313,8 @@ fn transfer(body: &Value) -> Option<TransferSeen> {
     })
 }
 
-fn past(body: &Value) -> Option<PastSeen> {
-    Some(PastSeen {
+fn past(body: &Value) -> Option<HistoricalRowView> {
+    Some(HistoricalRowView {
         available: body["available"].as_i64()?,
         reserved: body["reserved"].as_u64()?,
         version: body["version"].as_u64()?,
@@ -321,10 +322,10 @@ fn past(body: &Value) -> Option<PastSeen> {
     })
 }
 
-/// A row as it is shown.
+/// Parses a row from a response body.
 #[must_use]
-pub fn row(body: &Value) -> Option<RowSeen> {
-    Some(RowSeen {
+pub fn row(body: &Value) -> Option<RowView> {
+    Some(RowView {
         available: body["available"].as_i64()?,
         reserved: body["reserved"].as_u64()?,
         version: body["version"].as_u64()?,
@@ -355,7 +356,7 @@ fn hold_status(status: &Value) -> Option<HoldStatus> {
     serde_json::from_value(status.clone()).ok()
 }
 
-fn order(body: &Value) -> Option<OrderSeen> {
+fn order(body: &Value) -> Option<OrderView> {
     let status: OrderStatus = serde_json::from_value(body["status"].clone()).ok()?;
     let payment = |payment: &Value| {
         let id = payment["paymentId"].as_str()?.strip_prefix('p')?.parse().ok()?;
@@ -363,5 +364,5 @@ fn order(body: &Value) -> Option<OrderSeen> {
         Some((id, status))
     };
     let payments = body["payments"].as_array()?.iter().map(payment).collect::<Option<_>>()?;
-    Some(OrderSeen { status, lines: lines(body)?, payments })
+    Some(OrderView { status, lines: lines(body)?, payments })
 }

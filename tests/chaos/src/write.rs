@@ -6,35 +6,35 @@ use tokio::time::{Instant, sleep};
 
 use crate::history::{End, History};
 use crate::op::Op;
-use crate::site::{Site, State};
+use crate::site::{State, TestCluster};
 
 /// The pause between attempts, and so the resolution of the measured time.
 const RETRY_INTERVAL: Duration = Duration::from_millis(2);
 
-/// Sends a write to the running nodes in turn until one answers. Returns how long that took.
+/// Sends a write to the running nodes in turn until one accepts or refuses it. Returns how long that took.
 ///
 /// # Errors
-/// Fails if no node answers within `patience`.
-pub async fn until_answered(
-    site: &Site,
+/// Fails if no node does so within `time_limit`.
+pub async fn until_completed(
+    cluster: &TestCluster,
     history: &History,
     (shelf, op): (u64, &Op),
-    patience: Duration,
+    time_limit: Duration,
 ) -> Result<Duration, String> {
     let since = Instant::now();
-    let up = site.all(State::Up);
+    let up = cluster.all(State::Up);
     for node in up.iter().cycle() {
-        let call = history.call(shelf, *node, site.web.life(*node), op.clone());
-        let end = site.web.perform(*node, shelf, op).await;
-        let is_answered = matches!(end, End::Answered { .. });
-        history.end(call, site.web.life(*node), end);
-        if is_answered {
+        let call = history.call(shelf, *node, cluster.api.incarnation(*node), op.clone());
+        let end = cluster.api.perform(*node, shelf, op).await;
+        let is_completed = matches!(end, End::Responded { .. });
+        history.end(call, cluster.api.incarnation(*node), end);
+        if is_completed {
             return Ok(since.elapsed());
         }
-        if since.elapsed() > patience {
+        if since.elapsed() > time_limit {
             break;
         }
         sleep(RETRY_INTERVAL).await;
     }
-    Err(format!("no write is answered within {patience:?}"))
+    Err(format!("no write completed within {time_limit:?}"))
 }

@@ -1,27 +1,31 @@
-//! A node calls its ledger damaged only while somebody has damaged it: from the fault until it is healed.
+//! Checks that a node reports `ledger_damaged` only between a fault that corrupts a ledger and the healing of that fault.
 
 use super::Report;
 use crate::deferred::{Attempt, Response};
 use crate::history::{End, Event};
 use crate::wire::LEDGER_DAMAGED;
 
-/// How faults begin that damage a ledger: bits that turn, and syncs that were none.
-const HARM: [&str; 2] = ["damage: Ledger", "fsync-lies"];
+/// The prefixes of the fault descriptions that can corrupt a ledger: bit flips, and fsyncs that persist nothing.
+const CORRUPTING_FAULTS: [&str; 2] = ["damage: Ledger", "fsync-lies"];
 
-/// Checks every refusal.
+/// Checks every `ledger_damaged` error in the history.
 pub fn check(events: &[Event], report: &mut Report) {
-    let mut is_harmed = false;
+    let mut may_be_corrupt = false;
     for event in events {
         match event {
-            Event::Fault { what, .. } => is_harmed = HARM.iter().any(|harm| what.starts_with(harm)),
-            Event::End { call, end: End::NotDone(code), .. } if code == LEDGER_DAMAGED && !is_harmed => {
-                report.violation("ledger damaged", format_args!("as call {call} was told"));
+            Event::Fault { what, .. } => {
+                may_be_corrupt = CORRUPTING_FAULTS.iter().any(|prefix| what.starts_with(prefix))
             }
-            Event::FeedRefused { consumer, code, .. } if code == LEDGER_DAMAGED && !is_harmed => {
-                report.violation("ledger damaged", format_args!("as {consumer} was told"));
+            Event::End { call, end: End::Rejected(code), .. }
+                if code == LEDGER_DAMAGED && !may_be_corrupt =>
+            {
+                report.violation("ledger damaged", format_args!("in the response to call {call}"));
+            }
+            Event::FeedRefused { consumer, code, .. } if code == LEDGER_DAMAGED && !may_be_corrupt => {
+                report.violation("ledger damaged", format_args!("in a response to consumer {consumer}"));
             }
             Event::Deferred(Attempt { request, response: Response::Rejected(code), .. })
-                if code == LEDGER_DAMAGED && !is_harmed =>
+                if code == LEDGER_DAMAGED && !may_be_corrupt =>
             {
                 report.violation("ledger damaged", format_args!("in the response to {request:?}"));
             }

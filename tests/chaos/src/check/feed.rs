@@ -1,4 +1,4 @@
-//! What readers of the feed were given, from whichever nodes: the ledger, in order, each record once.
+//! Checks that every feed consumer received the ledger's records in order and exactly once, whichever nodes served it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,11 +9,11 @@ use crate::consumer::hash;
 use crate::history::Event;
 use crate::wire::LEDGER_DAMAGED;
 
-/// Consumers whose names begin with this want records of one kind alone: the rest of the name.
+/// A consumer whose name has this prefix subscribes to one kind of record. The rest of the name is that kind.
 pub const ONLY: &str = "only ";
 
-/// What a node may say to a reader whose cursor it cannot serve now. Whether a ledger may be damaged is checked elsewhere.
-const EXCUSES: [&str; 6] =
+/// The error codes with which a node may reject a valid cursor. The `damage` checker decides whether `ledger_damaged` was justified.
+const TRANSIENT_ERRORS: [&str; 6] =
     ["no_leader", "ledger_rebuilding", "stopped", "overloaded", "slow_reader", LEDGER_DAMAGED];
 
 /// Checks every consumer.
@@ -30,21 +30,25 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
                     let expected = next(ledger, *at, consumer.strip_prefix(ONLY));
                     if expected != Some(*seq) && broken.insert((consumer, *seq)) {
                         let what = format_args!(
-                            "{consumer} was given {seq} after {at} by node {}, and not {expected:?}",
+                            "{consumer} received record {seq} after {at} from node {}, expected {expected:?}",
                             node + 1
                         );
                         report.violation("feed order", what);
                     }
-                    let place = usize::try_from(*seq).ok().and_then(|seq| seq.checked_sub(1));
-                    if place.and_then(|place| hashes.get(place)) != Some(hash) {
-                        let what = format_args!("{consumer} was given another {seq} by node {}", node + 1);
+                    let index = usize::try_from(*seq).ok().and_then(|seq| seq.checked_sub(1));
+                    if index.and_then(|index| hashes.get(index)) != Some(hash) {
+                        let what = format_args!(
+                            "{consumer} received a record {seq} from node {} that differs from the ledger",
+                            node + 1
+                        );
                         report.violation("feed content", what);
                     }
                     *at = *seq;
                 }
             }
-            Event::FeedRefused { consumer, node, code } if !EXCUSES.contains(&code.as_str()) => {
-                let what = format_args!("node {} told {consumer} {code} at its own cursor", node + 1);
+            Event::FeedRefused { consumer, node, code } if !TRANSIENT_ERRORS.contains(&code.as_str()) => {
+                let what =
+                    format_args!("node {} rejected a valid cursor of {consumer} with {code}", node + 1);
                 report.violation("feed refused", what);
             }
             Event::FeedRefused { .. }
@@ -61,7 +65,7 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
     }
 }
 
-/// The record that must come after `at`.
+/// The sequence number of the first record after `at` that matches the `kind` filter.
 fn next(ledger: &[Value], at: u64, kind: Option<&str>) -> Option<u64> {
     let from = usize::try_from(at).ok()?;
     let wanted = |record: &&Value| kind.is_none_or(|kind| record["kind"] == kind);

@@ -1,5 +1,6 @@
-//! The ledger is the committed order. Replayed through the sequential model it must give the balances that it tells,
-//! and hold what was acknowledged, once each, in an order that agrees with real time, and nothing else.
+//! Checks the history against the ledger, which gives the commit order. Replaying the ledger through the sequential model must
+//! reproduce its balances. It must contain every acknowledged write exactly once, in real-time order, and no write that was rejected
+//! or never sent.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,26 +16,26 @@ use crate::wire;
 /// A row at one of its versions.
 #[derive(Debug, Clone)]
 pub struct Version {
-    /// The movement that made it.
+    /// The sequence number of the movement that created this version.
     pub seq: u64,
-    /// Not held.
+    /// The available units.
     pub available: i64,
-    /// Held.
+    /// The reserved units.
     pub reserved: u64,
 }
 
-/// What the ledger says was done.
+/// The result of replaying the ledger.
 #[derive(Debug, Default)]
 pub struct Effects {
-    /// The last record of each operation.
+    /// The sequence number of each applied operation's last record, by shelf and operation.
     pub done: HashMap<(u64, Op), u64>,
-    /// Each row's versions, from 1.
+    /// Each row's versions, starting with version 1.
     pub rows: HashMap<(u64, usize), Vec<Version>>,
-    /// Shelves as they ended.
+    /// The final state of each shelf.
     pub shelves: BTreeMap<u64, Shelf>,
 }
 
-/// The records that one operation made.
+/// The ledger records that one operation produced.
 struct Group<'a> {
     op: Op,
     shelf: u64,
@@ -42,30 +43,30 @@ struct Group<'a> {
     seq: u64,
 }
 
-/// How likely it is that one of several did what a record tells.
+/// How likely it is that a call produced a record, when several calls could have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// Its caller was told so.
-    Sure,
-    /// Its caller was told that it was done, by this or another, or was told nothing.
-    Maybe,
-    /// Its caller was told that it was not done.
-    Hardly,
+    /// The call was acknowledged as the one that applied the change.
+    Certain,
+    /// The outcome is unknown, or the call was acknowledged as a replay of a change that another operation may have made.
+    Possible,
+    /// The call was refused or rejected.
+    Unlikely,
 }
 
-/// What was asked, by the number that names it.
+/// An index of the requested operations, used to attribute ledger records to them.
 #[derive(Default)]
-struct Asked<'a> {
-    /// By the number of a hold, an order, a transfer, a key or an event.
+struct RequestIndex<'a> {
+    /// Operations by the number of their hold, order, transfer, idempotency key or event.
     by_number: HashMap<u64, (u64, &'a Op)>,
-    /// What was asked of a hold, a transfer or a shelf that others may have done as well, or of which a record tells no number: the
-    /// likeliest first, and of those the earliest, which agrees with any order that is right.
-    by_thing: HashMap<(u64, &'static str), Vec<(Rank, &'a Op)>>,
-    /// Policies by shelf, row and what they set.
+    /// Operations whose records do not identify them, by target (hold, transfer or shelf) and record kind. Candidates are sorted by
+    /// rank and then by start time, because choosing the earliest is consistent with any valid order.
+    by_target: HashMap<(u64, &'static str), Vec<(Rank, &'a Op)>>,
+    /// Policy changes by shelf, row, safety stock and backorder limit.
     policies: HashMap<(u64, usize, u64, u64), &'a Op>,
 }
 
-/// Checks calls and ledger against each other; returns what was done.
+/// Checks the calls against the ledger, and returns the result of replaying it.
 pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     report.records = ledger.len();
     for (index, record) in ledger.iter().enumerate() {
@@ -74,7 +75,7 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
             return Effects::default();
         }
     }
-    let asked = Asked::of(calls);
+    let requested = RequestIndex::of(calls);
     let mut effects = Effects::default();
     let mut rest = ledger;
     while let Some(first) = rest.first() {
@@ -82,11 +83,11 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
             rest = &rest[1..];
             continue;
         }
-        let length = asked.group_length(rest, &effects);
+        let length = requested.group_length(rest, &effects);
         let (records, after) = rest.split_at(length);
         rest = after;
-        match asked.group(records, &effects) {
-            Ok(group) => effects.take(&group, report),
+        match requested.group(records, &effects) {
+            Ok(group) => effects.replay(&group, report),
             Err(why) => report.violation("ledger", format_args!("{why}: {first}")),
         }
     }
@@ -95,22 +96,22 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     effects
 }
 
-/// Whether two records belong to the same act on the same hold.
-fn go_together(one: &Value, next: &Value) -> bool {
+/// Whether two adjacent records are the two lines of one action on a hold.
+fn same_hold_action(one: &Value, next: &Value) -> bool {
     let is_hold = one["holdId"].is_string() && one["itemId"].is_string();
-    // A hold has its lines in the order of the rows.
+    // A hold's movements are in row order.
     let is_next = next["itemId"].is_string() && wire::item_of(next) > wire::item_of(one);
     is_hold && is_next && one["holdId"] == next["holdId"] && one["kind"] == next["kind"]
 }
 
-/// Records of the first act on a hold, or one record.
-fn act_length(records: &[Value]) -> usize {
-    let pair = records.len() > 1 && go_together(&records[0], &records[1]);
+/// The number of records of the first action: 2 for a hold with two lines, otherwise 1.
+fn action_length(records: &[Value]) -> usize {
+    let pair = records.len() > 1 && same_hold_action(&records[0], &records[1]);
     1 + usize::from(pair)
 }
 
-/// Whether it tells of something that was done or seen, and not of a no.
-fn is_done(reply: &Reply) -> bool {
+/// Whether the reply is a success rather than a refusal.
+fn is_success(reply: &Reply) -> bool {
     !matches!(reply, Reply::Refused(_) | Reply::Short(_))
 }
 
@@ -118,7 +119,7 @@ fn shelf_of(record: &Value) -> Option<u64> {
     record["storeId"].as_str().and_then(wire::shelf)
 }
 
-/// Quantities of a hold's lines.
+/// The quantity that the movements record for each line of a hold.
 fn lines_of(movements: &[&Value]) -> Lines {
     let mut lines = [0; 2];
     for movement in movements {
@@ -129,21 +130,21 @@ fn lines_of(movements: &[&Value]) -> Lines {
     lines
 }
 
-impl<'a> Asked<'a> {
+impl<'a> RequestIndex<'a> {
     fn of(calls: &'a [Call]) -> Self {
-        let mut asked = Self::default();
+        let mut requested = Self::default();
         for call in calls {
-            asked.note(call);
+            requested.note(call);
         }
-        for known in asked.by_thing.values_mut() {
+        for known in requested.by_target.values_mut() {
             known.sort_by_key(|(rank, _)| *rank);
         }
-        asked
+        requested
     }
 
     fn note(&mut self, call: &'a Call) {
         let (shelf, op) = (call.shelf, &call.op);
-        let (thing, what) = match *op {
+        let (target, what) = match *op {
             Op::Reserve { hold: number, .. }
             | Op::Place { order: number, .. }
             | Op::Send { transfer: number, .. }
@@ -168,49 +169,50 @@ impl<'a> Asked<'a> {
             _ => return,
         };
         let rank = match &call.end {
-            End::Answered { answer, .. } if is_done(&answer.reply) => {
-                if answer.repeated && op.may_repeat_another() { Rank::Maybe } else { Rank::Sure }
+            End::Responded { response, .. } if is_success(&response.reply) => {
+                if response.repeated && op.may_repeat_another() { Rank::Possible } else { Rank::Certain }
             }
-            End::Answered { .. } | End::NotDone(_) => Rank::Hardly,
-            End::Unknown | End::Senseless(_) => Rank::Maybe,
+            End::Responded { .. } | End::Rejected(_) => Rank::Unlikely,
+            End::Unknown | End::Invalid(_) => Rank::Possible,
         };
-        self.by_thing.entry((thing, what)).or_default().push((rank, op));
+        self.by_target.entry((target, what)).or_default().push((rank, op));
     }
 
-    /// How many records the first operation made.
+    /// The number of records that the first operation in `records` produced.
     fn group_length(&self, records: &[Value], effects: &Effects) -> usize {
-        let (first, length) = (&records[0], act_length(records));
+        let (first, length) = (&records[0], action_length(records));
         let rest = &records[length..];
-        // Goods arrive in the same step.
+        // An immediate transfer also writes its `TRANSFER_IN` record.
         if first["kind"] == "TRANSFER_OUT" {
-            let asked = first["transferId"].as_str().and_then(wire::number).map(|number| self.asked(number));
-            let is_at_once = matches!(asked, Some(Ok(Op::Send { at_once: true, .. })));
+            let requested =
+                first["transferId"].as_str().and_then(wire::number).map(|number| self.requested(number));
+            let is_at_once = matches!(requested, Some(Ok(Op::Send { at_once: true, .. })));
             return length + usize::from(is_at_once && !rest.is_empty());
         }
-        // What is reserved again is sold in the same step.
+        // Reacquiring an expired hold reserves and confirms it in one operation.
         if first["kind"] == "RESERVED" && effects.knows_hold(first) {
-            return length + if rest.is_empty() { 0 } else { act_length(rest) };
+            return length + if rest.is_empty() { 0 } else { action_length(rest) };
         }
-        // What happened to an order comes right after its movements.
+        // An order's event follows its movements.
         let is_orders = first["orderId"].is_string() && first["itemId"].is_string();
         length + usize::from(is_orders && !rest.is_empty())
     }
 
-    /// The first of what was asked of a thing that fits and was not done before.
+    /// The first candidate operation on a target that satisfies `fits` and has not been applied yet.
     fn one_of(
         &self,
-        (thing, what): (u64, &'static str),
+        (target, what): (u64, &'static str),
         effects: &Effects,
         shelf: u64,
         fits: impl Fn(&Op) -> bool,
     ) -> Result<Op, String> {
-        let known = self.by_thing.get(&(thing, what)).map_or(&[][..], Vec::as_slice);
+        let known = self.by_target.get(&(target, what)).map_or(&[][..], Vec::as_slice);
         let is_new = |op: &Op| !effects.done.contains_key(&(shelf, op.clone()));
         let found = known.iter().map(|(_, op)| *op).find(|op| is_new(op) && fits(op));
-        found.cloned().ok_or_else(|| format!("nobody asked for that {what}"))
+        found.cloned().ok_or_else(|| format!("no request accounts for this {what} record"))
     }
 
-    /// The operation that made records.
+    /// Attributes a group of records to the operation that produced them.
     fn group(&self, records: &'a [Value], effects: &Effects) -> Result<Group<'a>, String> {
         let (first, last) = (&records[0], &records[records.len() - 1]);
         let movements: Vec<&Value> = records.iter().filter(|record| record["itemId"].is_string()).collect();
@@ -219,7 +221,7 @@ impl<'a> Asked<'a> {
         let shelf = shelf.ok_or("no such shelf")?;
         let op = if let Some(order) = order {
             if last["itemId"].is_string() || last["orderId"] != first["orderId"] {
-                return Err("an order's movements are not followed by what happened to it".to_owned());
+                return Err("an order's movements are not followed by its event".to_owned());
             }
             self.op_of_order(order, first, last)?
         } else if let Some(hold) = first["holdId"].as_str().and_then(wire::number) {
@@ -235,12 +237,12 @@ impl<'a> Asked<'a> {
     fn op_of_order(&self, order: u64, first: &Value, last: &Value) -> Result<Op, String> {
         let payment = || last["paymentId"].as_str()?.strip_prefix('p')?.parse().ok();
         Ok(match first["kind"].as_str().unwrap_or_default() {
-            "RESERVED" => self.asked(order)?.clone(),
+            "RESERVED" => self.requested(order)?.clone(),
             "EXPIRED" => Op::Expire { hold: order },
             "CONFIRMED" | "ORDER_REFUND_DUE" => Op::Pay { order, payment: payment().ok_or("no payment")? },
             // An expired order has nothing to release.
             "RELEASED" | "ORDER_CANCELLED" => Op::Cancel { order },
-            _ => return Err("nobody asks for that".to_owned()),
+            _ => return Err("unexpected record kind".to_owned()),
         })
     }
 
@@ -255,7 +257,7 @@ impl<'a> Asked<'a> {
         let has = effects.shelves.get(&shelf).and_then(|shelf| shelf.reserved_by(hold));
         match movements[0]["kind"].as_str().unwrap_or_default() {
             "RESERVED" if has.is_some() => Ok(Op::Reacquire { hold }),
-            "RESERVED" => self.asked(hold).cloned(),
+            "RESERVED" => self.requested(hold).cloned(),
             "EXPIRED" => Ok(Op::Expire { hold }),
             "EXTENDED" => self.one_of((hold, "EXTENDED"), effects, shelf, |_| true),
             "CONFIRMED" => self.one_of((hold, "CONFIRMED"), effects, shelf, |op| match op {
@@ -266,7 +268,7 @@ impl<'a> Asked<'a> {
                 Op::ReleasePart { lines: part, .. } => *part == lines,
                 _ => has == Some(lines),
             }),
-            _ => Err("nobody asks for that".to_owned()),
+            _ => Err("unexpected record kind".to_owned()),
         }
     }
 
@@ -277,18 +279,18 @@ impl<'a> Asked<'a> {
         effects: &Effects,
         shelf: u64,
     ) -> Result<Op, String> {
-        let way = effects.shelves.get(&shelf).and_then(|shelf| shelf.under_way(transfer));
+        let transit = effects.shelves.get(&shelf).and_then(|shelf| shelf.in_transit(transfer));
         match first["kind"].as_str().unwrap_or_default() {
-            "TRANSFER_OUT" => self.asked(transfer).cloned(),
+            "TRANSFER_OUT" => self.requested(transfer).cloned(),
             "SHORTFALL" => Ok(Op::Close { transfer }),
-            "TRANSFER_IN" if way.is_some_and(|(_, to)| wire::item_of(first) != Some(to)) => {
+            "TRANSFER_IN" if transit.is_some_and(|(_, to)| wire::item_of(first) != Some(to)) => {
                 Ok(Op::Recall { transfer })
             }
             "TRANSFER_IN" => self.one_of((transfer, "TRANSFER_IN"), effects, shelf, |op| match op {
                 Op::ArrivePart { qty, .. } => first["qty"] == *qty,
-                _ => way.is_some_and(|(rest, _)| first["qty"] == rest),
+                _ => transit.is_some_and(|(rest, _)| first["qty"] == rest),
             }),
-            _ => Err("nobody asks for that".to_owned()),
+            _ => Err("unexpected record kind".to_owned()),
         }
     }
 
@@ -302,44 +304,46 @@ impl<'a> Asked<'a> {
             })?,
             "POLICY" => {
                 let set = ["safetyStock", "backorderLimit"].map(|name| record[name].as_u64());
-                let [Some(safety), Some(limit)] = set else { return Err("it sets nothing".to_owned()) };
+                let [Some(safety), Some(limit)] = set else {
+                    return Err("the policy has no values".to_owned());
+                };
                 let known = self.policies.get(&(shelf, item, safety, limit));
-                (*known.ok_or("nobody asked for that policy")?).clone()
+                (*known.ok_or("no request accounts for this policy")?).clone()
             }
             "ADJUSTED" | "SOLD" | "RECEIVED" | "COUNTED" => {
                 let number = record["reference"].as_str().and_then(|text| text.parse().ok());
-                self.asked(number.ok_or("no reference")?)?.clone()
+                self.requested(number.ok_or("no reference")?)?.clone()
             }
-            _ => return Err("nobody asks for that".to_owned()),
+            _ => return Err("unexpected record kind".to_owned()),
         })
     }
 
-    fn asked(&self, number: u64) -> Result<&'a Op, String> {
+    fn requested(&self, number: u64) -> Result<&'a Op, String> {
         let known = self.by_number.get(&number).map(|(_, op)| *op);
-        known.ok_or_else(|| format!("{number} was never asked for"))
+        known.ok_or_else(|| format!("no request has the number {number}"))
     }
 }
 
 impl Effects {
-    /// Whether a record is of a hold that was made before it.
+    /// Whether the record refers to a hold that already exists in the model.
     fn knows_hold(&self, record: &Value) -> bool {
         let hold = record["holdId"].as_str().and_then(wire::number);
         let shelf = shelf_of(record).and_then(|shelf| self.shelves.get(&shelf));
         hold.is_some_and(|hold| shelf.is_some_and(|shelf| shelf.reserved_by(hold).is_some()))
     }
 
-    /// Carries out what the ledger says was done, and compares.
-    fn take(&mut self, group: &Group<'_>, report: &mut Report) {
+    /// Applies a group's operation to the model, and compares the model's rows with the group's movements.
+    fn replay(&mut self, group: &Group<'_>, report: &mut Report) {
         let shelf = self.shelves.entry(group.shelf).or_default();
-        let answer = shelf.apply(&group.op);
-        if answer.repeated || !is_done(&answer.reply) {
+        let response = shelf.apply(&group.op);
+        if response.repeated || !is_success(&response.reply) {
             let what =
-                format_args!("at {} the model answers {:?} to {:?}", group.seq, answer.reply, group.op);
+                format_args!("at {} the model returns {:?} to {:?}", group.seq, response.reply, group.op);
             report.violation("replay", what);
             return;
         }
-        let (mut told, mut changed) = (Vec::new(), Vec::new());
-        for (place, movement) in group.movements.iter().enumerate() {
+        let (mut recorded, mut changed) = (Vec::new(), Vec::new());
+        for (index, movement) in group.movements.iter().enumerate() {
             let Some(item) = wire::item_of(movement) else { continue };
             let (available, reserved) = (movement["available"].as_i64(), movement["reserved"].as_u64());
             let version = Version {
@@ -348,21 +352,21 @@ impl Effects {
                 reserved: reserved.unwrap_or_default(),
             };
             let versions = self.rows.entry((group.shelf, item)).or_default();
-            let row = shelf.row(item).expect("the model carried it out");
-            // What is sold right after it was reserved again.
+            let row = shelf.row(item).expect("the model applied the operation");
+            // A reacquired hold has a second movement on the same row, and the model's row already includes it.
             let later =
-                group.movements[place + 1..].iter().filter(|other| wire::item_of(other) == Some(item));
+                group.movements[index + 1..].iter().filter(|other| wire::item_of(other) == Some(item));
             let later: Vec<u64> = later.filter_map(|other| other["qty"].as_u64()).collect();
-            let is_told = (available, reserved)
+            let matches_model = (available, reserved)
                 == (Some(row.available), Some(row.reserved + later.iter().sum::<u64>()))
                 && movement["version"].as_u64() == Some(row.version - later.len() as u64)
                 && movement["prevSeq"].as_u64() == Some(versions.last().map_or(0, |last| last.seq))
                 && movement["version"].as_u64() == Some(versions.len() as u64 + 1);
-            if !is_told {
+            if !matches_model {
                 report.violation("replay", format_args!("the model has {row:?} after {movement}"));
             }
             versions.push(version);
-            told.push(item);
+            recorded.push(item);
         }
         for item in 0..3 {
             let known = self.rows.get(&(group.shelf, item)).map_or(0, Vec::len) as u64;
@@ -371,34 +375,36 @@ impl Effects {
             }
         }
         if !changed.is_empty() {
-            let what =
-                format_args!("{:?} at {} tells of rows {told:?} and not of {changed:?}", group.op, group.seq);
+            let what = format_args!(
+                "{:?} at {} has movements for rows {recorded:?} but none for {changed:?}",
+                group.op, group.seq
+            );
             report.violation("replay", what);
         }
         if self.done.insert((group.shelf, group.op.clone()), group.seq).is_some() {
-            report.violation("replay", format_args!("{:?} was done again at {}", group.op, group.seq));
+            report.violation("replay", format_args!("{:?} was applied again at {}", group.op, group.seq));
         }
     }
 }
 
-/// What was acknowledged is in the ledger, and what is in the ledger may have been done.
+/// Every acknowledged write is in the ledger, and every write in the ledger has a call that may have applied it.
 fn check_acknowledged(calls: &[Call], effects: &Effects, report: &mut Report) {
     let mut acknowledged: HashMap<(u64, &Op), u32> = HashMap::new();
     let mut possible: HashMap<(u64, &Op), bool> = HashMap::new();
     for call in calls.iter().filter(|call| !call.op.is_read()) {
         let key = (call.shelf, &call.op);
         let may_have = match &call.end {
-            End::Answered { answer, .. } => {
-                let is_done = is_done(&answer.reply);
-                // What another operation did leaves no record of this one.
+            End::Responded { response, .. } => {
+                let is_success = is_success(&response.reply);
+                // If a different operation made the change, the ledger has no record of this one.
                 let is_own = !call.op.may_repeat_another();
-                if is_done && (is_own || !answer.repeated) {
-                    *acknowledged.entry(key).or_default() += u32::from(!answer.repeated);
+                if is_success && (is_own || !response.repeated) {
+                    *acknowledged.entry(key).or_default() += u32::from(!response.repeated);
                 }
-                is_done
+                is_success
             }
-            End::Unknown | End::Senseless(_) => true,
-            End::NotDone(_) => false,
+            End::Unknown | End::Invalid(_) => true,
+            End::Rejected(_) => false,
         };
         *possible.entry(key).or_default() |= may_have;
     }
@@ -408,7 +414,7 @@ fn check_acknowledged(calls: &[Call], effects: &Effects, report: &mut Report) {
         }
         if times > 1 {
             report.violation(
-                "twice",
+                "duplicate",
                 format_args!("{op:?} of shelf {shelf} was acknowledged as new {times} times"),
             );
         }
@@ -416,23 +422,21 @@ fn check_acknowledged(calls: &[Call], effects: &Effects, report: &mut Report) {
     for ((shelf, op), seq) in &effects.done {
         let is_possible = matches!(op, Op::Expire { .. }) || possible.get(&(*shelf, op)) == Some(&true);
         if !is_possible {
-            let what = format_args!(
-                "{op:?} of shelf {shelf} at {seq}, but every call was said not to have been done"
-            );
-            report.violation("uncalled", what);
+            let what = format_args!("{op:?} of shelf {shelf} at {seq}, but every attempt failed");
+            report.violation("phantom write", what);
         }
     }
 }
 
-/// What ended before something else began comes before it in the ledger, whatever rows the two are of.
+/// If one write was acknowledged before another was sent, it comes first in the ledger, even if they are on different rows.
 fn check_real_time(calls: &[Call], effects: &Effects, report: &mut Report) {
     let mut spans: HashMap<(u64, &Op), (u64, Option<u64>)> = HashMap::new();
-    for call in calls.iter().filter(|call| !call.op.is_read() && !matches!(call.end, End::NotDone(_))) {
+    for call in calls.iter().filter(|call| !call.op.is_read() && !matches!(call.end, End::Rejected(_))) {
         let span = spans.entry((call.shelf, &call.op)).or_insert((call.called, None));
-        if let End::Answered { answer, .. } = &call.end
-            && is_done(&answer.reply)
+        if let End::Responded { response, .. } = &call.end
+            && is_success(&response.reply)
         {
-            // Whoever was told has it behind him, whichever of the calls did it.
+            // The operation was applied by the time of its first acknowledgement, whichever attempt applied it.
             span.1 = span.1.into_iter().chain(call.ended).min();
         }
     }
@@ -446,8 +450,7 @@ fn check_real_time(calls: &[Call], effects: &Effects, report: &mut Report) {
         if let Some((late, before, other)) = latest
             && ended.is_some_and(|ended| ended < late)
         {
-            let what =
-                format_args!("{op:?} at {seq} had been answered before {other:?} at {before} was asked for");
+            let what = format_args!("{op:?} at {seq} was acknowledged before {other:?} at {before} was sent");
             report.violation("real time", what);
         }
         if latest.is_none_or(|(late, ..)| called > late) {

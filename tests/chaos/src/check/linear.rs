@@ -1,9 +1,9 @@
-//! Per shelf, an order of all calls that a single thread could have carried out, and that agrees with real time: the
-//! search of `todc-utils` (Wing and Gong, with Lowe's memory of states), which sees no ledger.
+//! Checks that each shelf's calls are linearizable, without using the ledger. The search is that of `todc-utils`: Wing and Gong's
+//! algorithm with Lowe's memoization of states.
 //!
-//! A call of unknown outcome stays open for ever: ordered last, it is as if it had not been done. So does the end of a
-//! hold, which begins when its time is over at the earliest. An answer that says that it repeats may repeat what the same
-//! call did: a node that passes it on asks again when a connection breaks.
+//! A call with an unknown outcome stays open forever, so the search can order it last, where it has no visible effect. The expiry of a
+//! hold is modelled as such a call, which starts when the TTL can first have elapsed. A response marked as a replay may replay the
+//! effect of the same call, because a forwarding node retries when a connection breaks.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -15,48 +15,48 @@ use todc_utils::{Action, History};
 
 use super::{Call, Report};
 use crate::history::End;
-use crate::op::{Answer, Op};
+use crate::op::{Op, OpResponse};
 use crate::shelf::Shelf;
 
-/// Steps after which a search is given up, so that no history takes for ever.
-const MOST_STEPS: u32 = 100_000;
+/// The number of steps after which a search is abandoned, which bounds the time that a history takes to check.
+const MAX_STEPS: u32 = 100_000;
 
-/// Cluster time is whole milliseconds: a hold may end by one of them early. In nanoseconds.
+/// The resolution of cluster time, in nanoseconds. A hold may expire early by this much.
 const TIME_STEP: u64 = 1_000_000;
 
 thread_local! {
     static STEPS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// A shelf for the search.
+/// The sequential specification of a shelf.
 struct Sequential;
 
-/// An operation, with its answer where one came.
-type Told = (Op, Option<Answer>);
+/// An operation and its response, if one arrived.
+type ObservedOp = (Op, Option<OpResponse>);
 
 impl Specification for Sequential {
-    /// Shared, since the search remembers each one.
+    /// Reference-counted, because the search memoizes every state.
     type State = Rc<Shelf>;
-    type Operation = Told;
+    type Operation = ObservedOp;
 
     fn init() -> Rc<Shelf> {
         Rc::default()
     }
 
-    fn apply((op, answer): &Told, shelf: &Rc<Shelf>) -> (bool, Rc<Shelf>) {
+    fn apply((op, response): &ObservedOp, shelf: &Rc<Shelf>) -> (bool, Rc<Shelf>) {
         let steps = STEPS.get().saturating_add(1);
         STEPS.set(steps);
         let mut next = Shelf::clone(shelf);
         let expected = next.apply(op);
-        let agrees = answer.as_ref().is_none_or(|answer| answer.agrees(&expected, shelf));
-        (agrees && steps <= MOST_STEPS, Rc::new(next))
+        let agrees = response.as_ref().is_none_or(|response| response.agrees(&expected, shelf));
+        (agrees && steps <= MAX_STEPS, Rc::new(next))
     }
 }
 
 /// Checks every shelf.
 pub fn check(calls: &[Call], report: &mut Report) {
     let mut shelves: BTreeMap<u64, Vec<&Call>> = BTreeMap::new();
-    for call in calls.iter().filter(|call| !call.op.is_of_the_past()) {
+    for call in calls.iter().filter(|call| !call.op.may_be_stale()) {
         shelves.entry(call.shelf).or_default().push(call);
     }
     for (shelf, calls) in shelves {
@@ -64,35 +64,38 @@ pub fn check(calls: &[Call], report: &mut Report) {
             Some(true) => report.linearizable += 1,
             None => report.undecided += 1,
             Some(false) => {
-                let answered = answered(&calls);
-                let fault = answered.partition_point(|&upto| search(&as_of(&calls, upto)) != Some(false));
-                let culprit =
-                    answered.get(fault).and_then(|&at| calls.iter().find(|call| call.ended == Some(at)));
-                let what = format_args!("shelf {shelf}, no order explains the answer to {culprit:?}");
+                let response_times = response_times(&calls);
+                let fault =
+                    response_times.partition_point(|&upto| search(&as_of(&calls, upto)) != Some(false));
+                let culprit = response_times
+                    .get(fault)
+                    .and_then(|&at| calls.iter().find(|call| call.ended == Some(at)));
+                let what = format_args!("shelf {shelf}, no order explains the response to {culprit:?}");
                 report.violation("not linearizable", what);
             }
         }
     }
 }
 
-/// Whether there is an order; none when the search was given up.
+/// Whether the calls are linearizable, or `None` if the search was abandoned.
 fn search(calls: &[impl AsRef<Call>]) -> Option<bool> {
     let actions = actions(calls);
     STEPS.set(0);
     let is_found =
         actions.is_empty() || WGLChecker::<Sequential>::is_linearizable(History::from_actions(actions));
-    if is_found || STEPS.get() <= MOST_STEPS { Some(is_found) } else { None }
+    if is_found || STEPS.get() <= MAX_STEPS { Some(is_found) } else { None }
 }
 
-/// When answers came.
-fn answered(calls: &[&Call]) -> Vec<u64> {
-    let is_answered = |call: &&&Call| matches!(call.end, End::Answered { .. });
-    let mut answered: Vec<u64> = calls.iter().filter(is_answered).filter_map(|call| call.ended).collect();
-    answered.sort_unstable();
-    answered
+/// The times at which responses arrived, in ascending order.
+fn response_times(calls: &[&Call]) -> Vec<u64> {
+    let has_response = |call: &&&Call| matches!(call.end, End::Responded { .. });
+    let mut response_times: Vec<u64> =
+        calls.iter().filter(has_response).filter_map(|call| call.ended).collect();
+    response_times.sort_unstable();
+    response_times
 }
 
-/// The calls as they were known at a time.
+/// The prefix of the history up to time `at`. Calls still in flight then have an unknown outcome.
 fn as_of(calls: &[&Call], at: u64) -> Vec<Call> {
     let begun = calls.iter().filter(|call| call.called <= at);
     let known = begun.map(|&call| {
@@ -103,28 +106,28 @@ fn as_of(calls: &[&Call], at: u64) -> Vec<Call> {
     known.collect()
 }
 
-/// Calls and answers in the order of time. Each call is a process of its own: an unknown one never ends.
-fn actions(calls: &[impl AsRef<Call>]) -> Vec<(usize, Action<Told>)> {
-    let mut timed: Vec<(u64, usize, Action<Told>)> = Vec::new();
-    let mut add = |process: usize, called: u64, ended: Option<u64>, told: Told| {
-        timed.push((called, process, Action::Call((told.0.clone(), None))));
-        timed.push((ended.unwrap_or(u64::MAX), process, Action::Response(told)));
+/// Invocations and responses in time order. Each call is its own process, because a call with an unknown outcome never returns.
+fn actions(calls: &[impl AsRef<Call>]) -> Vec<(usize, Action<ObservedOp>)> {
+    let mut timed: Vec<(u64, usize, Action<ObservedOp>)> = Vec::new();
+    let mut add = |process: usize, called: u64, ended: Option<u64>, observed: ObservedOp| {
+        timed.push((called, process, Action::Call((observed.0.clone(), None))));
+        timed.push((ended.unwrap_or(u64::MAX), process, Action::Response(observed)));
     };
     let mut ends = BTreeMap::new();
     let mut processes = 0..;
-    let mut next = || processes.next().expect("there is always another number");
+    let mut next = || processes.next().expect("the range is unbounded");
     for call in calls.iter().map(AsRef::as_ref) {
         match &call.end {
-            End::Answered { answer, .. } => {
-                if answer.repeated {
+            End::Responded { response, .. } => {
+                if response.repeated {
                     add(next(), call.called, call.ended, (call.op.clone(), None));
                 }
-                add(next(), call.called, call.ended, (call.op.clone(), Some(answer.clone())));
+                add(next(), call.called, call.ended, (call.op.clone(), Some(response.clone())));
             }
             End::Unknown if !call.op.is_read() => add(next(), call.called, None, (call.op.clone(), None)),
-            End::Unknown | End::NotDone(_) | End::Senseless(_) => continue,
+            End::Unknown | End::Rejected(_) | End::Invalid(_) => continue,
         }
-        if let Some((hold, seconds)) = call.op.makes_ending_hold() {
+        if let Some((hold, seconds)) = call.op.expiring_hold() {
             let over = call.called + (seconds * 1_000_000_000 - TIME_STEP);
             let end = ends.entry(hold).or_insert(over);
             *end = over.min(*end);

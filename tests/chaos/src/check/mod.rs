@@ -1,5 +1,5 @@
-//! Whether a history is one that a correct cluster can have: against its ledger, by a search for an order, by what its
-//! reads saw, and by what its feed delivered. Each file checks one thing, and none knows how the load was made.
+//! The checkers, which decide whether a correct cluster could have produced a history and a ledger. Each module checks one property,
+//! and none depends on how the workload was generated.
 
 mod damage;
 mod deferred;
@@ -24,25 +24,25 @@ pub use ledger::Effects;
 pub use outage::Outage;
 pub use transfer::TransferVerdict;
 
-/// Violations of one kind that are told one by one; the rest is counted.
-const MOST_TOLD: usize = 20;
+/// The most violations of one kind that are listed individually. The rest are only counted.
+const MAX_LISTED: usize = 20;
 
-/// One request and what became of it.
+/// One request and its outcome.
 #[derive(Debug, Clone)]
 pub struct Call {
-    /// When it was about to be sent, in nanoseconds of the history.
+    /// When the request was about to be sent, in nanoseconds since the history began.
     pub called: u64,
-    /// When its answer had been read, or it was given up; none while it is under way.
+    /// When the response had been read or the client gave up. `None` if the call was still in flight when the history ended.
     pub ended: Option<u64>,
-    /// The shelf.
+    /// The shelf that the operation works on.
     pub shelf: u64,
-    /// The node.
+    /// The index of the node that received the request.
     pub node: usize,
-    /// The node's life at the call, when it was the same at the end.
-    pub life: Option<u64>,
-    /// What was asked.
+    /// The node's incarnation, or `None` if the node restarted during the call.
+    pub incarnation: Option<u64>,
+    /// The requested operation.
     pub op: Op,
-    /// What became of it; unknown while it is under way.
+    /// The outcome, which is unknown while the call is in flight.
     pub end: End,
 }
 
@@ -52,87 +52,87 @@ impl AsRef<Self> for Call {
     }
 }
 
-/// How calls of one kind were answered.
+/// The response counts of one kind of operation.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub struct Answers {
-    /// With what was done or seen, be it for the first time or again.
+pub struct ResponseCounts {
+    /// Successful responses, including replays.
     pub done: usize,
-    /// With a deterministic no.
+    /// Deterministic refusals.
     pub refused: usize,
 }
 
-impl Answers {
-    /// Whether there were none.
+impl ResponseCounts {
+    /// Whether both counts are zero.
     #[must_use]
     pub const fn is_none(self) -> bool {
         self.done == 0 && self.refused == 0
     }
 }
 
-/// Answers by the kind of what was asked. A kind that nobody asked for is there, with none.
+/// Response counts by kind of operation. A kind that was never requested is present with zero counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Kinds(BTreeMap<&'static str, Answers>);
+pub struct CountsByKind(BTreeMap<&'static str, ResponseCounts>);
 
-impl Default for Kinds {
+impl Default for CountsByKind {
     fn default() -> Self {
-        Self(Op::KINDS.map(|kind| (kind, Answers::default())).into())
+        Self(Op::KINDS.map(|kind| (kind, ResponseCounts::default())).into())
     }
 }
 
-impl Kinds {
-    /// How calls of a kind were answered.
+impl CountsByKind {
+    /// The response counts of one kind.
     #[must_use]
-    pub fn of(&self, kind: &str) -> Answers {
+    pub fn of(&self, kind: &str) -> ResponseCounts {
         self.0.get(kind).copied().unwrap_or_default()
     }
 
-    /// Adds those of another run.
+    /// Adds the counts of another round.
     pub fn add(&mut self, other: &Self) {
-        for (kind, answers) in &other.0 {
+        for (kind, counts) in &other.0 {
             let sum = self.0.entry(kind).or_default();
-            sum.done += answers.done;
-            sum.refused += answers.refused;
+            sum.done += counts.done;
+            sum.refused += counts.refused;
         }
     }
 
     fn note(&mut self, op: &Op, reply: &Reply) {
-        let answers = self.0.entry(op.kind()).or_default();
+        let counts = self.0.entry(op.kind()).or_default();
         match reply {
-            Reply::Refused(_) | Reply::Short(_) => answers.refused += 1,
-            _ => answers.done += 1,
+            Reply::Refused(_) | Reply::Short(_) => counts.refused += 1,
+            _ => counts.done += 1,
         }
     }
 }
 
-impl fmt::Display for Kinds {
+impl fmt::Display for CountsByKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, (kind, Answers { done, refused })) in self.0.iter().enumerate() {
-            let comma = if place > 0 { ", " } else { "" };
+        for (index, (kind, ResponseCounts { done, refused })) in self.0.iter().enumerate() {
+            let comma = if index > 0 { ", " } else { "" };
             write!(f, "{comma}{kind} {done}+{refused}")?;
         }
         Ok(())
     }
 }
 
-/// What a check has found.
+/// The violations and statistics that the checkers found.
 #[derive(Debug, Default)]
 pub struct Report {
-    /// What cannot be, in words.
+    /// A description of each violation.
     pub violations: Vec<String>,
-    told: BTreeMap<&'static str, usize>,
-    /// Calls that were answered.
-    pub answered: usize,
-    /// The same by kind.
-    pub kinds: Kinds,
-    /// Calls of which it is not known whether they were carried out.
+    violation_counts: BTreeMap<&'static str, usize>,
+    /// Calls that received a success or a deterministic refusal.
+    pub completed: usize,
+    /// The same calls, counted by kind of operation.
+    pub kinds: CountsByKind,
+    /// Calls with an unknown outcome.
     pub unknown: usize,
-    /// Calls that were certainly not carried out.
-    pub not_done: usize,
-    /// Records of the ledger.
+    /// Calls that were certainly not applied.
+    pub rejected: usize,
+    /// The number of ledger records.
     pub records: usize,
-    /// Shelves for whose calls an order was found.
+    /// Shelves whose history is linearizable.
     pub linearizable: usize,
-    /// Shelves for which the search was given up.
+    /// Shelves whose linearizability search was abandoned.
     pub undecided: usize,
     /// Reads that were compared with the ledger.
     pub reads: usize,
@@ -149,17 +149,17 @@ pub struct Report {
 }
 
 impl Report {
-    /// Calls that a node took: what was refused at once, by nodes that do not run or know of no leader, is no load.
+    /// The number of calls that count as load. It excludes rejected calls, such as those to a node that is down or has no leader.
     #[must_use]
     pub const fn operations(&self) -> usize {
-        self.answered + self.unknown
+        self.completed + self.unknown
     }
 
-    /// Notes something that cannot be.
+    /// Records a violation.
     pub fn violation(&mut self, kind: &'static str, detail: impl fmt::Display) {
-        let told = self.told.entry(kind).or_default();
-        *told += 1;
-        if *told <= MOST_TOLD {
+        let count = self.violation_counts.entry(kind).or_default();
+        *count += 1;
+        if *count <= MAX_LISTED {
             self.violations.push(format!("{kind}: {detail}"));
         }
     }
@@ -169,11 +169,11 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{} answered, {} unknown, {} not done; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered; \
+            "{} completed, {} unknown, {} rejected; {} records, {} shelves linearizable, {} undecided; {} reads, {} delivered; \
              {} probe writes, {} sync reads",
-            self.answered,
+            self.completed,
             self.unknown,
-            self.not_done,
+            self.rejected,
             self.records,
             self.linearizable,
             self.undecided,
@@ -185,7 +185,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// Checks a history against the ledger that the cluster ended with.
+/// Checks a history against the cluster's final ledger.
 #[must_use]
 pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     let mut report = Report::default();
@@ -203,9 +203,9 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
     damage::check(events, &mut report);
-    for (kind, told) in &report.told {
-        if *told > MOST_TOLD {
-            report.violations.push(format!("{kind}: {} more", told - MOST_TOLD));
+    for (kind, count) in &report.violation_counts {
+        if *count > MAX_LISTED {
+            report.violations.push(format!("{kind}: {} more", count - MAX_LISTED));
         }
     }
     report
@@ -216,13 +216,13 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
     let mut calls = BTreeMap::new();
     for event in events {
         match event {
-            Event::Call { at, call, shelf, node, life, op } => {
+            Event::Call { at, call, shelf, node, incarnation, op } => {
                 let begun = Call {
                     called: *at,
                     ended: None,
                     shelf: *shelf,
                     node: *node,
-                    life: Some(*life),
+                    incarnation: Some(*incarnation),
                     op: op.clone(),
                     end: End::Unknown,
                 };
@@ -230,13 +230,13 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
                     report.violation("history", format_args!("call {call} begins twice"));
                 }
             }
-            Event::End { at, call, life, end } => match calls.get_mut(call) {
+            Event::End { at, call, incarnation, end } => match calls.get_mut(call) {
                 Some(begun) if begun.ended.is_none() => {
                     begun.ended = Some(*at);
-                    begun.life = begun.life.filter(|at_call| at_call == life);
+                    begun.incarnation = begun.incarnation.filter(|at_call| at_call == incarnation);
                     begun.end = end.clone();
                 }
-                _ => report.violation("history", format_args!("call {call} ends, but is not under way")),
+                _ => report.violation("history", format_args!("call {call} ends, but is not in flight")),
             },
             Event::History { .. }
             | Event::Fault { .. }
@@ -251,14 +251,15 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
     }
     for (number, call) in &calls {
         match &call.end {
-            End::Answered { answer, .. } => {
-                report.answered += 1;
-                report.kinds.note(&call.op, &answer.reply);
+            End::Responded { response, .. } => {
+                report.completed += 1;
+                report.kinds.note(&call.op, &response.reply);
             }
             End::Unknown => report.unknown += 1,
-            End::NotDone(_) => report.not_done += 1,
-            End::Senseless(answer) => {
-                report.violation("answer", format_args!("call {number}, {:?}: {answer}", call.op));
+            End::Rejected(_) => report.rejected += 1,
+            End::Invalid(response) => {
+                report
+                    .violation("invalid response", format_args!("call {number}, {:?}: {response}", call.op));
             }
         }
     }

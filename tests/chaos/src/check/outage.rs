@@ -10,9 +10,9 @@ use std::time::Duration;
 use super::Report;
 use crate::history::{Event, IsolatedFault, Probe, ProbeWrite};
 
-/// The most time that one acknowledged write of the cluster probe vouches for. A longer gap means that the cluster or the whole
-/// machine stalled, and is not held against a client.
-const WRITE_VOUCHES_FOR: Duration = Duration::from_millis(250);
+/// The most time that one acknowledged write of the cluster probe counts as writable. A longer gap means that the cluster or the whole
+/// machine stalled, and does not count against a client.
+const MAX_CREDIT_PER_WRITE: Duration = Duration::from_millis(250);
 
 /// The longest that the cluster may take to accept writes during an isolated fault. This bound is in wall-clock time, so it
 /// allows for many split votes on a slow disk.
@@ -153,5 +153,5 @@ fn gaps(times: &[u64], period: Period) -> Vec<Period> {
 fn writable_time(cluster: &[u64], period: Period) -> Duration {
     let inside = within(cluster, period);
     let steps = inside.iter().zip(inside.iter().skip(1));
-    steps.map(|(earlier, later)| Duration::from_nanos(later - earlier).min(WRITE_VOUCHES_FOR)).sum()
+    steps.map(|(earlier, later)| Duration::from_nanos(later - earlier).min(MAX_CREDIT_PER_WRITE)).sum()
 }

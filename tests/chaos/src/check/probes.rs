@@ -3,7 +3,7 @@
 use super::reads::Acknowledged;
 use super::{Call, Effects, Report};
 use crate::history::{End, Event, ProbeWrite, SyncRead};
-use crate::op::{Answer, HOME, Reply};
+use crate::op::{HOME, OpResponse, Reply};
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
@@ -17,15 +17,15 @@ pub fn calls(events: &[Event]) -> impl Iterator<Item = Call> {
 }
 
 fn call(write: &ProbeWrite) -> Call {
-    let answer = Answer { reply: Reply::Acknowledged, repeated: false };
+    let response = OpResponse { reply: Reply::Acknowledged, repeated: false };
     let end =
-        if write.acknowledged.is_some() { End::Answered { answer, applied_seq: 0 } } else { End::Unknown };
+        if write.acknowledged.is_some() { End::Responded { response, applied_seq: 0 } } else { End::Unknown };
     Call {
         called: write.started,
         ended: write.acknowledged,
         shelf: write.shelf,
         node: 0,
-        life: None,
+        incarnation: None,
         op: write.op.clone(),
         end,
     }

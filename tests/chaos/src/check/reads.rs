@@ -1,39 +1,41 @@
-//! What reads of rows saw: a state that was, no older than what their consistency allows, and none that had not come yet.
+//! Checks reads of rows: each must return a state that is in the ledger and is as fresh as its consistency level requires.
 
 use std::collections::HashMap;
 
 use super::{Call, Effects, Report};
 use crate::history::End;
-use crate::op::{Op, PastSeen, Reply, RowSeen};
+use crate::op::{HistoricalRowView, Op, Reply, RowView};
 
-/// When a read began and ended, and what its node had applied.
-type Seen = (u64, u64, u64);
+/// The start time and end time of a local read, and the sequence number that its node had applied.
+type LocalRead = (u64, u64, u64);
 
 /// Checks every read of a row.
 pub fn check(calls: &[Call], effects: &Effects, report: &mut Report) {
     let acknowledged = Acknowledged::of(calls, effects);
-    let mut locals: HashMap<(usize, u64), Vec<Seen>> = HashMap::new();
+    let mut locals: HashMap<(usize, u64), Vec<LocalRead>> = HashMap::new();
     for call in calls {
-        if let (Op::ReadPast { item, seq }, End::Answered { answer, applied_seq }) = (&call.op, &call.end) {
+        if let (Op::ReadPast { item, seq }, End::Responded { response, applied_seq }) = (&call.op, &call.end)
+        {
             report.reads += 1;
-            check_past(call, (*item, *seq), (&answer.reply, *applied_seq), effects, report);
+            check_past(call, (*item, *seq), (&response.reply, *applied_seq), effects, report);
         }
-        let (Op::ReadRow { item, local }, End::Answered { answer, applied_seq }) = (&call.op, &call.end)
+        let (Op::ReadRow { item, local }, End::Responded { response, applied_seq }) = (&call.op, &call.end)
         else {
             continue;
         };
         report.reads += 1;
-        if let Reply::Row(seen) = &answer.reply {
-            check_was(call, *item, seen, effects, report);
+        if let Reply::Row(seen) = &response.reply {
+            check_version(call, *item, seen, effects, report);
         }
         let ended = call.ended.unwrap_or(u64::MAX);
         if *local {
-            if let Some(life) = call.life {
-                locals.entry((call.node, life)).or_default().push((call.called, ended, *applied_seq));
+            if let Some(incarnation) = call.incarnation {
+                locals.entry((call.node, incarnation)).or_default().push((call.called, ended, *applied_seq));
             }
         } else if let Some(missing) = acknowledged.last_before(call.called).filter(|seq| seq > applied_seq) {
-            let what =
-                format_args!("{call:?} was answered at {applied_seq}, after {missing} had been acknowledged");
+            let what = format_args!(
+                "{call:?} was served at sequence number {applied_seq}, after {missing} had been acknowledged"
+            );
             report.violation("stale read", what);
         }
     }
@@ -42,20 +44,21 @@ pub fn check(calls: &[Call], effects: &Effects, report: &mut Report) {
     }
 }
 
-/// The row was like that once, and not after the answer.
-fn check_was(call: &Call, item: usize, seen: &RowSeen, effects: &Effects, report: &mut Report) {
+/// The returned row must equal the ledger's row at the same version.
+fn check_version(call: &Call, item: usize, seen: &RowView, effects: &Effects, report: &mut Report) {
     let versions = effects.rows.get(&(call.shelf, item));
     let place = usize::try_from(seen.version).ok().and_then(|version| version.checked_sub(1));
-    let was = versions.and_then(|versions| versions.get(place?));
-    let is_so = was.is_some_and(|was| {
-        (was.seq, was.available, was.reserved) == (seen.last_seq, seen.available, seen.reserved)
+    let recorded = versions.and_then(|versions| versions.get(place?));
+    let is_correct = recorded.is_some_and(|recorded| {
+        (recorded.seq, recorded.available, recorded.reserved)
+            == (seen.last_seq, seen.available, seen.reserved)
     });
-    if !is_so {
-        report.violation("read", format_args!("the ledger has {was:?} for {call:?}"));
+    if !is_correct {
+        report.violation("read", format_args!("the ledger has {recorded:?} for {call:?}"));
     }
 }
 
-/// The row was like that right after the movement, or was not there yet.
+/// A historical read must return the row as of `seq`, or `unknown_item` if the row did not exist yet.
 fn check_past(
     call: &Call,
     (item, seq): (usize, u64),
@@ -65,25 +68,25 @@ fn check_past(
 ) {
     let versions = effects.rows.get(&(call.shelf, item)).map_or(&[][..], Vec::as_slice);
     let count = versions.partition_point(|version| version.seq <= seq);
-    let expected = versions[..count].last().map(|was| PastSeen {
-        available: was.available,
-        reserved: was.reserved,
+    let expected = versions[..count].last().map(|recorded| HistoricalRowView {
+        available: recorded.available,
+        reserved: recorded.reserved,
         version: count as u64,
-        last_seq: was.seq,
+        last_seq: recorded.seq,
     });
-    let is_so = match reply {
+    let is_correct = match reply {
         Reply::Past(seen) => Some(seen) == expected.as_ref(),
         Reply::Refused(code) => code == "unknown_item" && expected.is_none(),
         _ => false,
     };
-    if !is_so || applied_seq < seq {
-        report.violation("past", format_args!("the ledger has {expected:?} for {call:?}"));
+    if !is_correct || applied_seq < seq {
+        report.violation("historical read", format_args!("the ledger has {expected:?} for {call:?}"));
     }
 }
 
-/// When movements were acknowledged.
+/// The highest acknowledged sequence number over time.
 pub(super) struct Acknowledged {
-    /// By time: the highest sequence that was acknowledged up to then.
+    /// Pairs of a time and the highest sequence number acknowledged by then, sorted by time.
     highest: Vec<(u64, u64)>,
 }
 
@@ -92,8 +95,8 @@ impl Acknowledged {
         let mut ends: Vec<(u64, u64)> = calls
             .iter()
             .filter_map(|call| match &call.end {
-                End::Answered { answer, .. }
-                    if !matches!(answer.reply, Reply::Refused(_) | Reply::Short(_)) =>
+                End::Responded { response, .. }
+                    if !matches!(response.reply, Reply::Refused(_) | Reply::Short(_)) =>
                 {
                     Some((call.ended?, *effects.done.get(&(call.shelf, call.op.clone()))?))
                 }
@@ -115,8 +118,8 @@ impl Acknowledged {
     }
 }
 
-/// One node never goes back while it runs.
-fn check_monotone(node: usize, mut reads: Vec<Seen>, report: &mut Report) {
+/// Local reads from one incarnation of a node must be monotonic.
+fn check_monotone(node: usize, mut reads: Vec<LocalRead>, report: &mut Report) {
     reads.sort_unstable();
     let mut ended: Vec<(u64, u64)> = reads.iter().map(|(_, ended, applied)| (*ended, *applied)).collect();
     ended.sort_unstable();
@@ -127,8 +130,11 @@ fn check_monotone(node: usize, mut reads: Vec<Seen>, report: &mut Report) {
             next += 1;
         }
         if applied < highest {
-            let what = format_args!("node {} showed {applied} after {highest}, at {called} ns", node + 1);
-            report.violation("back in time", what);
+            let what = format_args!(
+                "node {} served sequence number {applied} after {highest}, at {called} ns",
+                node + 1
+            );
+            report.violation("non-monotonic read", what);
         }
     }
 }

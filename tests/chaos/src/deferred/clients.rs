@@ -13,7 +13,7 @@ use super::request::{lines_of, on_row, store_of};
 use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, wire};
 use crate::auth::StoreKeys;
 use crate::history::{Event, History};
-use crate::web::{Lost, Web};
+use crate::web::{ApiClient, NoResponse};
 use crate::wire::order_id;
 
 /// Enough clients that some make progress while others wait for a node that hangs.
@@ -47,7 +47,7 @@ pub struct DeferredClients {
 }
 
 struct Shared {
-    web: Arc<Web>,
+    api: Arc<ApiClient>,
     history: Arc<History>,
     keys: StoreKeys,
     next_id: AtomicU64,
@@ -56,9 +56,9 @@ struct Shared {
 
 impl DeferredClients {
     #[must_use]
-    pub fn start(web: &Arc<Web>, history: &Arc<History>, keys: StoreKeys) -> Self {
+    pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys) -> Self {
         let (next_id, stop) = (AtomicU64::new(FIRST_ID), AtomicBool::new(false));
-        let shared = Arc::new(Shared { web: web.clone(), history: history.clone(), keys, next_id, stop });
+        let shared = Arc::new(Shared { api: api.clone(), history: history.clone(), keys, next_id, stop });
         let mut tasks = JoinSet::new();
         for _ in 0..CLIENTS {
             tasks.spawn(Client { shared: shared.clone(), group: 0, sent: Vec::new() }.run());
@@ -102,7 +102,7 @@ impl Shared {
     }
 
     async fn attempt(&self, request: Request) -> Response {
-        let node = fastrand::usize(..self.web.count());
+        let node = fastrand::usize(..self.api.count());
         let secret = match request.caller {
             Caller::HeadOffice => None,
             Caller::Store(store) => Some(self.keys[store].as_str()),
@@ -113,10 +113,10 @@ impl Shared {
             REQUEST_TIMEOUT
         };
         let started = self.history.now();
-        let response = match self.web.ask_as(secret, node, wire::encode(&request), timeout).await {
-            Ok(got) => wire::decode(got.status, got.repeated, &got.body),
-            Err(Lost::NotSent) => Response::Rejected("not sent".to_owned()),
-            Err(Lost::Sent) => Response::Unknown,
+        let response = match self.api.send_as(secret, node, wire::encode(&request), timeout).await {
+            Ok(response) => wire::decode(response.status, response.repeated, &response.body),
+            Err(NoResponse::NotSent) => Response::Rejected("not sent".to_owned()),
+            Err(NoResponse::Sent) => Response::Unknown,
         };
         let attempt =
             Attempt { request, node, started, ended: self.history.now(), response: response.clone() };
@@ -126,9 +126,9 @@ impl Shared {
 
     /// Reads an order's open units, only to choose the next step.
     async fn open_units(&self, order: u64) -> Option<Units> {
-        let node = fastrand::usize(..self.web.count());
+        let node = fastrand::usize(..self.api.count());
         wire::open_units(
-            &self.web.get(node, &format!("/orders/{}", order_id(order)), STEP_INTERVAL * 5).await?,
+            &self.api.get(node, &format!("/orders/{}", order_id(order)), STEP_INTERVAL * 5).await?,
         )
     }
 }

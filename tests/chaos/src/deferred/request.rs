@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// The stores that all groups share.
 pub const STORES: [&str; 2] = ["east", "west"];
 
-/// The first request id, above the numbers of the other clients and the probes. Order and hold IDs have room for 48 bits.
+/// The first request id, above the numbers of the other clients and the probes. Order and hold IDs hold 48 bits.
 pub const FIRST_ID: u64 = 1 << 42;
 
 /// A quantity for each row of a group. The row of an item in a store is `2 * store + item`.
@@ -69,7 +69,7 @@ pub enum RefundTerms {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Action {
-    /// Creates a row. The request's id is the group's plus the row, because the ledger record has no room for another.
+    /// Creates a row. The request's id is the group's plus the row, because the ledger record has no field for another id.
     Create {
         /// The row.
         row: usize,

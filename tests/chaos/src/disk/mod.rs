@@ -1,5 +1,5 @@
-//! A node's disk that loses its power: a file system of this process, mounted where the node keeps its data. Its fsync can
-//! be made to fail, to lie and to stall. Needs root and `/dev/fuse`.
+//! An in-process FUSE file system, mounted as a node's data directory, that simulates power loss. Its fsync can be made to fail, to
+//! persist nothing or to stall. It needs root and `/dev/fuse`.
 
 mod mount;
 mod tree;
@@ -12,33 +12,33 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use fuser::{BackgroundSession, Config, Errno, MountOption, ReplyEmpty, Session};
 
-pub use tree::{No, Number, ROOT, Tree};
+pub use tree::{FsError, Inode, ROOT, Tree};
 
-/// What an fsync does.
+/// How the disk handles an fsync.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Syncs {
-    /// What it should.
-    Honest,
-    /// The first of each file or directory fails. Those after it say that all is well and do nothing, as a kernel's do: it
-    /// has dropped what it could not write.
+pub enum FsyncMode {
+    /// The fsync persists the data.
+    Normal,
+    /// The first fsync of each file or directory fails. Later ones succeed without persisting anything, as in a kernel that has
+    /// dropped the dirty pages.
     Fail,
-    /// It says that all is well and does nothing.
+    /// The fsync succeeds without persisting anything.
     Lie,
-    /// It does not come back.
+    /// The fsync blocks until the mode is set again.
     Stall,
 }
 
-/// What is on the disk, and how it behaves.
+/// The disk's contents and fault state.
 struct State {
     tree: Tree,
-    syncs: Syncs,
-    /// What an fsync of has failed.
-    failed: BTreeSet<Number>,
-    /// Those who wait for a stalled fsync.
-    waiting: Vec<(Number, ReplyEmpty)>,
+    fsync_mode: FsyncMode,
+    /// The inodes on which an fsync has failed.
+    failed: BTreeSet<Inode>,
+    /// The pending replies of stalled fsyncs.
+    waiting: Vec<(Inode, ReplyEmpty)>,
 }
 
-/// Shared by the file system and whoever makes trouble for it.
+/// The state that the FUSE session shares with the fault injector.
 #[derive(Clone)]
 struct Shared(Arc<Mutex<State>>);
 
@@ -56,15 +56,15 @@ pub struct LossyDisk {
 }
 
 impl LossyDisk {
-    /// Mounts an empty one at a directory, which is made.
+    /// Creates the directory and mounts an empty disk on it.
     ///
     /// # Errors
-    /// When this user may not, or the machine has no FUSE.
+    /// Fails if the user may not mount, or the machine has no FUSE.
     pub fn mount(dir: &Path) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
         let state = State {
             tree: Tree::default(),
-            syncs: Syncs::Honest,
+            fsync_mode: FsyncMode::Normal,
             failed: BTreeSet::new(),
             waiting: Vec::new(),
         };
@@ -75,11 +75,11 @@ impl LossyDisk {
         Ok(Self { shared, dir: dir.to_owned(), session: Some(session) })
     }
 
-    /// Whether what a node does with files can be done here: mounts one at a directory for a moment, and tries.
+    /// Mounts a disk temporarily, and checks that it supports the file operations that a node needs.
     ///
     /// # Errors
-    /// Why it cannot.
-    pub fn prove(dir: &Path) -> io::Result<()> {
+    /// Fails if the mount or one of the operations fails.
+    pub fn self_test(dir: &Path) -> io::Result<()> {
         let disk = Self::mount(dir)?;
         let (new, old) = (dir.join("new"), dir.join("old"));
         let mut file = fs::File::create_new(&new)?;
@@ -90,50 +90,50 @@ impl LossyDisk {
         fs::File::open(dir)?.sync_all()?;
         let is_kept = fs::read(&old)? == b"text";
         drop((file, disk));
-        if is_kept { Ok(()) } else { Err(io::Error::other("it does not keep what is written")) }
+        if is_kept { Ok(()) } else { Err(io::Error::other("the file system lost written data")) }
     }
 
-    /// Lets every fsync be like that from now on. Those that were stalled come back first.
-    pub fn set(&self, syncs: Syncs) {
+    /// Completes all stalled fsyncs, and sets the mode of future ones.
+    pub fn set(&self, fsync_mode: FsyncMode) {
         let mut state = self.shared.lock();
-        state.syncs = syncs;
+        state.fsync_mode = fsync_mode;
         state.failed.clear();
         for (number, reply) in std::mem::take(&mut state.waiting) {
-            answer(reply, state.tree.sync(number));
+            send_reply(reply, state.tree.sync(number));
         }
     }
 
-    /// Whether somebody waits for an fsync.
+    /// Whether an fsync is currently stalled.
     #[must_use]
     pub fn stalls(&self) -> bool {
         !self.shared.lock().waiting.is_empty()
     }
 
-    /// Loses what was not synced, and is honest again; returns all as it was before. Nobody may use it meanwhile.
+    /// Simulates a power loss and makes fsync work again. Returns the previous contents. The disk must not be in use.
     pub fn lose_power(&self, random: &mut fastrand::Rng) -> Tree {
-        self.set(Syncs::Honest);
+        self.set(FsyncMode::Normal);
         let mut state = self.shared.lock();
         let before = state.tree.clone();
         state.tree.lose_power(random);
         before
     }
 
-    /// Puts back what was on it. Nobody may use it meanwhile.
+    /// Replaces the disk's contents. The disk must not be in use.
     pub fn restore(&self, tree: Tree) {
         self.shared.lock().tree = tree;
     }
 
-    /// Unmounts it, and writes what is on it where it was mounted.
+    /// Unmounts the disk and copies its contents into the mount point.
     ///
     /// # Errors
-    /// When it is in use, or there is no room.
+    /// Fails if the disk is in use or the copy cannot be written.
     pub fn keep(mut self) -> io::Result<()> {
         self.unmount()?;
         write_out(&self.shared.lock().tree, ROOT, &self.dir)
     }
 
     fn unmount(&mut self) -> io::Result<()> {
-        self.set(Syncs::Honest);
+        self.set(FsyncMode::Normal);
         self.session.take().map_or(Ok(()), BackgroundSession::umount_and_join)
     }
 }
@@ -146,7 +146,7 @@ impl Drop for LossyDisk {
     }
 }
 
-fn write_out(tree: &Tree, directory: Number, to: &Path) -> io::Result<()> {
+fn write_out(tree: &Tree, directory: Inode, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to)?;
     for (name, number) in tree.names(directory).into_iter().flatten() {
         match tree.bytes(*number) {
@@ -157,21 +157,21 @@ fn write_out(tree: &Tree, directory: Number, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-impl From<No> for Errno {
-    fn from(no: No) -> Self {
-        match no {
-            No::Missing => Self::ENOENT,
-            No::Exists => Self::EEXIST,
-            No::IsDirectory => Self::EISDIR,
-            No::NotDirectory => Self::ENOTDIR,
-            No::NotEmpty => Self::ENOTEMPTY,
+impl From<FsError> for Errno {
+    fn from(error: FsError) -> Self {
+        match error {
+            FsError::Missing => Self::ENOENT,
+            FsError::Exists => Self::EEXIST,
+            FsError::IsDirectory => Self::EISDIR,
+            FsError::NotDirectory => Self::ENOTDIR,
+            FsError::NotEmpty => Self::ENOTEMPTY,
         }
     }
 }
 
-fn answer(reply: ReplyEmpty, done: Result<(), No>) {
+fn send_reply(reply: ReplyEmpty, done: Result<(), FsError>) {
     match done {
         Ok(()) => reply.ok(),
-        Err(no) => reply.error(no.into()),
+        Err(error) => reply.error(error.into()),
     }
 }

@@ -1,4 +1,4 @@
-//! What the kernel asks of a file system, answered from a tree. Nothing is cached, so that a loss of power is seen.
+//! Serves FUSE requests from a [`Tree`]. Kernel caching is disabled, so that a simulated power loss is visible at once.
 
 use std::ffi::OsStr;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -9,32 +9,32 @@ use fuser::{
     ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow, WriteFlags,
 };
 
-use super::tree::{No, Number, Tree};
-use super::{Shared, Syncs, answer};
+use super::tree::{FsError, Inode, Tree};
+use super::{FsyncMode, Shared, send_reply};
 
-/// How long the kernel may remember an answer.
-const NOT_AT_ALL: Duration = Duration::ZERO;
+/// How long the kernel may cache entries and attributes.
+const CACHE_TTL: Duration = Duration::ZERO;
 
 /// Size of a block, in bytes.
 const BLOCK_BYTES: u32 = 4096;
 
-/// Room that the disk says it has, in blocks: 64 GiB.
+/// The capacity that the disk reports, in blocks: 64 GiB.
 const BLOCKS: u64 = 16 << 20;
 
-/// Numbers are never used again.
+/// Inode numbers are never reused, so one generation is enough.
 const ONLY_GENERATION: Generation = Generation(0);
 
-/// Nothing is remembered of who has a file open but how many.
+/// All open files share one handle, because the tree only counts how often each is open.
 const HANDLE: FileHandle = FileHandle(0);
 
 /// The file system.
 pub struct Mounted(pub Shared);
 
-fn attributes(tree: &Tree, number: Number) -> Result<FileAttr, No> {
+fn attributes(tree: &Tree, number: Inode) -> Result<FileAttr, FsError> {
     let (kind, perm, size) = match tree.bytes(number) {
         Ok(bytes) => (FileType::RegularFile, 0o644, bytes.len() as u64),
-        Err(No::IsDirectory) => (FileType::Directory, 0o755, 0),
-        Err(no) => return Err(no),
+        Err(FsError::IsDirectory) => (FileType::Directory, 0o755, 0),
+        Err(error) => return Err(error),
     };
     Ok(FileAttr {
         ino: INodeNo(number),
@@ -55,26 +55,26 @@ fn attributes(tree: &Tree, number: Number) -> Result<FileAttr, No> {
     })
 }
 
-fn show(tree: &Tree, found: Result<Number, No>, reply: ReplyEntry) {
+fn reply_entry(tree: &Tree, found: Result<Inode, FsError>, reply: ReplyEntry) {
     match found.and_then(|number| attributes(tree, number)) {
-        Ok(attributes) => reply.entry(&NOT_AT_ALL, &attributes, ONLY_GENERATION),
-        Err(no) => reply.error(no.into()),
+        Ok(attributes) => reply.entry(&CACHE_TTL, &attributes, ONLY_GENERATION),
+        Err(error) => reply.error(error.into()),
     }
 }
 
-/// A place in a file, as memory has it.
-fn place(offset: u64) -> usize {
-    usize::try_from(offset).expect("no node writes that much")
+/// Converts a file offset to an index into the file's bytes.
+fn to_index(offset: u64) -> usize {
+    usize::try_from(offset).expect("the offset fits in usize")
 }
 
 impl Mounted {
     fn sync(&self, number: INodeNo, reply: ReplyEmpty) {
         let state = &mut *self.0.lock();
-        match state.syncs {
-            Syncs::Honest => answer(reply, state.tree.sync(number.0)),
-            Syncs::Fail if state.failed.insert(number.0) => reply.error(Errno::EIO),
-            Syncs::Fail | Syncs::Lie => reply.ok(),
-            Syncs::Stall => state.waiting.push((number.0, reply)),
+        match state.fsync_mode {
+            FsyncMode::Normal => send_reply(reply, state.tree.sync(number.0)),
+            FsyncMode::Fail if state.failed.insert(number.0) => reply.error(Errno::EIO),
+            FsyncMode::Fail | FsyncMode::Lie => reply.ok(),
+            FsyncMode::Stall => state.waiting.push((number.0, reply)),
         }
     }
 }
@@ -82,13 +82,13 @@ impl Mounted {
 impl Filesystem for Mounted {
     fn lookup(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
         let state = self.0.lock();
-        show(&state.tree, state.tree.find(parent.0, name), reply);
+        reply_entry(&state.tree, state.tree.find(parent.0, name), reply);
     }
 
     fn getattr(&self, _: &Request, number: INodeNo, _: Option<FileHandle>, reply: ReplyAttr) {
         match attributes(&self.0.lock().tree, number.0) {
-            Ok(attributes) => reply.attr(&NOT_AT_ALL, &attributes),
-            Err(no) => reply.error(no.into()),
+            Ok(attributes) => reply.attr(&CACHE_TTL, &attributes),
+            Err(error) => reply.error(error.into()),
         }
     }
 
@@ -111,25 +111,25 @@ impl Filesystem for Mounted {
         reply: ReplyAttr,
     ) {
         let tree = &mut self.0.lock().tree;
-        let resized = size.map_or(Ok(()), |size| tree.resize(number.0, place(size)));
+        let resized = size.map_or(Ok(()), |size| tree.resize(number.0, to_index(size)));
         match resized.and_then(|()| attributes(tree, number.0)) {
-            Ok(attributes) => reply.attr(&NOT_AT_ALL, &attributes),
-            Err(no) => reply.error(no.into()),
+            Ok(attributes) => reply.attr(&CACHE_TTL, &attributes),
+            Err(error) => reply.error(error.into()),
         }
     }
 
     fn mkdir(&self, _: &Request, parent: INodeNo, name: &OsStr, _: u32, _: u32, reply: ReplyEntry) {
         let tree = &mut self.0.lock().tree;
         let made = tree.make(parent.0, name, true);
-        show(tree, made, reply);
+        reply_entry(tree, made, reply);
     }
 
     fn unlink(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
-        answer(reply, self.0.lock().tree.remove(parent.0, name));
+        send_reply(reply, self.0.lock().tree.remove(parent.0, name));
     }
 
     fn rmdir(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEmpty) {
-        answer(reply, self.0.lock().tree.remove(parent.0, name));
+        send_reply(reply, self.0.lock().tree.remove(parent.0, name));
     }
 
     fn rename(
@@ -145,7 +145,7 @@ impl Filesystem for Mounted {
         if !flags.is_empty() {
             return reply.error(Errno::EINVAL);
         }
-        answer(reply, self.0.lock().tree.rename((parent.0, name), (new_parent.0, new_name)));
+        send_reply(reply, self.0.lock().tree.rename((parent.0, name), (new_parent.0, new_name)));
     }
 
     fn open(&self, _: &Request, number: INodeNo, _: OpenFlags, reply: ReplyOpen) {
@@ -169,9 +169,9 @@ impl Filesystem for Mounted {
             Ok(attributes) => {
                 tree.open(attributes.ino.0);
                 let flags = FopenFlags::FOPEN_DIRECT_IO;
-                reply.created(&NOT_AT_ALL, &attributes, ONLY_GENERATION, HANDLE, flags);
+                reply.created(&CACHE_TTL, &attributes, ONLY_GENERATION, HANDLE, flags);
             }
-            Err(no) => reply.error(no.into()),
+            Err(error) => reply.error(error.into()),
         }
     }
 
@@ -188,11 +188,11 @@ impl Filesystem for Mounted {
     ) {
         match self.0.lock().tree.bytes(number.0) {
             Ok(bytes) => {
-                let from = place(offset).min(bytes.len());
+                let from = to_index(offset).min(bytes.len());
                 let to = (from + size as usize).min(bytes.len());
                 reply.data(&bytes[from..to]);
             }
-            Err(no) => reply.error(no.into()),
+            Err(error) => reply.error(error.into()),
         }
     }
 
@@ -208,9 +208,9 @@ impl Filesystem for Mounted {
         _: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
-        match self.0.lock().tree.write(number.0, place(offset), data) {
-            Ok(()) => reply.written(u32::try_from(data.len()).expect("the kernel writes little at a time")),
-            Err(no) => reply.error(no.into()),
+        match self.0.lock().tree.write(number.0, to_index(offset), data) {
+            Ok(()) => reply.written(u32::try_from(data.len()).expect("a FUSE write fits in u32")),
+            Err(error) => reply.error(error.into()),
         }
     }
 
@@ -244,7 +244,7 @@ impl Filesystem for Mounted {
         let state = self.0.lock();
         let names = match state.tree.names(number.0) {
             Ok(names) => names,
-            Err(no) => return reply.error(no.into()),
+            Err(error) => return reply.error(error.into()),
         };
         // An entry's offset is its inode number, so that deleting entries during a listing does not skip others.
         let mut rest: Vec<_> = names.iter().filter(|(_, inside)| **inside > offset).collect();

@@ -1,37 +1,36 @@
-//! Files and directories in memory, as they are and as a loss of power would leave them.
+//! An in-memory directory tree that tracks both its current and its durable state.
 //!
-//! What was written or renamed since the last sync is kept apart. When the power goes, some of it may have reached the disk
-//! all the same: of each file the first writes, the last of them in part, and of the changes to directories the first. What
-//! was synced is there in any case, and what goes beyond is not.
+//! Changes since the last fsync are kept in order. A power loss preserves everything that was synced, plus a random prefix of each
+//! file's unsynced writes, the last of which may be torn, and a random prefix of the unsynced directory changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
 
-/// The number of a file or directory; never used for another.
-pub type Number = u64;
+/// An inode number. Numbers are never reused.
+pub type Inode = u64;
 
-/// The directory that holds all others.
-pub const ROOT: Number = 1;
+/// The inode of the root directory.
+pub const ROOT: Inode = 1;
 
-/// What a directory holds.
-pub type Names = BTreeMap<OsString, Number>;
+/// The entries of a directory.
+pub type Names = BTreeMap<OsString, Inode>;
 
-/// Why something cannot be done.
+/// Why a file system operation failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum No {
-    /// There is no such thing.
+pub enum FsError {
+    /// The file or directory does not exist.
     Missing,
-    /// There is one already.
+    /// The name already exists.
     Exists,
-    /// It is a directory.
+    /// The inode is a directory, but a file is required.
     IsDirectory,
-    /// It is none.
+    /// The inode is a file, but a directory is required.
     NotDirectory,
-    /// It holds something.
+    /// The directory is not empty.
     NotEmpty,
 }
 
-/// A file, and what has not been synced of it.
+/// A file's current contents, its durable contents, and the unsynced changes between them.
 #[derive(Debug, Clone, Default)]
 struct File {
     now: Vec<u8>,
@@ -52,23 +51,23 @@ struct Directory {
 }
 
 #[derive(Debug, Clone)]
-enum Thing {
+enum InodeData {
     File(File),
     Directory(Directory),
 }
 
-/// Names that change together: of which directory, and what each means afterwards.
-type Step = Vec<(Number, OsString, Option<Number>)>;
+/// An atomic change to directory entries. Each element is a directory, a name, and the new inode or `None` for a removal.
+type Step = Vec<(Inode, OsString, Option<Inode>)>;
 
-/// Everything on a disk.
+/// The contents of a disk.
 #[derive(Debug, Clone)]
 pub struct Tree {
-    things: BTreeMap<Number, Thing>,
-    /// What was done to directories and not synced, in order.
+    inodes: BTreeMap<Inode, InodeData>,
+    /// The unsynced directory changes, in order.
     steps: Vec<Step>,
-    /// How often each file is open: it stays for so long, whatever became of its name.
-    open: BTreeMap<Number, u32>,
-    next: Number,
+    /// The open count of each file. An open file survives being unlinked.
+    open: BTreeMap<Inode, u32>,
+    next: Inode,
 }
 
 impl Change {
@@ -84,8 +83,8 @@ impl Change {
         }
     }
 
-    /// What reaches the disk of it when the power goes meanwhile.
-    fn begun(&self, random: &mut fastrand::Rng) -> Option<Self> {
+    /// The part of this change that reaches the disk if a power loss interrupts it.
+    fn torn(&self, random: &mut fastrand::Rng) -> Option<Self> {
         match self {
             Self::Resize(_) => None,
             Self::Write { offset, bytes } => {
@@ -109,14 +108,14 @@ impl File {
     }
 
     fn lose_power(&mut self, random: &mut fastrand::Rng) {
-        // Often nothing of it, since then most is missing.
+        // Half of the time no unsynced change survives, because that case loses the most data.
         let arrived = if random.bool() { 0 } else { random.usize(..=self.since.len()) };
         for change in &self.since[..arrived] {
             change.apply(&mut self.synced);
         }
         let next = self.since.get(arrived).filter(|_| arrived > 0);
-        if let Some(begun) = next.and_then(|change| change.begun(random)) {
-            begun.apply(&mut self.synced);
+        if let Some(torn) = next.and_then(|change| change.torn(random)) {
+            torn.apply(&mut self.synced);
         }
         self.since.clear();
         self.now.clone_from(&self.synced);
@@ -125,132 +124,135 @@ impl File {
 
 impl Default for Tree {
     fn default() -> Self {
-        let things = BTreeMap::from([(ROOT, Thing::Directory(Directory::default()))]);
-        Self { things, steps: Vec::new(), open: BTreeMap::new(), next: ROOT + 1 }
+        let inodes = BTreeMap::from([(ROOT, InodeData::Directory(Directory::default()))]);
+        Self { inodes, steps: Vec::new(), open: BTreeMap::new(), next: ROOT + 1 }
     }
 }
 
 impl Tree {
-    /// What a directory holds.
+    /// The entries of a directory.
     ///
     /// # Errors
-    /// When it is none.
-    pub fn names(&self, directory: Number) -> Result<&Names, No> {
-        match self.things.get(&directory) {
-            Some(Thing::Directory(found)) => Ok(&found.now),
-            Some(Thing::File(_)) => Err(No::NotDirectory),
-            None => Err(No::Missing),
+    /// Fails if the inode is missing or is not a directory.
+    pub fn names(&self, directory: Inode) -> Result<&Names, FsError> {
+        match self.inodes.get(&directory) {
+            Some(InodeData::Directory(found)) => Ok(&found.now),
+            Some(InodeData::File(_)) => Err(FsError::NotDirectory),
+            None => Err(FsError::Missing),
         }
     }
 
-    /// What a name in a directory means.
+    /// Looks up a name in a directory.
     ///
     /// # Errors
-    /// When it means nothing.
-    pub fn find(&self, directory: Number, name: &OsStr) -> Result<Number, No> {
-        self.names(directory)?.get(name).copied().ok_or(No::Missing)
+    /// Fails if the name does not exist.
+    pub fn find(&self, directory: Inode, name: &OsStr) -> Result<Inode, FsError> {
+        self.names(directory)?.get(name).copied().ok_or(FsError::Missing)
     }
 
     /// The bytes of a file.
     ///
     /// # Errors
-    /// When it is none.
-    pub fn bytes(&self, file: Number) -> Result<&[u8], No> {
-        match self.things.get(&file) {
-            Some(Thing::File(found)) => Ok(&found.now),
-            Some(Thing::Directory(_)) => Err(No::IsDirectory),
-            None => Err(No::Missing),
+    /// Fails if the inode is missing or is not a file.
+    pub fn bytes(&self, file: Inode) -> Result<&[u8], FsError> {
+        match self.inodes.get(&file) {
+            Some(InodeData::File(found)) => Ok(&found.now),
+            Some(InodeData::Directory(_)) => Err(FsError::IsDirectory),
+            None => Err(FsError::Missing),
         }
     }
 
-    fn file(&mut self, file: Number) -> Result<&mut File, No> {
-        match self.things.get_mut(&file) {
-            Some(Thing::File(found)) => Ok(found),
-            Some(Thing::Directory(_)) => Err(No::IsDirectory),
-            None => Err(No::Missing),
+    fn file(&mut self, file: Inode) -> Result<&mut File, FsError> {
+        match self.inodes.get_mut(&file) {
+            Some(InodeData::File(found)) => Ok(found),
+            Some(InodeData::Directory(_)) => Err(FsError::IsDirectory),
+            None => Err(FsError::Missing),
         }
     }
 
-    /// Makes a file or a directory.
+    /// Creates a file or a directory.
     ///
     /// # Errors
-    /// When the name is taken.
-    pub fn make(&mut self, directory: Number, name: &OsStr, is_directory: bool) -> Result<Number, No> {
+    /// Fails if the name already exists.
+    pub fn make(&mut self, directory: Inode, name: &OsStr, is_directory: bool) -> Result<Inode, FsError> {
         if self.find(directory, name).is_ok() {
-            return Err(No::Exists);
+            return Err(FsError::Exists);
         }
         self.names(directory)?;
         let number = self.next;
         self.next += 1;
-        let thing =
-            if is_directory { Thing::Directory(Directory::default()) } else { Thing::File(File::default()) };
-        self.things.insert(number, thing);
+        let data = if is_directory {
+            InodeData::Directory(Directory::default())
+        } else {
+            InodeData::File(File::default())
+        };
+        self.inodes.insert(number, data);
         self.step(vec![(directory, name.to_owned(), Some(number))]);
         Ok(number)
     }
 
-    /// Removes a name.
+    /// Removes a directory entry.
     ///
     /// # Errors
-    /// When it means nothing, or a directory that holds something.
-    pub fn remove(&mut self, directory: Number, name: &OsStr) -> Result<(), No> {
+    /// Fails if the name does not exist or refers to a non-empty directory.
+    pub fn remove(&mut self, directory: Inode, name: &OsStr) -> Result<(), FsError> {
         let number = self.find(directory, name)?;
         if self.names(number).is_ok_and(|names| !names.is_empty()) {
-            return Err(No::NotEmpty);
+            return Err(FsError::NotEmpty);
         }
         self.step(vec![(directory, name.to_owned(), None)]);
         Ok(())
     }
 
-    /// Gives another name, in one step; what had that name before has none any more.
+    /// Renames an entry atomically, replacing the target if it exists.
     ///
     /// # Errors
-    /// When the first name means nothing, or the other a directory that holds something.
-    pub fn rename(&mut self, from: (Number, &OsStr), to: (Number, &OsStr)) -> Result<(), No> {
+    /// Fails if the source does not exist or the target is a non-empty directory.
+    pub fn rename(&mut self, from: (Inode, &OsStr), to: (Inode, &OsStr)) -> Result<(), FsError> {
         let number = self.find(from.0, from.1)?;
         if let Ok(other) = self.find(to.0, to.1)
             && self.names(other).is_ok_and(|names| !names.is_empty())
         {
-            return Err(No::NotEmpty);
+            return Err(FsError::NotEmpty);
         }
         self.step(vec![(from.0, from.1.to_owned(), None), (to.0, to.1.to_owned(), Some(number))]);
         Ok(())
     }
 
     fn step(&mut self, step: Step) {
-        for (directory, name, meaning) in &step {
-            if let Some(Thing::Directory(found)) = self.things.get_mut(directory) {
-                set(&mut found.now, name, *meaning);
+        for (directory, name, target) in &step {
+            if let Some(InodeData::Directory(found)) = self.inodes.get_mut(directory) {
+                set(&mut found.now, name, *target);
             }
         }
         self.steps.push(step);
     }
 
-    /// Writes.
+    /// Writes bytes to a file at an offset.
     ///
     /// # Errors
-    /// When it is no file.
-    pub fn write(&mut self, file: Number, offset: usize, bytes: &[u8]) -> Result<(), No> {
+    /// Fails if the inode is missing or is not a file.
+    pub fn write(&mut self, file: Inode, offset: usize, bytes: &[u8]) -> Result<(), FsError> {
         self.file(file)?.change(Change::Write { offset, bytes: bytes.to_vec() });
         Ok(())
     }
 
-    /// Makes a file longer, by zeros, or shorter.
+    /// Truncates a file, or extends it with zeros.
     ///
     /// # Errors
-    /// When it is no file.
-    pub fn resize(&mut self, file: Number, size: usize) -> Result<(), No> {
+    /// Fails if the inode is missing or is not a file.
+    pub fn resize(&mut self, file: Inode, size: usize) -> Result<(), FsError> {
         self.file(file)?.change(Change::Resize(size));
         Ok(())
     }
 
-    /// A file is opened.
-    pub fn open(&mut self, file: Number) {
+    /// Increments a file's open count.
+    pub fn open(&mut self, file: Inode) {
         *self.open.entry(file).or_default() += 1;
     }
 
-    /// A file is closed.
-    pub fn close(&mut self, file: Number) {
+    /// Decrements a file's open count.
+    pub fn close(&mut self, file: Inode) {
         if let Some(times) = self.open.get_mut(&file) {
             *times -= 1;
             if *times == 0 {
@@ -259,66 +261,66 @@ impl Tree {
         }
     }
 
-    /// Syncs a file, or a directory's names.
+    /// Makes a file's contents or a directory's entries durable.
     ///
     /// # Errors
-    /// When there is no such thing.
-    pub fn sync(&mut self, number: Number) -> Result<(), No> {
-        match self.things.get_mut(&number) {
-            Some(Thing::File(file)) => file.sync(),
-            Some(Thing::Directory(_)) => {
+    /// Fails if the inode does not exist.
+    pub fn sync(&mut self, number: Inode) -> Result<(), FsError> {
+        match self.inodes.get_mut(&number) {
+            Some(InodeData::File(file)) => file.sync(),
+            Some(InodeData::Directory(_)) => {
                 let touches = |step: &Step| step.iter().any(|(directory, ..)| *directory == number);
                 let (durable, rest) = std::mem::take(&mut self.steps).into_iter().partition(touches);
                 self.steps = rest;
                 self.settle(&durable);
-                self.forget_unnamed();
+                self.free_unreachable();
             }
-            None => return Err(No::Missing),
+            None => return Err(FsError::Missing),
         }
         Ok(())
     }
 
     fn settle(&mut self, steps: &[Step]) {
-        for (directory, name, meaning) in steps.iter().flatten() {
-            if let Some(Thing::Directory(found)) = self.things.get_mut(directory) {
-                set(&mut found.synced, name, *meaning);
+        for (directory, name, target) in steps.iter().flatten() {
+            if let Some(InodeData::Directory(found)) = self.inodes.get_mut(directory) {
+                set(&mut found.synced, name, *target);
             }
         }
     }
 
-    /// The power goes: what was not synced is lost, but for what happened to arrive. Nothing is open afterwards.
+    /// Simulates a power loss: drops a random suffix of the unsynced changes, and closes all files.
     pub fn lose_power(&mut self, random: &mut fastrand::Rng) {
         let arrived = if random.bool() { 0 } else { random.usize(..=self.steps.len()) };
         let steps = std::mem::take(&mut self.steps);
         self.settle(&steps[..arrived]);
-        for thing in self.things.values_mut() {
-            match thing {
-                Thing::File(file) => file.lose_power(random),
-                Thing::Directory(directory) => directory.now.clone_from(&directory.synced),
+        for data in self.inodes.values_mut() {
+            match data {
+                InodeData::File(file) => file.lose_power(random),
+                InodeData::Directory(directory) => directory.now.clone_from(&directory.synced),
             }
         }
         self.open.clear();
-        self.forget_unnamed();
+        self.free_unreachable();
     }
 
-    /// Forgets what no name leads to, now or after a loss of power, and nobody has open.
-    fn forget_unnamed(&mut self) {
+    /// Frees the inodes that are not open and that no entry refers to, either now or after a power loss.
+    fn free_unreachable(&mut self) {
         let (mut named, mut next) = (BTreeSet::new(), vec![ROOT]);
         next.extend(self.open.keys());
-        next.extend(self.steps.iter().flatten().filter_map(|(.., meaning)| *meaning));
+        next.extend(self.steps.iter().flatten().filter_map(|(.., target)| *target));
         while let Some(number) = next.pop() {
             if named.insert(number)
-                && let Some(Thing::Directory(found)) = self.things.get(&number)
+                && let Some(InodeData::Directory(found)) = self.inodes.get(&number)
             {
                 next.extend(found.now.values().chain(found.synced.values()));
             }
         }
-        self.things.retain(|number, _| named.contains(number));
+        self.inodes.retain(|number, _| named.contains(number));
     }
 }
 
-fn set(names: &mut Names, name: &OsStr, meaning: Option<Number>) {
-    match meaning {
+fn set(names: &mut Names, name: &OsStr, target: Option<Inode>) {
+    match target {
         Some(number) => drop(names.insert(name.to_owned(), number)),
         None => drop(names.remove(name)),
     }

@@ -7,7 +7,7 @@ use reqwest::Method;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use super::{Fault, Nemesis, PATIENCE};
+use super::{Fault, Nemesis, TIME_LIMIT};
 use crate::check::TransferVerdict;
 use crate::history::{Event, TransferAttempt};
 use crate::probes::MAX_WAIT;
@@ -34,7 +34,7 @@ impl Nemesis<'_> {
         }
         // The outage checker reports a probe that is still stuck.
         self.progress.await_all(MAX_WAIT).await;
-        self.site.await_leader(PATIENCE).await
+        self.cluster.await_leader(TIME_LIMIT).await
     }
 
     /// Notes that a fault is about to hit a node, and returns the time.
@@ -46,20 +46,20 @@ impl Nemesis<'_> {
     pub(super) async fn kill_leader(&mut self) -> Result<(), String> {
         let leader = self.settle().await?;
         let from = self.begin(Fault::LeaderKill, leader);
-        self.site.kill(leader).await;
+        self.cluster.kill(leader).await;
         self.progress.observe(Fault::LeaderKill.to_string(), from).await;
         // The node misses a varying amount of the log.
         self.pause(0, 2000).await;
-        self.site.start_node(leader);
+        self.cluster.start_node(leader);
         Ok(())
     }
 
     pub(super) async fn pause_leader(&mut self) -> Result<(), String> {
         let leader = self.settle().await?;
         let from = self.begin(Fault::LeaderPause, leader);
-        self.site.pause(leader).await;
+        self.cluster.pause(leader).await;
         self.progress.observe(Fault::LeaderPause.to_string(), from).await;
-        self.site.go_on(leader).await;
+        self.cluster.resume(leader).await;
         Ok(())
     }
 
@@ -69,7 +69,8 @@ impl Nemesis<'_> {
         self.isolate(leader, Fault::LeaderPartition, from).await
     }
 
-    /// The sync service does not say which node it follows, but it stays there until that node fails, so this hits it.
+    /// The sync service does not report which node it follows, but it stays with one until that node fails. Isolating every node in
+    /// turn is therefore sure to hit it.
     pub(super) async fn isolate_each(&mut self) -> Result<(), String> {
         self.note(Fault::IsolateEach, "all nodes in turn");
         for node in 0..MEMBERS {
@@ -82,16 +83,16 @@ impl Nemesis<'_> {
     }
 
     async fn isolate(&mut self, node: usize, fault: Fault, from: u64) -> Result<(), String> {
-        self.site.isolate(node).await?;
+        self.cluster.isolate(node).await?;
         self.progress.observe(fault.to_string(), from).await;
-        self.site.clear_links().await
+        self.cluster.clear_links().await
     }
 
     pub(super) async fn transfer_to_dead(&mut self) -> Result<(), String> {
         let leader = self.settle().await?;
         let dead = (leader + self.random.usize(1..MEMBERS)) % MEMBERS;
         let from = self.begin(Fault::DeadTransfer, dead);
-        self.site.kill(dead).await;
+        self.cluster.kill(dead).await;
         sleep(DEAD_FOR).await;
         let mut attempts = Vec::new();
         while attempts.len() < TRANSFER_ATTEMPTS {
@@ -104,22 +105,22 @@ impl Nemesis<'_> {
         }
         self.history.write(&Event::DeadTransfer(attempts));
         self.progress.observe(Fault::DeadTransfer.to_string(), from).await;
-        self.site.start_node(dead);
+        self.cluster.start_node(dead);
         Ok(())
     }
 
     async fn request_transfer(&mut self, to: usize) -> Result<TransferAttempt, String> {
-        let (leader, term_before) = self.site.await_leader_and_term(PATIENCE).await?;
+        let (leader, term_before) = self.cluster.await_leader_and_term(TIME_LIMIT).await?;
         let body = Some(json!({"to": to + 1}));
         let request = Request { method: Method::POST, path: "/cluster/leader".to_owned(), key: None, body };
         let sent = Instant::now();
-        let response = self.site.web.ask(leader, request, TRANSFER_TIMEOUT).await.ok();
+        let response = self.cluster.api.send_request(leader, request, TRANSFER_TIMEOUT).await.ok();
         let took_ms = u64::try_from(sent.elapsed().as_millis()).unwrap_or(u64::MAX);
         sleep(ELECTION_WATCH).await;
-        let (_, term_after) = self.site.await_leader_and_term(PATIENCE).await?;
+        let (_, term_after) = self.cluster.await_leader_and_term(TIME_LIMIT).await?;
         Ok(TransferAttempt {
-            status: response.as_ref().map(|got| got.status),
-            code: response.as_ref().and_then(|got| got.body["code"].as_str()).map(str::to_owned),
+            status: response.as_ref().map(|response| response.status),
+            code: response.as_ref().and_then(|response| response.body["code"].as_str()).map(str::to_owned),
             took_ms,
             term_before,
             term_after,

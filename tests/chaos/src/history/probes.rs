@@ -53,7 +53,7 @@ pub struct ProbeWrite {
     pub started: u64,
     /// When it was acknowledged, or `None` if the round ended first.
     pub acknowledged: Option<u64>,
-    /// Why the last failed attempt failed, for whoever debugs the round.
+    /// The error of the last failed attempt, kept for debugging.
     pub last_error: Option<String>,
 }
 

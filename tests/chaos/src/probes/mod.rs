@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use crate::auth;
 use crate::history::{History, Probe};
 use crate::op::{HOME, Op};
-use crate::site::Site;
+use crate::site::TestCluster;
 use crate::write;
 use traffic::{FIRST_NUMBER, Target, Traffic};
 
@@ -40,19 +40,19 @@ impl Probes {
     /// Creates the probes' rows, starts the services with their files in `dir`, and waits until every probe makes progress.
     ///
     /// # Errors
-    /// Fails if a step takes longer than `patience`.
+    /// Fails if a step takes longer than `time_limit`.
     pub async fn start(
-        site: &Site,
+        cluster: &TestCluster,
         history: &Arc<History>,
         dir: &Path,
-        patience: Duration,
+        time_limit: Duration,
     ) -> Result<Self, String> {
         let create = Op::Create { item: HOME, opening: OPENING };
         for probe in [Probe::Cluster, Probe::Sdk, Probe::Orders, Probe::StoreEvents] {
-            write::until_answered(site, history, (traffic::shelf(probe), &create), patience).await?;
+            write::until_completed(cluster, history, (traffic::shelf(probe), &create), time_limit).await?;
         }
-        let nodes = site.web.addresses();
-        let flags = ["--api-key-file", &site.admin_key_file];
+        let nodes = cluster.api.addresses();
+        let flags = ["--api-key-file", &cluster.admin_key_file];
         let (mut order, mut sync) =
             (OrderService::prepare_for(nodes, &flags), SyncService::prepare_for(nodes, &flags));
         order.dir = dir.join("order");
@@ -80,14 +80,14 @@ impl Probes {
         }
         tasks.spawn(traffic.clone().read_view(sync.address.clone()));
 
-        let stuck = traffic.progress.await_all(patience).await;
+        let stuck = traffic.progress.await_all(time_limit).await;
         let probes = Self { order, sync, traffic, tasks };
         if stuck.is_empty() {
             return Ok(probes);
         }
         // Stopping records each probe's last error in the history.
         probes.stop().await?;
-        Err(format!("the probes {stuck:?} made no progress on the new cluster within {patience:?}"))
+        Err(format!("the probes {stuck:?} made no progress on the new cluster within {time_limit:?}"))
     }
 
     /// The probes' live progress.

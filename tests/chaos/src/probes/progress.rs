@@ -1,4 +1,4 @@
-//! How far the probes have come. A fault uses this to decide when to begin and end; verdicts come from the history alone.
+//! Tracks the probes' progress. A fault uses this to decide when to begin and end; verdicts come from the history alone.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -46,9 +46,9 @@ impl Progress {
     }
 
     /// Waits until every probe has completed an operation that started after this call. Returns those that have not within
-    /// `patience`.
-    pub async fn await_all(&self, patience: Duration) -> Vec<Probe> {
-        let (since, deadline) = (self.history.now(), Instant::now() + patience);
+    /// `time_limit`.
+    pub async fn await_all(&self, time_limit: Duration) -> Vec<Probe> {
+        let (since, deadline) = (self.history.now(), Instant::now() + time_limit);
         loop {
             let is_stuck = |probe: &Probe| self.started[*probe as usize].load(Ordering::SeqCst) <= since;
             let stuck: Vec<Probe> = Probe::ALL.into_iter().filter(is_stuck).collect();

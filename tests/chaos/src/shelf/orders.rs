@@ -1,9 +1,9 @@
-//! Orders, each with the hold that bears its number.
+//! The model of orders. An order's hold has the same number as the order.
 
 use std::collections::BTreeMap;
 
-use super::{EndedBy, Shelf, before, now, refused};
-use crate::op::{Answer, Lines, OrderSeen, OrderStatus, PaymentStatus, Reply};
+use super::{EndedBy, Shelf, fresh, refused, replayed};
+use crate::op::{Lines, OpResponse, OrderStatus, OrderView, PaymentStatus, Reply};
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Order {
@@ -12,21 +12,21 @@ pub(super) struct Order {
 }
 
 impl Shelf {
-    pub(super) fn place(&mut self, order: u64, lines: Lines, ttl_seconds: Option<u64>) -> Answer {
+    pub(super) fn place(&mut self, order: u64, lines: Lines, ttl_seconds: Option<u64>) -> OpResponse {
         if self.orders.contains_key(&order) {
-            return before(self.show_order(order));
+            return replayed(self.show_order(order));
         }
-        if let Err(no) = self.take(order, lines, ttl_seconds, true) {
-            return now(no);
+        if let Err(refusal) = self.take(order, lines, ttl_seconds, true) {
+            return fresh(refusal);
         }
         self.orders.insert(order, Order { status: OrderStatus::Placed, payments: BTreeMap::new() });
-        now(self.show_order(order))
+        fresh(self.show_order(order))
     }
 
-    pub(super) fn pay(&mut self, order: u64, payment: u64) -> Answer {
+    pub(super) fn pay(&mut self, order: u64, payment: u64) -> OpResponse {
         let Some(known) = self.orders.get_mut(&order) else { return refused("unknown_order") };
         if known.payments.contains_key(&payment) {
-            return before(self.show_order(order));
+            return replayed(self.show_order(order));
         }
         if known.status == OrderStatus::Placed {
             known.status = OrderStatus::Paid;
@@ -35,26 +35,26 @@ impl Shelf {
         } else {
             known.payments.insert(payment, PaymentStatus::RefundDue);
         }
-        now(self.show_order(order))
+        fresh(self.show_order(order))
     }
 
-    pub(super) fn cancel(&mut self, order: u64) -> Answer {
+    pub(super) fn cancel(&mut self, order: u64) -> OpResponse {
         let Some(known) = self.orders.get_mut(&order) else { return refused("unknown_order") };
         match known.status {
             OrderStatus::Placed => {
                 known.status = OrderStatus::Cancelled;
                 self.settle_part(order, None, EndedBy::Release);
-                now(self.show_order(order))
+                fresh(self.show_order(order))
             }
-            // Its stock is free already, and now counts as released.
+            // The expiry already freed the stock, which now counts as released.
             OrderStatus::Expired => {
                 known.status = OrderStatus::Cancelled;
                 let hold = self.holds.get_mut(&order).expect("an order has a hold");
                 hold.released = std::mem::take(&mut hold.expired);
                 hold.ended_by = Some(EndedBy::Release);
-                now(self.show_order(order))
+                fresh(self.show_order(order))
             }
-            OrderStatus::Cancelled => before(self.show_order(order)),
+            OrderStatus::Cancelled => replayed(self.show_order(order)),
             OrderStatus::Paid => refused("order_conflict"),
         }
     }
@@ -62,7 +62,7 @@ impl Shelf {
     pub(super) fn show_order(&self, order: u64) -> Reply {
         match (self.orders.get(&order), self.lines(order)) {
             (Some(known), Some((_, lines))) => {
-                Reply::Order(OrderSeen { status: known.status, lines, payments: known.payments.clone() })
+                Reply::Order(OrderView { status: known.status, lines, payments: known.payments.clone() })
             }
             _ => Reply::Refused("unknown_order".to_owned()),
         }

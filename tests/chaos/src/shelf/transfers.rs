@@ -1,17 +1,17 @@
-//! Goods between the two stores of a shelf: under way, arrived in parts, lost or taken back.
+//! The model of transfers between a shelf's two stores: shipping, partial receipt, shortfall and cancellation.
 
-use super::{Shelf, before, now, refused, signed};
-use crate::op::{AWAY, Answer, HOME, Reply, TransferSeen, TransferStatus};
+use super::{Shelf, fresh, refused, replayed, signed};
+use crate::op::{AWAY, HOME, OpResponse, Reply, TransferStatus, TransferView};
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Transfer {
     back: bool,
     at_once: bool,
-    seen: TransferSeen,
+    seen: TransferView,
 }
 
 impl Transfer {
-    const fn under_way(&self) -> u64 {
+    const fn in_transit(&self) -> u64 {
         self.seen.qty - self.seen.received - self.seen.shortfall - self.seen.returned
     }
 
@@ -21,16 +21,16 @@ impl Transfer {
 }
 
 impl Shelf {
-    /// What is under way of a transfer, and to which row.
+    /// The units of a transfer that are in transit, and its destination row.
     #[must_use]
-    pub fn under_way(&self, transfer: u64) -> Option<(u64, usize)> {
-        self.transfers.get(&transfer).map(|known| (known.under_way(), known.to()))
+    pub fn in_transit(&self, transfer: u64) -> Option<(u64, usize)> {
+        self.transfers.get(&transfer).map(|known| (known.in_transit(), known.to()))
     }
 
-    pub(super) fn send(&mut self, transfer: u64, back: bool, qty: u64, at_once: bool) -> Answer {
+    pub(super) fn send(&mut self, transfer: u64, back: bool, qty: u64, at_once: bool) -> OpResponse {
         if let Some(known) = self.transfers.get(&transfer) {
             let is_same = (known.back, known.seen.qty, known.at_once) == (back, qty, at_once);
-            return if is_same { before(self.show_transfer(transfer)) } else { refused("transfer_exists") };
+            return if is_same { replayed(self.show_transfer(transfer)) } else { refused("transfer_exists") };
         }
         let (from, to) = if back { (AWAY, HOME) } else { (HOME, AWAY) };
         let (Some(source), Some(target)) = (self.row(from), self.row(to)) else {
@@ -42,79 +42,79 @@ impl Shelf {
         if source.sendable() < signed(qty) {
             let mut short = [None; 3];
             short[from] = Some(source.sendable());
-            return now(Reply::Short(short));
+            return fresh(Reply::Short(short));
         }
         self.change(from, |row| {
             row.available -= signed(qty);
             row.transferred_out += qty;
         });
         let seen =
-            TransferSeen { status: TransferStatus::Shipped, qty, received: 0, shortfall: 0, returned: 0 };
+            TransferView { status: TransferStatus::Shipped, qty, received: 0, shortfall: 0, returned: 0 };
         self.transfers.insert(transfer, Transfer { back, at_once, seen });
         if at_once {
             self.take_in(transfer, to, qty, TransferStatus::Received);
         }
-        now(self.show_transfer(transfer))
+        fresh(self.show_transfer(transfer))
     }
 
-    /// Goods of a transfer come to a row.
+    /// Adds units of a transfer to a row, and sets the status to `end` once none are in transit.
     fn take_in(&mut self, transfer: u64, item: usize, qty: u64, end: TransferStatus) {
         self.change(item, |row| {
             row.available += signed(qty);
             row.transferred_in += qty;
         });
-        let known = self.transfers.get_mut(&transfer).expect("it was looked up");
+        let known = self.transfers.get_mut(&transfer).expect("the caller checked that the transfer exists");
         match end {
             TransferStatus::Cancelled => known.seen.returned += qty,
             TransferStatus::Shipped | TransferStatus::Received => known.seen.received += qty,
         }
-        if known.under_way() == 0 {
+        if known.in_transit() == 0 {
             known.seen.status = end;
         }
     }
 
-    pub(super) fn arrive(&mut self, transfer: u64, part: Option<u64>) -> Answer {
+    pub(super) fn arrive(&mut self, transfer: u64, part: Option<u64>) -> OpResponse {
         let Some(known) = self.transfers.get(&transfer) else { return refused("unknown_transfer") };
         match (known.seen.status, part) {
             (TransferStatus::Received, None) if known.seen.shortfall == 0 => {
-                return before(self.show_transfer(transfer));
+                return replayed(self.show_transfer(transfer));
             }
             (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) => {
                 return refused("transfer_conflict");
             }
             (TransferStatus::Shipped | TransferStatus::Received, _) => {}
         }
-        let (rest, to) = (known.under_way(), known.to());
+        let (rest, to) = (known.in_transit(), known.to());
         let qty = part.unwrap_or(rest);
         if qty > rest {
             return refused("over_receipt");
         }
         self.take_in(transfer, to, qty, TransferStatus::Received);
-        now(self.show_transfer(transfer))
+        fresh(self.show_transfer(transfer))
     }
 
-    pub(super) fn close(&mut self, transfer: u64) -> Answer {
+    pub(super) fn close(&mut self, transfer: u64) -> OpResponse {
         let Some(known) = self.transfers.get_mut(&transfer) else { return refused("unknown_transfer") };
         match known.seen.status {
-            TransferStatus::Received if known.seen.shortfall > 0 => before(self.show_transfer(transfer)),
+            TransferStatus::Received if known.seen.shortfall > 0 => replayed(self.show_transfer(transfer)),
             TransferStatus::Received | TransferStatus::Cancelled => refused("transfer_conflict"),
             TransferStatus::Shipped => {
-                (known.seen.shortfall, known.seen.status) = (known.under_way(), TransferStatus::Received);
+                (known.seen.shortfall, known.seen.status) = (known.in_transit(), TransferStatus::Received);
                 let to = known.to();
                 self.change(to, |_| {});
-                now(self.show_transfer(transfer))
+                fresh(self.show_transfer(transfer))
             }
         }
     }
 
-    pub(super) fn recall(&mut self, transfer: u64) -> Answer {
+    pub(super) fn recall(&mut self, transfer: u64) -> OpResponse {
         let Some(known) = self.transfers.get(&transfer) else { return refused("unknown_transfer") };
         match known.seen.status {
-            TransferStatus::Cancelled => before(self.show_transfer(transfer)),
+            TransferStatus::Cancelled => replayed(self.show_transfer(transfer)),
             TransferStatus::Shipped if known.seen.received == 0 => {
                 let (qty, from) = (known.seen.qty, if known.back { AWAY } else { HOME });
                 self.take_in(transfer, from, qty, TransferStatus::Cancelled);
-                now(self.show_transfer(transfer))
+                fresh(self.show_transfer(transfer))
             }
             TransferStatus::Received | TransferStatus::Shipped => refused("transfer_conflict"),
         }

@@ -1,4 +1,4 @@
-//! The disk that loses its power: what was synced stays, what was not may go, and an fsync that fails or lies keeps nothing.
+//! Tests of the lossy disk: synced data survives a power loss, unsynced data may not, and a faulty fsync persists nothing.
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -6,19 +6,19 @@ use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::FileExt;
 
-use holdfast_chaos::disk::{LossyDisk, Number, ROOT, Syncs, Tree};
+use holdfast_chaos::disk::{FsyncMode, Inode, LossyDisk, ROOT, Tree};
 use holdfast_e2e::{Requirement, skip};
 
 fn name(text: &str) -> &OsStr {
     OsStr::new(text)
 }
 
-fn text(tree: &Tree, file: Number) -> String {
+fn text(tree: &Tree, file: Inode) -> String {
     String::from_utf8(tree.bytes(file).expect("a file").to_vec()).expect("text")
 }
 
-/// A file of which `one ` was synced, and its name.
-fn begun() -> (Tree, Number) {
+/// A tree with one durable file, `log`, that contains `one `.
+fn tree_with_synced_file() -> (Tree, Inode) {
     let mut tree = Tree::default();
     let file = tree.make(ROOT, name("log"), false).expect("a new name");
     tree.write(file, 0, b"one ").expect("a file");
@@ -28,8 +28,8 @@ fn begun() -> (Tree, Number) {
 }
 
 #[test]
-fn what_was_synced_stays_and_what_was_not_arrives_in_order_or_not_at_all() {
-    let (mut tree, file) = begun();
+fn power_loss_keeps_synced_data_and_a_prefix_of_unsynced_writes() {
+    let (mut tree, file) = tree_with_synced_file();
     tree.write(file, 4, b"two ").expect("a file");
     tree.write(file, 8, b"three ").expect("a file");
     let mut seen = BTreeSet::new();
@@ -44,21 +44,21 @@ fn what_was_synced_stays_and_what_was_not_arrives_in_order_or_not_at_all() {
         seen.contains("one ") && seen.contains("one two ") && seen.contains("one two three "),
         "{seen:?}"
     );
-    assert!(seen.contains("one two thr"), "a write arrives in part: {seen:?}");
+    assert!(seen.contains("one two thr"), "a write can be torn: {seen:?}");
 }
 
 #[test]
-fn a_name_that_was_not_synced_may_go_though_its_file_was() {
-    let (mut tree, _) = begun();
+fn a_rename_is_durable_only_after_the_directory_is_synced() {
+    let (mut tree, _) = tree_with_synced_file();
     let new = tree.make(ROOT, name("snapshot.new"), false).expect("a new name");
     tree.write(new, 0, b"state").expect("a file");
     tree.sync(new).expect("a file");
-    tree.rename((ROOT, name("snapshot.new")), (ROOT, name("log"))).expect("both are there");
+    tree.rename((ROOT, name("snapshot.new")), (ROOT, name("log"))).expect("both names exist");
     let mut seen = BTreeSet::new();
     for seed in 0..100 {
         let mut tree = tree.clone();
         tree.lose_power(&mut fastrand::Rng::with_seed(seed));
-        let log = tree.find(ROOT, name("log")).expect("it has that name before and after");
+        let log = tree.find(ROOT, name("log")).expect("the name exists before and after the rename");
         seen.insert(text(&tree, log));
     }
     assert_eq!(seen, BTreeSet::from(["one ".to_owned(), "state".to_owned()]));
@@ -66,21 +66,21 @@ fn a_name_that_was_not_synced_may_go_though_its_file_was() {
     for seed in 0..100 {
         let mut tree = tree.clone();
         tree.lose_power(&mut fastrand::Rng::with_seed(seed));
-        let log = tree.find(ROOT, name("log")).expect("it was synced");
+        let log = tree.find(ROOT, name("log")).expect("the rename was synced");
         assert_eq!(text(&tree, log), "state");
         assert!(tree.find(ROOT, name("snapshot.new")).is_err());
     }
 }
 
-/// Writes a file through the kernel, and syncs file and directory; whether both syncs went well.
+/// Writes a file through the kernel, and fsyncs it and its directory. Returns whether both fsyncs succeeded.
 fn put(disk: &std::path::Path, file: &str, text: &[u8]) -> bool {
     let mut made = File::create(disk.join(file)).expect("a new file");
-    made.write_all(text).expect("written");
+    made.write_all(text).expect("the write succeeds");
     let synced = made.sync_data();
     synced.and_then(|()| File::open(disk).expect("the directory").sync_all()).is_ok()
 }
 
-/// Whether it is lost in some of many losses of power; all is as before afterwards.
+/// Whether `is_lost` holds after any of 50 simulated power losses. The disk's contents are restored after each.
 fn may_be_lost(disk: &LossyDisk, is_lost: impl Fn() -> bool) -> bool {
     (0..50).any(|seed| {
         let before = disk.lose_power(&mut fastrand::Rng::with_seed(seed));
@@ -91,7 +91,7 @@ fn may_be_lost(disk: &LossyDisk, is_lost: impl Fn() -> bool) -> bool {
 }
 
 #[test]
-fn the_kernel_passes_on_what_programs_do() {
+fn a_mounted_disk_persists_data_only_after_a_working_fsync() {
     let dir = tempfile::tempdir().expect("a directory");
     let disk = match LossyDisk::mount(dir.path()) {
         Ok(disk) => disk,
@@ -100,42 +100,42 @@ fn the_kernel_passes_on_what_programs_do() {
     let at = |name: &str| dir.path().join(name);
     assert!(put(dir.path(), "kept", b"kept"));
     assert!(!may_be_lost(&disk, || fs::read(at("kept")).ok() != Some(b"kept".to_vec())));
-    disk.set(Syncs::Lie);
+    disk.set(FsyncMode::Lie);
     assert!(put(dir.path(), "lied", b"about"));
     assert!(may_be_lost(&disk, || !at("lied").exists()));
-    disk.set(Syncs::Fail);
-    let kept = OpenOptions::new().write(true).open(at("kept")).expect("it is there");
-    kept.write_all_at(b"!", 0).expect("written");
-    assert_eq!(kept.sync_data().expect_err("it fails").raw_os_error(), Some(5));
-    kept.sync_data().expect("the second says that all is well");
+    disk.set(FsyncMode::Fail);
+    let kept = OpenOptions::new().write(true).open(at("kept")).expect("the file exists");
+    kept.write_all_at(b"!", 0).expect("the write succeeds");
+    assert_eq!(kept.sync_data().expect_err("the first fsync fails").raw_os_error(), Some(5));
+    kept.sync_data().expect("the second fsync reports success");
     drop(kept);
     assert!(may_be_lost(&disk, || fs::read(at("kept")).ok() == Some(b"kept".to_vec())));
     disk.lose_power(&mut fastrand::Rng::with_seed(0));
     fs::create_dir(at("ledger")).expect("a directory");
-    fs::write(at("ledger/db"), b"blocks").expect("written");
+    fs::write(at("ledger/db"), b"blocks").expect("the write succeeds");
     fs::rename(at("ledger"), at("ledger.damaged-1")).expect("renamed");
     let names = fs::read_dir(dir.path()).expect("a directory").flatten().map(|entry| entry.file_name());
     assert!(names.collect::<Vec<_>>().contains(&"ledger.damaged-1".into()));
     disk.keep().expect("unmounted");
-    assert_eq!(fs::read(at("ledger.damaged-1/db")).expect("kept"), b"blocks");
+    assert_eq!(fs::read(at("ledger.damaged-1/db")).expect("the file was copied out"), b"blocks");
 }
 
 #[test]
-fn a_stalled_fsync_comes_back_when_it_is_let() {
+fn a_stalled_fsync_completes_when_the_stall_ends() {
     let dir = tempfile::tempdir().expect("a directory");
     let disk = match LossyDisk::mount(dir.path()) {
         Ok(disk) => disk,
         Err(why) => return skip(Requirement::Fuse, &why.to_string()),
     };
-    disk.set(Syncs::Stall);
+    disk.set(FsyncMode::Stall);
     let path = dir.path().to_owned();
     let putting = std::thread::spawn(move || put(&path, "late", b"late"));
     while !disk.stalls() {
         std::thread::yield_now();
     }
     assert!(!putting.is_finished());
-    disk.set(Syncs::Honest);
-    assert!(putting.join().expect("it does not panic"));
+    disk.set(FsyncMode::Normal);
+    assert!(putting.join().expect("the writer does not panic"));
     assert!(!may_be_lost(&disk, || !dir.path().join("late").exists()));
 }
 

@@ -35,16 +35,19 @@ pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> 
     for records in ledger.chunk_by(same_request).filter(|records| wire::owns(&records[0])) {
         let last = &records[records.len() - 1];
         let Some(retries) = wire::request_id(last).and_then(|id| attempts.get(&id)) else {
-            report.violation("uncalled", format_args!("no request accounts for {last}"));
+            report.violation("phantom write", format_args!("no request accounts for {last}"));
             continue;
         };
         let (request, seq) = (&retries[0].request, &last["seq"]);
         if !retries.iter().any(|attempt| attempt.may_have_applied()) {
-            report.violation("uncalled", format_args!("{request:?} is at {seq}, but every attempt failed"));
+            report.violation(
+                "phantom write",
+                format_args!("{request:?} is at {seq}, but every attempt failed"),
+            );
         }
         let timeline = timelines.entry(request.group).or_insert_with(empty);
         if timeline.applied.contains(&request.id) {
-            report.violation("twice", format_args!("{request:?} was applied again at {seq}"));
+            report.violation("duplicate", format_args!("{request:?} was applied again at {seq}"));
         }
         let (decision, next) = timeline.states[timeline.applied.len()].apply(request);
         let agrees = matches!(&decision, Decision::Applied(expected) if records_match(expected, records));

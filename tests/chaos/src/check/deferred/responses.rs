@@ -51,7 +51,7 @@ pub fn check(attempts: &Attempts<'_>, timelines: &Timelines, report: &mut Report
         let bounds = &bounds[&retries[0].request.group];
         for attempt in retries {
             if let Response::Invalid(_) = attempt.response {
-                report.violation("answer", format_args!("{attempt:?}"));
+                report.violation("invalid response", format_args!("{attempt:?}"));
             } else if !bounds.timeline.has_diverged
                 && let Err((kind, problem)) = check_response(attempt, retries, bounds)
             {
@@ -76,10 +76,10 @@ fn check_response(
     match response {
         Response::Acknowledged { replayed: false, open } => {
             let position = position.ok_or(("lost", "is not in the ledger"))?;
-            require(!is_after_success, "twice", "was acknowledged as new after an earlier success")?;
+            require(!is_after_success, "duplicate", "was acknowledged as new after an earlier success")?;
             require(position <= bounds.newest(*ended), "real time", "follows a request that was sent later")?;
             let expected = bounds.timeline.states[position].visible_units(request);
-            require(*open == expected, "response", "shows other units than the request left open")
+            require(*open == expected, "response", "reports other open units than the request left")
         }
         Response::Acknowledged { replayed: true, open } => {
             let is_in_time = position.is_none_or(|position| position <= bounds.newest(*ended));
@@ -87,7 +87,7 @@ fn check_response(
             let replays = |state: &Group| state.apply(request).0 == Decision::Replayed;
             require(bounds.any_state(first_started, *ended, replays), "lost", "is not in the ledger")?;
             let shows = |state: &Group| state.visible_units(request) == *open;
-            require(bounds.any_state(*started, *ended, shows), "response", "shows units that were not open")
+            require(bounds.any_state(*started, *ended, shows), "response", "reports units that were not open")
         }
         Response::Refused { replayed, code } => {
             require(!is_after_success, "refusal", "is the retry of an acknowledged request")?;

@@ -1,4 +1,4 @@
-//! The checkers of the deferred workload accept a correct history, and name the fault in a doctored one.
+//! The checkers of the deferred workload accept a correct history, and report the right violation for one with a planted fault.
 
 use holdfast_chaos::check::{Report, check};
 use holdfast_chaos::deferred::{
@@ -181,10 +181,10 @@ fn a_refused_or_unsent_request_must_not_be_in_the_ledger() {
     scenario.send(EAST, FULFIL_ONE);
     for response in [refused("stock_blocked"), Response::Rejected("no_leader".to_owned())] {
         scenario.last_attempt().response = response;
-        scenario.assert_violates("uncalled");
+        scenario.assert_violates("phantom write");
     }
     scenario.attempts.pop();
-    scenario.assert_violates("uncalled");
+    scenario.assert_violates("phantom write");
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn a_retry_must_not_be_applied_again() {
     let before = scenario.ledger.len();
     scenario.send(EAST, FULFIL_ONE);
     scenario.append(scenario.ledger[before..].to_vec());
-    scenario.assert_violates("twice");
+    scenario.assert_violates("duplicate");
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn a_retried_move_that_changed_nothing_must_not_undo_a_later_move() {
     scenario.assert_passes();
     // The model does not remember a request without records, so it applies the retry as a faulty cluster would.
     scenario.serve(empty_move);
-    scenario.assert_violates("twice");
+    scenario.assert_violates("duplicate");
     scenario.last_attempt().response = Response::Unknown;
     scenario.assert_violates("real time");
 }

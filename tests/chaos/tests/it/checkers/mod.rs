@@ -1,17 +1,18 @@
-//! The checks themselves: a right history passes, and one that is wrong in a known way is refused by name.
+//! Tests of the checkers: a correct history passes, and one with a planted fault produces the expected violation.
 
 mod deferred;
 mod probes;
 mod story;
 
 use holdfast_chaos::history::{End, Event};
-use holdfast_chaos::op::{AWAY, Answer, HOME, Op, OrderStatus, PastSeen, Reply};
+use holdfast_chaos::op::{AWAY, HOME, HistoricalRowView, Op, OpResponse, OrderStatus, Reply};
 use holdfast_chaos::wire::{self, hold_id};
 use holdfast_chaos::{Fault, Outcome, Tally};
 use holdfast_sdk::api::BatchBody;
 use serde::Deserialize;
 use serde_json::json;
-use story::{MS, Story};
+
+use story::{HistoryBuilder, MS};
 
 fn read(item: usize) -> Op {
     Op::ReadRow { item, local: false }
@@ -21,8 +22,8 @@ fn reserve(hold: u64, qty: u64) -> Op {
     Op::Reserve { hold, lines: [qty, 0], ttl_seconds: None }
 }
 
-/// Something of everything.
-fn everything() -> Vec<Op> {
+/// A sequence that covers most kinds of operation, with retries and refusals.
+fn mixed_operations() -> Vec<Op> {
     let stays = |hold, lines| Op::Reserve { hold, lines, ttl_seconds: None };
     vec![
         Op::Create { item: AWAY, opening: 3 },
@@ -44,7 +45,7 @@ fn everything() -> Vec<Op> {
         Op::ReadHold { hold: 9 },
         Op::ReadOrder { order: 8 },
         Op::ReadRow { item: 1, local: true },
-        // Parts of holds.
+        // Partial confirmations and releases.
         stays(11, [2, 3]),
         Op::ConfirmPart { key: 12, hold: 11, lines: [1, 0] },
         Op::ConfirmPart { key: 12, hold: 11, lines: [1, 0] },
@@ -52,7 +53,7 @@ fn everything() -> Vec<Op> {
         Op::ReleasePart { key: 14, hold: 11, lines: [0, 9] },
         Op::Confirm { hold: 11 },
         Op::ReadHold { hold: 11 },
-        // What comes, counted and taken back.
+        // Receipts, counts and transfers.
         Op::Receive { event: 15, item: 0, qty: 9 },
         Op::Count { event: 16, item: 0, counted: 12 },
         Op::Send { transfer: 17, back: false, qty: 5, at_once: false },
@@ -68,7 +69,7 @@ fn everything() -> Vec<Op> {
         Op::Arrive { transfer: 21 },
         Op::Send { transfer: 22, back: false, qty: 90, at_once: false },
         Op::ReadTransfer { transfer: 21 },
-        // What is refused from then on.
+        // Policies and retirement, which change which holds are refused.
         Op::SetPolicy { key: 23, item: 0, safety_stock: 5, backorder_limit: 0 },
         reserve(24, 5),
         Op::SetPolicy { key: 25, item: 0, safety_stock: 0, backorder_limit: 30 },
@@ -82,22 +83,22 @@ fn everything() -> Vec<Op> {
     ]
 }
 
-fn busy() -> Story {
-    let mut story = Story::begun();
-    for op in everything() {
-        story.tell(op);
+fn busy() -> HistoryBuilder {
+    let mut history = HistoryBuilder::with_rows();
+    for op in mixed_operations() {
+        history.serve(op);
     }
-    story
+    history
 }
 
 #[test]
-fn every_change_can_go_into_a_batch() {
+fn every_write_encodes_as_a_valid_batch_command() {
     let more = [
         Op::Extend { key: 1, hold: 2, ttl_seconds: 9 },
         Op::Reacquire { hold: 2 },
         Op::Recall { transfer: 3 },
     ];
-    for op in everything().into_iter().chain(more).filter(|op| !op.is_read()) {
+    for op in mixed_operations().into_iter().chain(more).filter(|op| !op.is_read()) {
         let commands = json!({"commands": [wire::command(1, &op)]});
         let read = BatchBody::deserialize(&commands);
         assert!(read.is_ok(), "{commands}: {read:?}");
@@ -105,17 +106,17 @@ fn every_change_can_go_into_a_batch() {
 }
 
 #[test]
-fn a_right_history_passes() {
-    let mut story = busy();
-    let all: Vec<u64> = (1..=story.ledger.len() as u64).collect();
+fn a_correct_history_passes() {
+    let mut history = busy();
+    let all: Vec<u64> = (1..=history.ledger.len() as u64).collect();
     let (first, second) = all.split_at(5);
-    story.deliver(first);
-    story.deliver(second);
-    story.passes();
+    history.deliver(first);
+    history.deliver(second);
+    history.passes();
 }
 
 #[test]
-fn a_kind_that_never_came_up_is_seen() {
+fn the_report_lists_operation_kinds_that_never_occurred() {
     let report = busy().report();
     let (policy, reserve) = (report.kinds.of("policy"), report.kinds.of("reserve"));
     assert_eq!((policy.done, policy.refused), (2, 0));
@@ -127,404 +128,404 @@ fn a_kind_that_never_came_up_is_seen() {
 }
 
 #[test]
-fn a_call_of_unknown_outcome_may_have_been_done_or_not() {
-    let mut done = Story::begun();
-    done.act(&reserve(1, 4));
+fn a_call_with_an_unknown_outcome_may_or_may_not_be_applied() {
+    let mut done = HistoryBuilder::with_rows();
+    done.apply(&reserve(1, 4));
     done.add(reserve(1, 4), End::Unknown);
-    done.tell(read(0));
+    done.serve(read(0));
     done.passes();
-    let mut not_done = Story::begun();
-    not_done.add(reserve(1, 4), End::Unknown);
-    not_done.tell(read(0));
-    not_done.passes();
-    // Long after it was given up.
-    let mut late = Story::begun();
+    let mut rejected = HistoryBuilder::with_rows();
+    rejected.add(reserve(1, 4), End::Unknown);
+    rejected.serve(read(0));
+    rejected.passes();
+    // The write is applied after the client gave up on it.
+    let mut late = HistoryBuilder::with_rows();
     late.add(reserve(1, 4), End::Unknown);
-    late.tell(read(0));
-    late.act(&reserve(1, 4));
-    late.tell(read(0));
+    late.serve(read(0));
+    late.apply(&reserve(1, 4));
+    late.serve(read(0));
     late.passes();
 }
 
 #[test]
-fn a_lost_write_is_noticed() {
-    let mut story = Story::begun();
-    let before = story.shelf.clone();
-    let ledger = story.ledger.clone();
-    story.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    (story.shelf, story.ledger) = (before, ledger);
-    story.is_refused_as(&["lost"]);
-    // And by who reads, though no ledger tells.
-    story.last_seq[0] = 1;
-    story.tell(read(0));
-    story.is_refused_as(&["lost", "not linearizable"]);
+fn a_lost_write_is_detected() {
+    let mut history = HistoryBuilder::with_rows();
+    let before = history.shelf.clone();
+    let ledger = history.ledger.clone();
+    history.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    (history.shelf, history.ledger) = (before, ledger);
+    history.assert_violates(&["lost"]);
+    // A later read also exposes the loss to the linearizability checker, which does not use the ledger.
+    history.last_seq[0] = 1;
+    history.serve(read(0));
+    history.assert_violates(&["lost", "not linearizable"]);
 }
 
 #[test]
-fn a_stale_read_is_noticed() {
-    let mut story = Story::begun();
-    let fresh = story.tell(read(0));
-    let (old, applied) = story.answer(fresh);
+fn a_stale_read_is_detected() {
+    let mut history = HistoryBuilder::with_rows();
+    let fresh = history.serve(read(0));
+    let (old, applied) = history.response(fresh);
     let (old, applied) = (old.clone(), *applied);
-    story.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    story.add(read(0), End::Answered { answer: old.clone(), applied_seq: applied });
-    story.is_refused_as(&["stale read", "not linearizable"]);
-    // A local read may be.
-    let mut local = Story::begun();
-    local.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    local.add(Op::ReadRow { item: 0, local: true }, End::Answered { answer: old, applied_seq: applied });
+    history.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    history.add(read(0), End::Responded { response: old.clone(), applied_seq: applied });
+    history.assert_violates(&["stale read", "not linearizable"]);
+    // A local read may be stale.
+    let mut local = HistoryBuilder::with_rows();
+    local.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    local.add(Op::ReadRow { item: 0, local: true }, End::Responded { response: old, applied_seq: applied });
     local.passes();
 }
 
 #[test]
-fn a_local_read_that_never_was_or_goes_back_is_noticed() {
+fn a_fabricated_or_non_monotonic_local_read_is_detected() {
     let local = Op::ReadRow { item: 0, local: true };
-    let mut story = Story::begun();
-    let early = story.tell(local.clone());
-    let (old, applied) = story.answer(early);
+    let mut history = HistoryBuilder::with_rows();
+    let early = history.serve(local.clone());
+    let (old, applied) = history.response(early);
     let (old, applied) = (old.clone(), *applied);
-    story.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    let call = story.tell(local.clone());
-    if let Reply::Row(row) = &mut story.answer(call).0.reply {
+    history.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    let call = history.serve(local.clone());
+    if let Reply::Row(row) = &mut history.response(call).0.reply {
         row.available += 1;
     }
-    story.is_refused_as(&["read"]);
-    let mut back = Story::begun();
-    back.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    back.tell(local.clone());
-    back.add(local, End::Answered { answer: old, applied_seq: applied });
-    back.is_refused_as(&["back in time"]);
+    history.assert_violates(&["read"]);
+    let mut back = HistoryBuilder::with_rows();
+    back.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    back.serve(local.clone());
+    back.add(local, End::Responded { response: old, applied_seq: applied });
+    back.assert_violates(&["non-monotonic read"]);
 }
 
 #[test]
-fn a_unit_that_is_sold_twice_is_noticed() {
-    let mut story = Story::begun();
-    story.tell(reserve(1, 10));
-    let first = story.calls - 1;
-    let sold = story.answer(first).0.clone();
-    let at = story.ledger.len() as u64;
-    story.add(reserve(2, 10), End::Answered { answer: sold, applied_seq: at });
-    story.is_refused_as(&["lost", "not linearizable"]);
-    // With a ledger that agrees.
-    let mut record = story.ledger[2].clone();
+fn reserving_the_same_units_twice_is_detected() {
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(reserve(1, 10));
+    let first = history.calls - 1;
+    let sold = history.response(first).0.clone();
+    let at = history.ledger.len() as u64;
+    history.add(reserve(2, 10), End::Responded { response: sold, applied_seq: at });
+    history.assert_violates(&["lost", "not linearizable"]);
+    // The violation is also detected if the ledger contains the second hold.
+    let mut record = history.ledger[2].clone();
     record["seq"] = 4.into();
     record["holdId"] = hold_id(2).into();
     record["available"] = (-10).into();
     record["reserved"] = 20.into();
     record["version"] = 3.into();
     record["prevSeq"] = 3.into();
-    story.ledger.push(record);
-    story.is_refused_as(&["replay", "not linearizable"]);
+    history.ledger.push(record);
+    history.assert_violates(&["replay", "not linearizable"]);
 }
 
 #[test]
-fn what_is_done_again_is_noticed() {
+fn a_write_applied_twice_is_detected() {
     let receive = Op::Receive { event: 1, item: 0, qty: 4 };
-    let mut story = Story::begun();
-    story.tell(receive.clone());
-    let mut again = story.ledger[2].clone();
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(receive.clone());
+    let mut again = history.ledger[2].clone();
     again["seq"] = 4.into();
     again["available"] = 18.into();
     again["version"] = 3.into();
     again["prevSeq"] = 3.into();
-    story.ledger.push(again);
-    story.is_refused_as(&["replay"]);
-    // Both callers are told that it was they who did it.
-    let mut twice = Story::begun();
-    let call = twice.tell(receive.clone());
-    let answer = twice.answer(call).0.clone();
-    twice.add(receive, End::Answered { answer, applied_seq: 3 });
-    twice.is_refused_as(&["twice", "not linearizable"]);
+    history.ledger.push(again);
+    history.assert_violates(&["replay"]);
+    // Both attempts are acknowledged as new rather than as a replay.
+    let mut twice = HistoryBuilder::with_rows();
+    let call = twice.serve(receive.clone());
+    let response = twice.response(call).0.clone();
+    twice.add(receive, End::Responded { response, applied_seq: 3 });
+    twice.assert_violates(&["duplicate", "not linearizable"]);
 }
 
 #[test]
-fn half_of_a_hold_is_noticed() {
-    let mut story = Story::begun();
-    story.tell(Op::Reserve { hold: 1, lines: [3, 2], ttl_seconds: None });
-    story.ledger.pop();
-    story.is_refused_as(&["replay"]);
+fn a_partially_applied_multi_line_hold_is_detected() {
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(Op::Reserve { hold: 1, lines: [3, 2], ttl_seconds: None });
+    history.ledger.pop();
+    history.assert_violates(&["replay"]);
 }
 
 #[test]
-fn what_was_said_not_to_have_been_done_must_not_be_in_the_ledger() {
-    let mut story = Story::begun();
-    story.act(&reserve(1, 4));
-    story.add(reserve(1, 4), End::NotDone("no_leader".to_owned()));
-    story.is_refused_as(&["uncalled"]);
+fn a_rejected_write_must_not_be_in_the_ledger() {
+    let mut history = HistoryBuilder::with_rows();
+    history.apply(&reserve(1, 4));
+    history.add(reserve(1, 4), End::Rejected("no_leader".to_owned()));
+    history.assert_violates(&["phantom write"]);
 }
 
 #[test]
-fn a_ledger_whose_order_is_not_that_of_time_is_noticed() {
-    // Two rows, so that no row's own history tells.
-    let mut story = Story::begun();
-    story.tell(Op::Receive { event: 1, item: 0, qty: 4 });
-    story.tell(Op::Receive { event: 2, item: 1, qty: 4 });
-    story.ledger.swap(2, 3);
-    story.ledger[2]["seq"] = 3.into();
-    story.ledger[3]["seq"] = 4.into();
-    story.is_refused_as(&["real time"]);
+fn a_ledger_that_violates_real_time_order_is_detected() {
+    // The writes are on different rows, so each row's own history stays valid.
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(Op::Receive { event: 1, item: 0, qty: 4 });
+    history.serve(Op::Receive { event: 2, item: 1, qty: 4 });
+    history.ledger.swap(2, 3);
+    history.ledger[2]["seq"] = 3.into();
+    history.ledger[3]["seq"] = 4.into();
+    history.assert_violates(&["real time"]);
 }
 
 #[test]
-fn a_hold_that_ends_before_its_time_is_noticed() {
+fn a_hold_that_expires_early_is_detected() {
     let hold = Op::Reserve { hold: 1, lines: [3, 0], ttl_seconds: Some(1) };
-    let mut story = Story::begun();
-    story.tell(hold.clone());
-    story.act(&Op::Expire { hold: 1 });
-    story.tell(Op::Confirm { hold: 1 });
-    story.is_refused_as(&["not linearizable"]);
-    let mut in_time = Story::begun();
-    in_time.tell(hold);
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(hold.clone());
+    history.apply(&Op::Expire { hold: 1 });
+    history.serve(Op::Confirm { hold: 1 });
+    history.assert_violates(&["not linearizable"]);
+    let mut in_time = HistoryBuilder::with_rows();
+    in_time.serve(hold);
     in_time.at += 1000 * MS;
-    in_time.act(&Op::Expire { hold: 1 });
-    in_time.tell(Op::Confirm { hold: 1 });
+    in_time.apply(&Op::Expire { hold: 1 });
+    in_time.serve(Op::Confirm { hold: 1 });
     in_time.passes();
 }
 
 #[test]
 fn cancelling_an_expired_order_must_be_recorded() {
     let expired = || {
-        let mut story = Story::begun();
-        story.tell(Op::Place { order: 1, lines: [2, 0], ttl_seconds: Some(1) });
-        story.at += 1000 * MS;
-        story.act(&Op::Expire { hold: 1 });
-        story.ledger[4]["orderId"] = wire::order_id(1).into();
-        story.ledger.push(json!({"seq": 6, "kind": "ORDER_EXPIRED", "orderId": wire::order_id(1)}));
-        story
+        let mut history = HistoryBuilder::with_rows();
+        history.serve(Op::Place { order: 1, lines: [2, 0], ttl_seconds: Some(1) });
+        history.at += 1000 * MS;
+        history.apply(&Op::Expire { hold: 1 });
+        history.ledger[4]["orderId"] = wire::order_id(1).into();
+        history.ledger.push(json!({"seq": 6, "kind": "ORDER_EXPIRED", "orderId": wire::order_id(1)}));
+        history
     };
-    let mut story = expired();
-    let cancel = story.tell(Op::Cancel { order: 1 });
-    let reply = &story.answer(cancel).0.reply;
+    let mut history = expired();
+    let cancel = history.serve(Op::Cancel { order: 1 });
+    let reply = &history.response(cancel).0.reply;
     assert!(matches!(reply, Reply::Order(order) if order.status == OrderStatus::Cancelled), "{reply:?}");
-    story.tell(Op::Pay { order: 1, payment: 2 });
-    story.ledger[7]["kind"] = "ORDER_REFUND_DUE".into();
-    story.passes();
+    history.serve(Op::Pay { order: 1, payment: 2 });
+    history.ledger[7]["kind"] = "ORDER_REFUND_DUE".into();
+    history.passes();
 
     // Before model version 7, the cancellation succeeded and left the order expired.
-    let mut story = expired();
-    let answer = Answer { repeated: true, ..story.act(&Op::ReadOrder { order: 1 }) };
-    story.add(Op::Cancel { order: 1 }, End::Answered { answer, applied_seq: 6 });
-    story.is_refused_as(&["not linearizable"]);
+    let mut history = expired();
+    let response = OpResponse { repeated: true, ..history.apply(&Op::ReadOrder { order: 1 }) };
+    history.add(Op::Cancel { order: 1 }, End::Responded { response, applied_seq: 6 });
+    history.assert_violates(&["not linearizable"]);
 }
 
 #[test]
-fn a_feed_that_skips_repeats_or_alters_a_record_is_noticed() {
+fn a_feed_that_skips_repeats_or_alters_a_record_is_detected() {
     let mut skips = busy();
     skips.deliver(&[1, 2, 4]);
-    skips.is_refused_as(&["feed order"]);
+    skips.assert_violates(&["feed order"]);
     let mut repeats = busy();
     repeats.deliver(&[1, 2]);
     repeats.deliver(&[2, 3]);
-    repeats.is_refused_as(&["feed order"]);
+    repeats.assert_violates(&["feed order"]);
     let mut alters = busy();
     alters.events.push(Event::Feed { consumer: "first".to_owned(), node: 0, records: vec![(1, 7)] });
-    alters.is_refused_as(&["feed content"]);
-    // More than was ever committed.
+    alters.assert_violates(&["feed content"]);
+    // The feed delivers a record beyond the end of the ledger.
     let mut ahead = busy();
     let end = ahead.ledger.len() as u64;
     let all: Vec<u64> = (1..=end).collect();
     ahead.deliver(&all);
     ahead.events.push(Event::Feed { consumer: "first".to_owned(), node: 0, records: vec![(end + 1, 7)] });
-    ahead.is_refused_as(&["feed order", "feed content"]);
+    ahead.assert_violates(&["feed order", "feed content"]);
 }
 
 #[test]
-fn a_feed_that_refuses_its_own_cursor_is_noticed() {
+fn a_feed_that_rejects_a_valid_cursor_is_detected() {
     let refused =
         |code: &str| Event::FeedRefused { consumer: "first".to_owned(), node: 0, code: code.to_owned() };
-    let mut story = busy();
-    story.events.push(refused("cursor_ahead"));
-    story.is_refused_as(&["feed refused"]);
+    let mut history = busy();
+    history.events.push(refused("cursor_ahead"));
+    history.assert_violates(&["feed refused"]);
     let mut excused = busy();
     excused.events.push(refused("no_leader"));
     excused.passes();
 }
 
 #[test]
-fn a_hold_that_is_sold_in_parts_is_sold_once() {
+fn duplicate_or_excessive_partial_confirmations_are_detected() {
     let part = Op::ConfirmPart { key: 2, hold: 1, lines: [1, 0] };
-    let mut story = Story::begun();
-    story.tell(reserve(1, 3));
-    let call = story.tell(part.clone());
-    let answer = story.answer(call).0.clone();
-    // The key is the same, and both callers are told that it was they who did it.
-    story.add(part, End::Answered { answer, applied_seq: 4 });
-    story.is_refused_as(&["twice", "not linearizable"]);
-    // More than there is, in two parts.
-    let mut more = Story::begun();
-    more.tell(reserve(1, 3));
-    let sold = more.tell(Op::ConfirmPart { key: 2, hold: 1, lines: [2, 0] });
-    let answer = more.answer(sold).0.clone();
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(reserve(1, 3));
+    let call = history.serve(part.clone());
+    let response = history.response(call).0.clone();
+    // Both attempts have the same idempotency key, and both are acknowledged as new.
+    history.add(part, End::Responded { response, applied_seq: 4 });
+    history.assert_violates(&["duplicate", "not linearizable"]);
+    // Two partial confirmations together exceed the hold.
+    let mut more = HistoryBuilder::with_rows();
+    more.serve(reserve(1, 3));
+    let sold = more.serve(Op::ConfirmPart { key: 2, hold: 1, lines: [2, 0] });
+    let response = more.response(sold).0.clone();
     let other = Op::ConfirmPart { key: 3, hold: 1, lines: [2, 0] };
-    more.add(other, End::Answered { answer, applied_seq: 4 });
-    more.is_refused_as(&["lost", "not linearizable"]);
+    more.add(other, End::Responded { response, applied_seq: 4 });
+    more.assert_violates(&["lost", "not linearizable"]);
 }
 
 #[test]
-fn what_several_may_have_done_is_laid_to_one_who_can_have_done_it() {
+fn an_ambiguous_record_is_attributed_to_a_call_that_may_have_applied_it() {
     let part = Op::ConfirmPart { key: 2, hold: 1, lines: [3, 0] };
     let confirm = Op::Confirm { hold: 1 };
-    // A part took all of it, and only who came later was told.
-    let mut by_part = Story::begun();
-    by_part.tell(reserve(1, 3));
-    by_part.act(&part);
+    // A partial confirmation with an unknown outcome took the whole hold, and a later full confirmation is a replay.
+    let mut by_part = HistoryBuilder::with_rows();
+    by_part.serve(reserve(1, 3));
+    by_part.apply(&part);
     by_part.add(part.clone(), End::Unknown);
-    by_part.tell(Op::Receive { event: 3, item: 1, qty: 1 });
-    by_part.tell(confirm.clone());
+    by_part.serve(Op::Receive { event: 3, item: 1, qty: 1 });
+    by_part.serve(confirm.clone());
     by_part.passes();
-    // The part was not done, and who did it was told that he repeats himself.
-    let mut by_whole = Story::begun();
-    by_whole.tell(reserve(1, 3));
-    by_whole.add(part, End::NotDone("no_leader".to_owned()));
-    let call = by_whole.tell(confirm);
-    by_whole.answer(call).0.repeated = true;
+    // The partial confirmation was rejected, and the full one was applied but acknowledged as a replay.
+    let mut by_whole = HistoryBuilder::with_rows();
+    by_whole.serve(reserve(1, 3));
+    by_whole.add(part, End::Rejected("no_leader".to_owned()));
+    let call = by_whole.serve(confirm);
+    by_whole.response(call).0.repeated = true;
     by_whole.passes();
 }
 
 #[test]
-fn a_hold_that_was_extended_or_taken_again_is_told_of() {
+fn extending_and_reacquiring_a_hold_are_checked_against_the_ledger() {
     let hold = Op::Reserve { hold: 1, lines: [3, 2], ttl_seconds: Some(1) };
     let extend = Op::Extend { key: 2, hold: 1, ttl_seconds: 8 };
-    let story = || {
-        let mut story = Story::begun();
-        story.tell(hold.clone());
-        story.tell(extend.clone());
-        story.at += 9000 * MS;
-        story.act(&Op::Expire { hold: 1 });
-        story
+    let history = || {
+        let mut history = HistoryBuilder::with_rows();
+        history.serve(hold.clone());
+        history.serve(extend.clone());
+        history.at += 9000 * MS;
+        history.apply(&Op::Expire { hold: 1 });
+        history
     };
-    let mut right = story();
-    right.tell(extend.clone());
-    right.tell(Op::Confirm { hold: 1 });
-    right.tell(Op::Reacquire { hold: 1 });
-    right.tell(Op::Confirm { hold: 1 });
-    right.tell(Op::ReadHold { hold: 1 });
+    let mut right = history();
+    right.serve(extend.clone());
+    right.serve(Op::Confirm { hold: 1 });
+    right.serve(Op::Reacquire { hold: 1 });
+    right.serve(Op::Confirm { hold: 1 });
+    right.serve(Op::ReadHold { hold: 1 });
     right.passes();
-    let mut lost = story();
+    let mut lost = history();
     lost.ledger.drain(4..6);
-    lost.is_refused_as(&["ledger"]);
-    // The stock had gone to somebody else.
-    let mut sold = story();
-    sold.tell(reserve(3, 9));
+    lost.assert_violates(&["ledger"]);
+    // The hold is reacquired although another hold has taken its stock.
+    let mut sold = history();
+    sold.serve(reserve(3, 9));
     let mut other = sold.shelf.clone();
     other.apply(&Op::Release { hold: 3 });
-    let answer = other.apply(&Op::Reacquire { hold: 1 });
-    sold.add(Op::Reacquire { hold: 1 }, End::Answered { answer, applied_seq: 9 });
-    sold.is_refused_as(&["lost", "not linearizable"]);
+    let response = other.apply(&Op::Reacquire { hold: 1 });
+    sold.add(Op::Reacquire { hold: 1 }, End::Responded { response, applied_seq: 9 });
+    sold.assert_violates(&["lost", "not linearizable"]);
 }
 
 #[test]
-fn goods_that_vanish_or_arrive_twice_between_stores_are_noticed() {
-    let begun = || {
-        let mut story = Story::begun();
-        story.tell(Op::Create { item: AWAY, opening: 0 });
-        story.tell(Op::Send { transfer: 1, back: false, qty: 4, at_once: false });
-        story.tell(Op::ArrivePart { key: 2, transfer: 1, qty: 3 });
-        story
+fn lost_or_duplicated_transfer_units_are_detected() {
+    let with_rows = || {
+        let mut history = HistoryBuilder::with_rows();
+        history.serve(Op::Create { item: AWAY, opening: 0 });
+        history.serve(Op::Send { transfer: 1, back: false, qty: 4, at_once: false });
+        history.serve(Op::ArrivePart { key: 2, transfer: 1, qty: 3 });
+        history
     };
-    let mut vanished = begun();
+    let mut vanished = with_rows();
     vanished.ledger.pop();
-    vanished.is_refused_as(&["lost"]);
-    let mut twice = begun();
+    vanished.assert_violates(&["lost"]);
+    let mut twice = with_rows();
     let mut again = twice.ledger[4].clone();
     (again["seq"], again["prevSeq"]) = (6.into(), 5.into());
     (again["available"], again["version"]) = (6.into(), 3.into());
     twice.ledger.push(again);
-    twice.is_refused_as(&["ledger"]);
-    // What fell short is told to have arrived.
-    let mut short = begun();
-    let closed = short.tell(Op::Close { transfer: 1 });
-    if let Reply::Transfer(seen) = &mut short.answer(closed).0.reply {
+    twice.assert_violates(&["ledger"]);
+    // The response reports the shortfall as received.
+    let mut short = with_rows();
+    let closed = short.serve(Op::Close { transfer: 1 });
+    if let Reply::Transfer(seen) = &mut short.response(closed).0.reply {
         (seen.received, seen.shortfall) = (4, 0);
     }
-    short.is_refused_as(&["not linearizable"]);
-    // It leaves, and is not booked where it should arrive in the same step.
-    let mut half = Story::begun();
-    half.tell(Op::Create { item: AWAY, opening: 0 });
-    half.tell(Op::Send { transfer: 1, back: false, qty: 4, at_once: true });
+    short.assert_violates(&["not linearizable"]);
+    // An immediate transfer leaves the source, but has no record at the destination.
+    let mut half = HistoryBuilder::with_rows();
+    half.serve(Op::Create { item: AWAY, opening: 0 });
+    half.serve(Op::Send { transfer: 1, back: false, qty: 4, at_once: true });
     half.ledger.pop();
-    half.is_refused_as(&["replay"]);
+    half.assert_violates(&["replay"]);
 }
 
 #[test]
-fn a_policy_or_a_stop_to_new_holds_that_is_not_kept_is_noticed() {
+fn a_hold_that_ignores_a_policy_or_a_retirement_is_detected() {
     for stop in [
         Op::SetPolicy { key: 1, item: HOME, safety_stock: 8, backorder_limit: 0 },
         Op::Retire { key: 1, item: HOME },
     ] {
-        let mut story = Story::begun();
-        let mut other = story.shelf.clone();
-        story.tell(stop);
-        let answer = other.apply(&reserve(2, 5));
-        story.add(reserve(2, 5), End::Answered { answer, applied_seq: 3 });
-        story.is_refused_as(&["lost", "not linearizable"]);
+        let mut history = HistoryBuilder::with_rows();
+        let mut other = history.shelf.clone();
+        history.serve(stop);
+        let response = other.apply(&reserve(2, 5));
+        history.add(reserve(2, 5), End::Responded { response, applied_seq: 3 });
+        history.assert_violates(&["lost", "not linearizable"]);
     }
 }
 
 #[test]
-fn a_count_that_forgets_what_is_held_is_noticed() {
-    let mut story = Story::begun();
-    story.tell(reserve(1, 4));
-    story.tell(Op::Count { event: 2, item: 0, counted: 9 });
-    story.passes();
-    story.ledger[3]["available"] = 9.into();
-    story.is_refused_as(&["replay"]);
+fn a_count_that_ignores_reserved_units_is_detected() {
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(reserve(1, 4));
+    history.serve(Op::Count { event: 2, item: 0, counted: 9 });
+    history.passes();
+    history.ledger[3]["available"] = 9.into();
+    history.assert_violates(&["replay"]);
 }
 
 #[test]
-fn a_past_that_was_not_is_noticed() {
+fn a_wrong_historical_read_is_detected() {
     let past = |seq| Op::ReadPast { item: 0, seq };
     let seen = |version: u64, available: i64, last_seq: u64| {
-        let reply = Reply::Past(PastSeen { available, reserved: 0, version, last_seq });
-        End::Answered { answer: Answer { reply, repeated: false }, applied_seq: 4 }
+        let reply = Reply::Past(HistoricalRowView { available, reserved: 0, version, last_seq });
+        End::Responded { response: OpResponse { reply, repeated: false }, applied_seq: 4 }
     };
     let missing = || {
-        let answer = Answer { reply: Reply::Refused("unknown_item".to_owned()), repeated: false };
-        End::Answered { answer, applied_seq: 4 }
+        let response = OpResponse { reply: Reply::Refused("unknown_item".to_owned()), repeated: false };
+        End::Responded { response, applied_seq: 4 }
     };
-    let begun = || {
-        let mut story = Story::begun();
-        story.tell(Op::Receive { event: 1, item: 1, qty: 4 });
-        story.tell(Op::Receive { event: 2, item: 0, qty: 4 });
-        story
+    let with_rows = || {
+        let mut history = HistoryBuilder::with_rows();
+        history.serve(Op::Receive { event: 1, item: 1, qty: 4 });
+        history.serve(Op::Receive { event: 2, item: 0, qty: 4 });
+        history
     };
-    let mut right = begun();
+    let mut right = with_rows();
     right.add(past(0), missing());
     right.add(past(1), seen(1, 10, 1));
     right.add(past(3), seen(1, 10, 1));
     right.add(past(4), seen(2, 14, 4));
     right.passes();
     for (seq, wrong) in [(1, missing()), (3, seen(2, 14, 4)), (4, seen(1, 10, 1)), (4, seen(2, 10, 4))] {
-        let mut story = begun();
-        story.add(past(seq), wrong);
-        story.is_refused_as(&["past"]);
+        let mut history = with_rows();
+        history.add(past(seq), wrong);
+        history.assert_violates(&["historical read"]);
     }
 }
 
 #[test]
-fn a_ledger_is_damaged_only_after_somebody_damaged_it() {
-    let told = || End::NotDone("ledger_damaged".to_owned());
+fn ledger_damaged_is_allowed_only_during_a_corruption_fault() {
+    let corrupt_ledger = || End::Rejected("ledger_damaged".to_owned());
     let past = Op::ReadPast { item: 0, seq: 1 };
     let fault = |what: &str| Event::Fault { at: 0, what: what.to_owned() };
-    let mut story = Story::begun();
-    story.events.push(fault("damage: Ledger of node 2"));
-    story.add(past.clone(), told());
-    story.events.push(fault("healed"));
-    story.passes();
-    story.add(past, told());
-    story.is_refused_as(&["ledger damaged"]);
+    let mut history = HistoryBuilder::with_rows();
+    history.events.push(fault("damage: Ledger of node 2"));
+    history.add(past.clone(), corrupt_ledger());
+    history.events.push(fault("healed"));
+    history.passes();
+    history.add(past, corrupt_ledger());
+    history.assert_violates(&["ledger damaged"]);
 }
 
 #[test]
-fn a_run_fails_for_a_fault_that_never_came_up_and_for_searches_that_were_given_up() {
+fn a_run_fails_if_a_fault_was_never_injected_or_too_many_searches_were_abandoned() {
     let gaps = |undecided, faults: &[Fault]| {
         let (mut outcome, mut tally) = (Outcome::default(), Tally::default());
         (outcome.report.linearizable, outcome.report.undecided) = (200 - undecided, undecided);
         tally.add(&outcome);
-        tally.made.note(Fault::Kill);
+        tally.injected.note(Fault::Kill);
         tally.gaps(faults)
     };
     assert_eq!(gaps(4, &[Fault::Kill]), Vec::<String>::new());
-    assert_eq!(gaps(4, &[Fault::Kill, Fault::OneWay]), ["never made: one-way"]);
-    assert_eq!(gaps(6, &[]), ["too many searches were given up: 6 of 200"]);
+    assert_eq!(gaps(4, &[Fault::Kill, Fault::OneWay]), ["never injected: one-way"]);
+    assert_eq!(gaps(6, &[]), ["too many linearizability searches were abandoned: 6 of 200"]);
 }

@@ -7,7 +7,7 @@ use holdfast_chaos::history::{Event, IsolatedFault, Probe, ProbeWrite, SyncRead,
 use holdfast_chaos::op::Op;
 use holdfast_chaos::{Outcome, Tally};
 
-use super::story::{MS, Story};
+use super::story::{HistoryBuilder, MS};
 
 const RECEIPT: Op = Op::Receive { event: 1, item: 0, qty: 1 };
 
@@ -22,11 +22,11 @@ fn read(at_ms: u64, seq: u64, lag_ms: u64, available: i64) -> Event {
 }
 
 /// A row of 10 units. A probe's receipt, acknowledged at 1000 ms, raises it to 11 with sequence number 3.
-fn received() -> Story {
-    let mut story = Story::begun();
-    story.act(&RECEIPT);
-    story.events.push(write(Probe::StoreEvents, 900, Some(1000)));
-    story
+fn received() -> HistoryBuilder {
+    let mut history = HistoryBuilder::with_rows();
+    history.apply(&RECEIPT);
+    history.events.push(write(Probe::StoreEvents, 900, Some(1000)));
+    history
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn an_acknowledged_probe_write_has_exactly_one_effect() {
 
     let mut lost = received();
     lost.ledger.pop();
-    lost.is_refused_as(&["lost"]);
+    lost.assert_violates(&["lost"]);
 
     let mut twice = received();
     let mut again = twice.ledger[2].clone();
@@ -43,16 +43,16 @@ fn an_acknowledged_probe_write_has_exactly_one_effect() {
         again[field] = value.into();
     }
     twice.ledger.push(again);
-    twice.is_refused_as(&["replay"]);
+    twice.assert_violates(&["replay"]);
 }
 
 #[test]
 fn an_unacknowledged_probe_write_may_or_may_not_have_an_effect() {
-    let mut story = Story::begun();
-    story.events.push(write(Probe::Sdk, 900, None));
-    story.passes();
-    story.act(&RECEIPT);
-    story.passes();
+    let mut history = HistoryBuilder::with_rows();
+    history.events.push(write(Probe::Sdk, 900, None));
+    history.passes();
+    history.apply(&RECEIPT);
+    history.passes();
 }
 
 #[test]
@@ -60,31 +60,31 @@ fn reported_lag_must_cover_every_missing_write() {
     for honest in
         [read(990, 2, 0, 10), read(3000, 2, 2000, 10), read(3000, 2, u64::MAX, 10), read(3000, 3, 0, 11)]
     {
-        let mut story = received();
-        story.events.push(honest);
-        story.passes();
+        let mut history = received();
+        history.events.push(honest);
+        history.passes();
     }
     for lag_ms in [2, 1998] {
-        let mut story = received();
-        story.events.push(read(3000, 2, lag_ms, 10));
-        story.is_refused_as(&["dishonest lag"]);
+        let mut history = received();
+        history.events.push(read(3000, 2, lag_ms, 10));
+        history.assert_violates(&["dishonest lag"]);
     }
 }
 
 #[test]
 fn reported_lag_must_also_cover_the_writes_of_the_load() {
-    let mut story = Story::begun();
-    story.tell(Op::Sale { event: 1, item: 1, qty: 10 });
-    story.events.push(read(3000, 2, 2, 10));
-    story.is_refused_as(&["dishonest lag"]);
+    let mut history = HistoryBuilder::with_rows();
+    history.serve(Op::Sale { event: 1, item: 1, qty: 10 });
+    history.events.push(read(3000, 2, 2, 10));
+    history.assert_violates(&["dishonest lag"]);
 }
 
 #[test]
 fn a_row_from_sync_must_match_the_ledger_at_its_sequence_number() {
     for wrong in [read(3000, 3, 0, 10), read(3000, 4, 0, 11)] {
-        let mut story = received();
-        story.events.push(wrong);
-        story.is_refused_as(&["sync row"]);
+        let mut history = received();
+        history.events.push(wrong);
+        history.assert_violates(&["sync row"]);
     }
 }
 
@@ -152,7 +152,7 @@ fn an_election_storm_of_12_s_is_caught() {
 }
 
 #[test]
-fn a_view_must_move_on_within_5_s() {
+fn the_sync_view_must_fail_over_within_5_s() {
     assert_outage(&stall(400, (Probe::SyncState, 5000), true), None);
     assert_outage(&stall(400, (Probe::SyncState, 6000), true), Some("sync state"));
 }

@@ -1,18 +1,18 @@
-//! A history as a correct cluster would have made it, to be told wrong in one place by each test.
+//! Builds the history and ledger of a correct cluster, in which each test then plants one fault.
 
 use holdfast_chaos::check::{Report, check};
 use holdfast_chaos::consumer::hash;
 use holdfast_chaos::history::{End, Event};
-use holdfast_chaos::op::{Answer, ITEMS, Op, Reply};
+use holdfast_chaos::op::{ITEMS, Op, OpResponse, Reply};
 use holdfast_chaos::shelf::{Row, Shelf};
 use holdfast_chaos::wire::{self, hold_id, order_id, transfer_id};
 use serde_json::{Value, json};
 
 pub const MS: u64 = 1_000_000;
 
-/// What a correct cluster of one shelf would have done, one call after the other.
+/// The history and ledger of a correct cluster that serves one call at a time on one shelf.
 #[derive(Default)]
-pub struct Story {
+pub struct HistoryBuilder {
     pub events: Vec<Event>,
     pub ledger: Vec<Value>,
     pub shelf: Shelf,
@@ -21,36 +21,36 @@ pub struct Story {
     pub last_seq: [u64; 3],
 }
 
-impl Story {
-    /// Two rows with ten of each.
-    pub fn begun() -> Self {
-        let mut story = Self::default();
+impl HistoryBuilder {
+    /// Starts with two rows of 10 units each.
+    pub fn with_rows() -> Self {
+        let mut history = Self::default();
         for item in 0..2 {
-            story.tell(Op::Create { item, opening: 10 });
+            history.serve(Op::Create { item, opening: 10 });
         }
-        story
+        history
     }
 
-    /// A call that is answered as it should be; returns the number of it.
-    pub fn tell(&mut self, op: Op) -> u64 {
-        let answer = self.act(&op);
-        self.add(op, End::Answered { answer, applied_seq: self.ledger.len() as u64 })
+    /// Applies an operation and records a call with the correct response. Returns the call's number.
+    pub fn serve(&mut self, op: Op) -> u64 {
+        let response = self.apply(&op);
+        self.add(op, End::Responded { response, applied_seq: self.ledger.len() as u64 })
     }
 
-    /// A call that ends so, whatever was done.
+    /// Records a call with the given outcome, without applying its operation. Returns the call's number.
     pub fn add(&mut self, op: Op, end: End) -> u64 {
         let call = self.calls;
         self.calls += 1;
-        self.events.push(Event::Call { at: self.at, call, shelf: 1, node: 0, life: 1, op });
-        self.events.push(Event::End { at: self.at + MS, call, life: 1, end });
+        self.events.push(Event::Call { at: self.at, call, shelf: 1, node: 0, incarnation: 1, op });
+        self.events.push(Event::End { at: self.at + MS, call, incarnation: 1, end });
         self.at += 2 * MS;
         call
     }
 
-    /// Carries out an operation and writes down what it did.
-    pub fn act(&mut self, op: &Op) -> Answer {
+    /// Applies an operation to the model and appends its ledger records, without recording a call.
+    pub fn apply(&mut self, op: &Op) -> OpResponse {
         let before = [0, 1, 2].map(|item| self.shelf.row(item).cloned().unwrap_or_default());
-        let mut answer = self.shelf.apply(op);
+        let mut response = self.shelf.apply(op);
         let (kind, event) = kinds(op);
         let mut changed: Vec<usize> =
             (0..3).filter(|&item| self.version(item) > before[item].version).collect();
@@ -60,17 +60,17 @@ impl Story {
         if let Op::Reacquire { .. } = op
             && changed.iter().any(|&item| self.version(item) > before[item].version + 1)
         {
-            // It is reserved again first.
+            // A reacquired hold is reserved again before it is confirmed.
             for &item in &changed {
                 let row = &before[item];
-                let mut again = self.shelf.row(item).cloned().expect("it has changed");
+                let mut again = self.shelf.row(item).cloned().expect("a changed row exists");
                 (again.reserved, again.version) =
                     (row.reserved + row.available.abs_diff(again.available), row.version + 1);
                 self.write(op, "RESERVED", item, row, &again);
             }
         }
         for (place, &item) in changed.iter().enumerate() {
-            let row = self.shelf.row(item).cloned().expect("it has changed");
+            let row = self.shelf.row(item).cloned().expect("a changed row exists");
             let kind = if place > 0 && kind == "TRANSFER_OUT" { "TRANSFER_IN" } else { kind };
             let mut from = before[item].clone();
             if row.version > from.version + 1 {
@@ -79,23 +79,23 @@ impl Story {
             }
             self.write(op, kind, item, &from, &row);
         }
-        let is_new = !answer.repeated && !matches!(answer.reply, Reply::Refused(_) | Reply::Short(_));
+        let is_new = !response.repeated && !matches!(response.reply, Reply::Refused(_) | Reply::Short(_));
         if let (true, Some(kind)) = (is_new, event) {
             let mut record = json!({"seq": self.ledger.len() as u64 + 1, "kind": kind});
             self.name(op, &mut record);
             self.ledger.push(record);
         }
-        if let (Reply::Row(row), Some(item)) = (&mut answer.reply, row_of(op)) {
+        if let (Reply::Row(row), Some(item)) = (&mut response.reply, row_of(op)) {
             row.last_seq = self.last_seq[item];
         }
-        answer
+        response
     }
 
     fn version(&self, item: usize) -> u64 {
         self.shelf.row(item).map_or(0, |row| row.version)
     }
 
-    /// Writes down how a row has changed.
+    /// Appends the movement that changes a row from `from` to `to`.
     fn write(&mut self, op: &Op, kind: &str, item: usize, from: &Row, to: &Row) {
         let (seq, held) = (self.ledger.len() as u64 + 1, from.reserved.abs_diff(to.reserved));
         let qty = if held > 0 { held } else { from.available.abs_diff(to.available) };
@@ -147,16 +147,16 @@ impl Story {
         }
     }
 
-    /// The answer to a call.
-    pub fn answer(&mut self, call: u64) -> (&mut Answer, &mut u64) {
+    /// The recorded response and applied sequence number of a call, for a test to modify.
+    pub fn response(&mut self, call: u64) -> (&mut OpResponse, &mut u64) {
         let is_meant = |event: &&mut Event| matches!(event, Event::End { call: other, .. } if *other == call);
         match self.events.iter_mut().find(is_meant) {
-            Some(Event::End { end: End::Answered { answer, applied_seq }, .. }) => (answer, applied_seq),
-            _ => panic!("call {call} was not answered"),
+            Some(Event::End { end: End::Responded { response, applied_seq }, .. }) => (response, applied_seq),
+            _ => panic!("call {call} has no response"),
         }
     }
 
-    /// A consumer is given records by their sequence.
+    /// Records that the feed delivered the records with these sequence numbers to a consumer.
     pub fn deliver(&mut self, seqs: &[u64]) {
         let records = seqs.iter().map(|&seq| (seq, hash(&self.ledger[seq as usize - 1]))).collect();
         self.events.push(Event::Feed { consumer: "first".to_owned(), node: 0, records });
@@ -174,11 +174,11 @@ impl Story {
     }
 
     #[track_caller]
-    pub fn is_refused_as(&self, kinds: &[&str]) {
+    pub fn assert_violates(&self, kinds: &[&str]) {
         let report = self.report();
         for kind in kinds {
-            let is_told = report.violations.iter().any(|violation| violation.starts_with(kind));
-            assert!(is_told, "{kind} in {:?}", report.violations);
+            let is_reported = report.violations.iter().any(|violation| violation.starts_with(kind));
+            assert!(is_reported, "{kind} in {:?}", report.violations);
         }
     }
 }
@@ -197,7 +197,7 @@ fn row_of(op: &Op) -> Option<usize> {
     }
 }
 
-/// What the ledger calls it: the movements, and what follows for an order.
+/// The ledger kind of an operation's movements, and that of the order event that follows them, if any.
 fn kinds(op: &Op) -> (&'static str, Option<&'static str>) {
     match op {
         Op::Create { .. } => ("CREATED", None),
