@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_last_good_address_survives_silence_and_errors_until_a_new_one_arrives() {
+    async fn the_last_good_address_survives_timeouts_and_errors_until_a_new_one_arrives() {
         let (resolver, responses, _) = scripted();
         responses.send(Ok(addresses(1))).unwrap();
         for _ in 0..3 {

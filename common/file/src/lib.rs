@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn other_encodings_are_refused_by_name() {
+    fn unsupported_encodings_are_refused_with_an_error_that_names_the_encoding() {
         let message = |bytes: &[u8]| text_of(bytes).unwrap_err().to_string();
         assert!(message(b"id = 7\n# K\xf6ln\n").contains("line 2 is not valid UTF-8"));
         assert!(message(b"\xff\xfe\0\0a\0\0\0").contains("UTF-32"));

@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_pause_is_charged_until_the_sockets_have_been_polled() {
+    async fn a_process_pause_counts_as_request_delay_until_the_sockets_have_been_polled() {
         let (detector, open) = (PauseDetector::start(), AtomicBool::new(false));
         sleep(Duration::from_secs(10)).await;
         assert_eq!(detector.delay(&open), None, "an idle process is not paused");
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_close_behind_unread_data_is_noticed_with_that_data() {
+    async fn a_peer_close_is_detected_when_the_data_before_it_is_read() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         for closes in [false, true] {
             let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();

@@ -188,19 +188,19 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_connection_is_closed_when_nothing_was_asked_for_long_since_the_last_answer() {
+    async fn the_idle_timeout_counts_from_the_last_response() {
         let (mut client, stream) = duplex(1024);
         let (_stop, stops) = watch::channel(false);
-        let answer = |_| async { Response::new(Body::from("served")) };
-        let conversation = tokio::spawn(serve_connection(stream, stops, true, answer));
+        let response = |_| async { Response::new(Body::from("served")) };
+        let serving = tokio::spawn(serve_connection(stream, stops, true, response));
         let started = Instant::now();
         sleep(IDLE_LIMIT / 2).await;
         client.write_all(b"GET / HTTP/1.1\r\n\r\n").await.unwrap();
-        let mut answers = String::new();
-        client.read_to_string(&mut answers).await.unwrap();
-        assert!(answers.ends_with("served"), "{answers}");
+        let mut responses = String::new();
+        client.read_to_string(&mut responses).await.unwrap();
+        assert!(responses.ends_with("served"), "{responses}");
         let closed = started.elapsed();
         assert!((IDLE_LIMIT * 3 / 2..IDLE_LIMIT * 2).contains(&closed), "{closed:?}");
-        conversation.await.unwrap();
+        serving.await.unwrap();
     }
 }

@@ -17,7 +17,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn any_query_is_refused_in_words_or_read(edits in edits(), text in "\\PC{0,60}") {
+    fn any_query_is_parsed_or_rejected_with_400(edits in edits(), text in "\\PC{0,60}") {
         let whole = b"/a?after=7&limit=10&storeId=S1&verbose&cursor=0197f1d2.42&%20=%ff";
         let damaged = String::from_utf8_lossy(&damaged(whole, &edits)).into_owned();
         let uris = [damaged, format!("/a?{text}")].into_iter().filter_map(|uri| uri.parse::<Uri>().ok());

@@ -130,24 +130,27 @@ mod tests {
 
     /// Both paths give the same responses, so only this test shows that the usual request takes the fast path.
     #[tokio::test]
-    async fn what_clients_usually_send_is_plain() {
+    async fn a_typical_request_takes_the_fast_path() {
         let head = "POST /inventory/S1/items/A/reserve HTTP/1.1\r\nHost: h\r\nConnection: keep-alive\r\n";
         let text =
             format!("{head}Content-Type: application/json\r\nContent-Length: 9\r\n\r\n{{\"qty\":1}}GET /");
-        let (request, bytes) = read(&text).expect("it is plain");
-        assert_eq!(&text[bytes..], "GET /", "the next one is left alone");
+        let (request, bytes) = read(&text).expect("the request takes the fast path");
+        assert_eq!(&text[bytes..], "GET /", "the next request is not consumed");
         assert_eq!(
             (request.method(), request.uri().path()),
             (&Method::POST, "/inventory/S1/items/A/reserve")
         );
         assert_eq!(request.headers()["content-type"], "application/json");
         assert_eq!(request.into_body().collect().await.unwrap().to_bytes(), "{\"qty\":1}");
-        assert!((1..bytes).all(|cut| read(&text[..cut]).is_none()), "a part of it is not");
+        assert!(
+            (1..bytes).all(|cut| read(&text[..cut]).is_none()),
+            "an incomplete request does not take the fast path"
+        );
         assert!(read("GET /livez HTTP/1.1\r\nhost: h\r\n\r\n").is_some());
     }
 
     #[test]
-    fn what_leaves_a_doubt_is_for_hyper() {
+    fn ambiguous_or_unusual_requests_fall_back_to_hyper() {
         let headers = [
             "content-length: 0\r\ncontent-length: 0",
             "content-length: +0",
@@ -166,17 +169,17 @@ mod tests {
     }
 
     #[test]
-    fn a_short_answer_is_plain_and_one_that_hyper_must_frame_is_not() {
-        let answer = |status: u16, body: Body| {
-            let mut answer = Response::new(body);
-            *answer.status_mut() = StatusCode::from_u16(status).unwrap();
-            answer
+    fn only_small_responses_with_simple_framing_take_the_fast_path() {
+        let response = |status: u16, body: Body| {
+            let mut response = Response::new(body);
+            *response.status_mut() = StatusCode::from_u16(status).unwrap();
+            response
         };
-        assert!(is_plain(&answer(201, Body::from("{}"))) && is_plain(&answer(409, Body::from("{}"))));
-        assert!(!is_plain(&answer(204, Body::empty())) && !is_plain(&answer(304, Body::empty())));
+        assert!(is_plain(&response(201, Body::from("{}"))) && is_plain(&response(409, Body::from("{}"))));
+        assert!(!is_plain(&response(204, Body::empty())) && !is_plain(&response(304, Body::empty())));
         let long = usize::try_from(SMALL_RESPONSE_BYTES).unwrap() + 1;
-        assert!(!is_plain(&answer(200, Body::from(vec![0; long]))));
-        let mut last = answer(200, Body::from("{}"));
+        assert!(!is_plain(&response(200, Body::from(vec![0; long]))));
+        let mut last = response(200, Body::from("{}"));
         last.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
         assert!(!is_plain(&last));
     }

@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_body_is_read_whole_and_its_room_given_back() {
+    async fn a_body_is_read_in_full_and_its_budget_is_released() {
         let budget = MemoryBudget::new(10 << 10);
         for (count, bytes) in [(0, 0), (1, 10), (3, 1000), (10, 1024), (5000, 1)] {
             let (read, held) = budget.read(chunks(count, bytes), 10 << 10).await.unwrap();
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_too_long_finds_no_room_or_breaks_off_is_refused_and_keeps_nothing() {
+    async fn an_oversized_over_budget_or_truncated_body_is_refused_and_leaks_no_budget() {
         let budget = MemoryBudget::new(4 << 10);
         let broken = stream::iter([Ok(Bytes::from_static(b"x")), Err(std::io::Error::other("gone"))]);
         assert_eq!(budget.read(chunks(3, 1000), 2999).await.unwrap_err(), BodyError::TooLong);

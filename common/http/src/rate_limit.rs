@@ -130,33 +130,29 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn each_caller_may_ask_so_often_and_again_after_a_pause() {
+    async fn each_caller_has_its_own_rate_limit_that_refills_over_time() {
         let rate_limiter = RateLimiter::new(3);
         let over = |caller| rate_limiter.count(caller).is_over;
         assert_eq!([over("one"), over("one"), over("one"), over("one")], [false, false, false, true]);
-        assert!(!over("other"), "each has its own");
+        assert!(!over("other"), "each caller has its own limit");
         tokio::time::advance(Duration::from_millis(400)).await;
         assert_eq!([over("one"), over("one")], [false, true]);
         rate_limiter.uncount("one");
-        assert_eq!(
-            [over("one"), over("one")],
-            [false, true],
-            "what is counted elsewhere is not counted here"
-        );
+        assert_eq!([over("one"), over("one")], [false, true], "uncounting a request refunds it");
         tokio::time::advance(Duration::from_secs(60)).await;
-        assert_eq!(rate_limiter.count("one").left, 2, "no more than a second's are saved up");
+        assert_eq!(rate_limiter.count("one").left, 2, "the burst is capped at one second's requests");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn however_many_ask_at_once_so_many_are_remembered_and_the_others_share_what_one_may() {
+    async fn callers_beyond_the_tracking_limit_share_one_rate_limit() {
         let rate_limiter = RateLimiter::new(1);
-        let ask = |callers: std::ops::Range<usize>| {
+        let send_request = |callers: std::ops::Range<usize>| {
             callers.filter(|caller| !rate_limiter.count(&caller.to_string()).is_over).count()
         };
-        assert_eq!(ask(0..MAX_CALLERS + 10), MAX_CALLERS + 1);
+        assert_eq!(send_request(0..MAX_CALLERS + 10), MAX_CALLERS + 1);
         assert_eq!(rate_limiter.callers.lock().known.len(), MAX_CALLERS);
         tokio::time::advance(WINDOW).await;
-        assert_eq!(ask(MAX_CALLERS..MAX_CALLERS + 10), 10, "those who went make room");
+        assert_eq!(send_request(MAX_CALLERS..MAX_CALLERS + 10), 10, "idle callers are evicted");
         assert_eq!(rate_limiter.callers.lock().known.len(), 10);
     }
 }

@@ -92,24 +92,31 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn large_answers_share_room_and_small_ones_need_none() {
+    async fn large_responses_share_the_memory_budget_and_small_ones_bypass_it() {
         let large = || Response::new(Body::from(vec![0; 40 << 10]));
         let budget = MemoryBudget::new(100 << 10);
         let sent = [charge_response(&budget, true, large()), charge_response(&budget, true, large())];
-        assert_eq!(sent[0].body().size_hint().exact(), Some(40 << 10), "its length is still known");
+        assert_eq!(sent[0].body().size_hint().exact(), Some(40 << 10), "the body's length is still known");
         let refused = charge_response(&budget, true, large());
         assert_eq!(refused.status(), 503);
         let text = |body: Body| async { body.collect().await.unwrap().to_bytes() };
         assert!(text(refused.into_body()).await.windows(10).any(|part| part == b"overloaded"));
         let unknown = text(charge_response(&budget, false, large()).into_body()).await;
-        assert!(unknown.windows(15).any(|part| part == b"outcome_unknown"), "it was done");
+        assert!(
+            unknown.windows(15).any(|part| part == b"outcome_unknown"),
+            "the write may have been applied"
+        );
         assert_eq!(charge_response(&budget, true, Response::new(Body::from("small"))).status(), 200);
         let [one, other] = sent;
         drop(other);
         let taken = one.into_body().frame().await.unwrap().unwrap().into_data().unwrap();
         let again = charge_response(&budget, true, large());
-        assert_eq!(again.status(), 200, "the room was given back");
-        assert_eq!(charge_response(&budget, true, large()).status(), 503, "what was taken is not sent yet");
+        assert_eq!(again.status(), 200, "a dropped response frees its budget");
+        assert_eq!(
+            charge_response(&budget, true, large()).status(),
+            503,
+            "a frame counts against the budget until it is dropped"
+        );
         drop(taken);
         assert_eq!(charge_response(&budget, true, large()).status(), 200);
     }

@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_family_is_served_with_the_methods_and_paths_of_the_table() {
+    async fn a_route_family_is_served_with_the_methods_and_paths_of_the_route_table() {
         let routes = Routes::<()>::of(|route| match route {
             SettingsRoute::Get => endpoint(|| async { StatusCode::OK }),
             SettingsRoute::Configure => endpoint(|| async { StatusCode::ACCEPTED }),

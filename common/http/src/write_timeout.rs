@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_write_gives_up_only_when_nothing_is_read_for_long() {
+    async fn a_write_times_out_only_when_the_peer_stops_reading() {
         let (mut reader, stream) = duplex(4);
         let mut writer = WriteTimeout::new(stream, Duration::from_secs(10));
         let slowly = tokio::spawn(async move {
@@ -130,18 +130,18 @@ mod tests {
             }
             reader
         });
-        writer.write_all(b"0123456789abcdef").await.expect("it is slow, but reads");
+        writer.write_all(b"0123456789abcdef").await.expect("a slow reader does not cause a timeout");
         let _reader = slowly.await.unwrap();
         let given_up = writer.write_all(b"0").await.unwrap_err();
         assert_eq!(given_up.kind(), io::ErrorKind::TimedOut);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_is_still_on_its_way_is_read_for_a_while_after_the_last_answer() {
+    async fn shutdown_drains_in_flight_input_until_the_peer_is_silent() {
         let (mut other, stream) = duplex(4);
         let mut ending = WriteTimeout::new(stream, Duration::from_secs(10));
         let sending = tokio::spawn(async move {
-            other.write_all(&[7; 1000]).await.expect("it is read to the end");
+            other.write_all(&[7; 1000]).await.expect("the input is drained");
             other
         });
         ending.shutdown().await.unwrap();
@@ -152,24 +152,24 @@ mod tests {
         WriteTimeout::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
         assert!(
             (LINGER_SILENCE..LINGER).contains(&started.elapsed()),
-            "whoever stays is not waited for any longer"
+            "shutdown stops waiting for a silent peer"
         );
         drop(other);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_sends_without_end_is_not_read_for_ever() {
-        const ROOM: usize = 1 << 16;
-        let (mut other, stream) = duplex(ROOM);
+    async fn shutdown_stops_draining_at_the_byte_limit() {
+        const BUFFER_BYTES: usize = 1 << 16;
+        let (mut other, stream) = duplex(BUFFER_BYTES);
         let sending = tokio::spawn(async move {
             let mut sent = 0;
-            while let Ok(some) = other.write(&[7; ROOM]).await {
+            while let Ok(some) = other.write(&[7; BUFFER_BYTES]).await {
                 sent += some;
             }
             sent
         });
         WriteTimeout::new(stream, Duration::from_secs(10)).shutdown().await.unwrap();
         let sent = sending.await.unwrap();
-        assert!((LINGER_BYTES..LINGER_BYTES + 2 * ROOM).contains(&sent), "{sent} bytes");
+        assert!((LINGER_BYTES..LINGER_BYTES + 2 * BUFFER_BYTES).contains(&sent), "{sent} bytes");
     }
 }

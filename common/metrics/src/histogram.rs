@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_counts_in_its_bucket_and_in_all_above() {
+    fn histogram_buckets_are_cumulative() {
         let sizes = Histogram::new(&[1, 5, 10]);
         for value in [0, 1, 5, 6, 11] {
             sizes.observe(value);
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn bounds_ascend() {
+    fn bucket_bounds_are_strictly_increasing() {
         for bounds in [TIMES, SIZES] {
             assert!(bounds.windows(2).all(|pair| pair[0] < pair[1]));
         }

@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_found_by_name_whatever_the_program_is_called() {
+    fn proc_fields_are_parsed_regardless_of_the_program_name() {
         assert_eq!(field("Name:\tx\nVmRSS:\t   120 kB\n", "VmRSS:"), Some(120));
         assert_eq!(field("Max open files            1024    4096    files", "Max open files"), Some(1024));
         assert_eq!(field("Max open files            unlimited", "Max open files"), None);
@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn this_process_has_memory_and_files() {
+    fn process_metrics_include_memory_open_files_and_cpu_time() {
         let mut out = Text::default();
         process(&mut out);
         let text = out.into_string();

@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_number_has_its_help_its_type_and_its_value() {
+    fn every_metric_has_help_type_and_value_lines() {
         let mut text = Text::default();
         text.counter("a_total", " What it is. ", 3);
         text.gauges("b", "Per store.").value(&[("store", "S\"1\\"), ("kind", "x")], 1).value(&[], 2);

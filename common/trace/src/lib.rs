@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_knows_an_order_is_in_its_trace_and_within_its_first_span() {
+    fn spans_about_an_order_share_its_trace_and_are_children_of_its_first_span() {
         let ((tracer, mut waiting), order) = (tracer(), Uuid::now_v7());
         drop(tracer.begin(order, SpanKind::Server, "POST /orders"));
         drop(tracer.about(order, SpanKind::Client, "webhook"));
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_goes_on_with_the_trace_of_its_sender_when_that_is_recorded() {
+    fn a_request_continues_the_callers_trace_only_if_it_is_sampled() {
         let (tracer, mut waiting) = tracer();
         let sender = tracer.begin(Uuid::now_v7(), SpanKind::Client, "call");
         let mut headers = HeaderMap::new();

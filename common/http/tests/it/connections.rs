@@ -1,6 +1,5 @@
-//! Connections over real sockets: how many there may be, and how they end.
+//! Tests of the connection limit, the listen backlog, pipelining and connection shutdown, over real sockets.
 
-use crate::common::{ASK, PATIENCE, read_to};
 use axum::Router;
 use axum::routing::get;
 use holdfast_http::listen;
@@ -9,6 +8,8 @@ use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
+use crate::common::{GET_REQUEST, TIME_LIMIT, read_to};
+
 async fn start(
     connections: usize,
 ) -> (std::net::SocketAddr, oneshot::Sender<()>, tokio::task::JoinHandle<()>) {
@@ -16,77 +17,82 @@ async fn start(
 }
 
 /// Sends a request on a new connection, and returns the connection and the response.
-async fn ask(address: std::net::SocketAddr) -> (TcpStream, String) {
+async fn send_request(address: std::net::SocketAddr) -> (TcpStream, String) {
     let mut stream = TcpStream::connect(address).await.unwrap();
-    stream.write_all(ASK).await.unwrap();
-    let answer = read_to(&mut stream, "served").await;
-    (stream, answer)
+    stream.write_all(GET_REQUEST).await.unwrap();
+    let response = read_to(&mut stream, "served").await;
+    (stream, response)
 }
 
 #[tokio::test]
-async fn connections_beyond_the_limit_are_told_so_and_one_that_ends_makes_room() {
+async fn connections_beyond_the_limit_get_503_until_one_closes() {
     let (address, stop, serving) = start(2).await;
-    let (first, answer) = ask(address).await;
-    assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
-    let (_second, answer) = ask(address).await;
-    assert!(answer.starts_with("HTTP/1.1 200"), "{answer}");
+    let (first, response) = send_request(address).await;
+    assert!(response.starts_with("HTTP/1.1 200"), "{response}");
+    let (_second, response) = send_request(address).await;
+    assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     for _ in 0..3 {
-        let (_, answer) = ask(address).await;
-        assert!(answer.starts_with("HTTP/1.1 503") && answer.contains("\"code\":\"overloaded\""), "{answer}");
+        let (_, response) = send_request(address).await;
+        assert!(
+            response.starts_with("HTTP/1.1 503") && response.contains("\"code\":\"overloaded\""),
+            "{response}"
+        );
     }
     drop(first);
-    let comes_in = async { while !ask(address).await.1.starts_with("HTTP/1.1 200") {} };
-    timeout(PATIENCE, comes_in).await.expect("there is room again");
+    let accepted = async { while !send_request(address).await.1.starts_with("HTTP/1.1 200") {} };
+    timeout(TIME_LIMIT, accepted).await.expect("a new connection is accepted");
     drop(stop);
-    timeout(PATIENCE, serving).await.expect("it ends, though connections are open").unwrap();
+    timeout(TIME_LIMIT, serving).await.expect("the server stops despite open connections").unwrap();
 }
 
 #[tokio::test]
-async fn clients_that_come_all_at_once_need_not_try_again() {
+async fn the_listen_backlog_holds_a_burst_of_500_connections() {
     let listener = listen("127.0.0.1:0".parse().unwrap()).unwrap();
     let address = listener.local_addr().unwrap();
     let mut waiting = Vec::new();
     for number in 0..500 {
         // The listener never accepts, so all of them stay in the backlog.
-        let connecting = timeout(PATIENCE, TcpStream::connect(address));
-        let stream = connecting.await.unwrap_or_else(|_| panic!("there is room for {number} only"));
+        let connecting = timeout(TIME_LIMIT, TcpStream::connect(address));
+        let stream =
+            connecting.await.unwrap_or_else(|_| panic!("the backlog holds only {number} connections"));
         waiting.push(stream.unwrap());
     }
 }
 
 #[tokio::test]
-async fn an_answer_is_heard_though_not_everything_was_read() {
+async fn a_response_is_delivered_even_if_the_handler_ignores_the_request_body() {
     let (address, _stop, _serving) = start(1).await;
     let mut stream = TcpStream::connect(address).await.unwrap();
     let body = vec![b' '; 4 << 20];
     let head = format!("POST / HTTP/1.1\r\nhost: h\r\ncontent-length: {}\r\n\r\n", body.len());
     stream.write_all(head.as_bytes()).await.unwrap();
-    timeout(PATIENCE, stream.write_all(&body)).await.expect("it is read").unwrap();
-    let answer = read_to(&mut stream, "\r\n\r\n").await;
-    assert!(answer.starts_with("HTTP/1.1 405"), "{answer}");
+    timeout(TIME_LIMIT, stream.write_all(&body)).await.expect("the server drains the body").unwrap();
+    let response = read_to(&mut stream, "\r\n\r\n").await;
+    assert!(response.starts_with("HTTP/1.1 405"), "{response}");
 }
 
 #[tokio::test]
-async fn pipelined_requests_are_answered_in_order() {
+async fn every_pipelined_request_gets_a_response() {
     let (address, _stop, _serving) = start(1).await;
     let mut stream = TcpStream::connect(address).await.unwrap();
     let (mut reader, mut writer) = stream.split();
     let writing = async {
         for _ in 0..5_000 {
-            writer.write_all(ASK).await.unwrap();
+            writer.write_all(GET_REQUEST).await.unwrap();
         }
         writer.write_all(b"GET / HTTP/1.1\r\nhost: h\r\nconnection: close\r\n\r\n").await.unwrap();
     };
-    let mut answers = String::new();
-    let (read, ()) = timeout(PATIENCE, async { tokio::join!(reader.read_to_string(&mut answers), writing) })
-        .await
-        .expect("all are answered");
+    let mut responses = String::new();
+    let (read, ()) =
+        timeout(TIME_LIMIT, async { tokio::join!(reader.read_to_string(&mut responses), writing) })
+            .await
+            .expect("every request gets a response");
     read.unwrap();
-    assert_eq!(answers.matches("HTTP/1.1 200").count(), 5_001);
+    assert_eq!(responses.matches("HTTP/1.1 200").count(), 5_001);
 }
 
 #[tokio::test]
-async fn a_head_that_is_too_long_or_no_http_is_refused() {
+async fn an_oversized_or_non_http_request_head_is_refused() {
     let (address, _stop, _serving) = start(10).await;
     let long = format!("GET /{} HTTP/1.1\r\nhost: h\r\n\r\n", "x".repeat(8 * holdfast_http::MAX_HEAD_BYTES));
     let headers = format!("GET / HTTP/1.1\r\n{}\r\n", "a: b\r\n".repeat(2_000));
@@ -94,8 +100,8 @@ async fn a_head_that_is_too_long_or_no_http_is_refused() {
     for head in [long.as_str(), &headers, hello, "HOLDFAST\u{1}\0\u{4}\0\0\0"] {
         let mut stream = TcpStream::connect(address).await.unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
-        let answer = read_to(&mut stream, "\0").await;
-        assert!(answer.starts_with("HTTP/1.1 4"), "{answer:?}");
+        let response = read_to(&mut stream, "\0").await;
+        assert!(response.starts_with("HTTP/1.1 4"), "{response:?}");
     }
-    assert!(ask(address).await.1.ends_with("served"));
+    assert!(send_request(address).await.1.ends_with("served"));
 }

@@ -3,7 +3,6 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use crate::common::{ASK, PATIENCE, read_to, start};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::Request;
@@ -16,12 +15,14 @@ use tokio::net::TcpStream;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
+use crate::common::{GET_REQUEST, TIME_LIMIT, read_to, start};
+
 const CONNECTIONS: usize = 1_000;
 
 /// A request that closes the connection. It is sent several times, because a corrupt request may consume the first as its body.
 const LAST: &str = "GET /last HTTP/1.1\r\nhost: h\r\nconnection: close\r\n\r\n";
 
-/// Requests of every kind that can make a difference.
+/// Requests that cover every case in which the two paths could differ.
 const REQUESTS: &[&str] = &[
     "GET /echo?a=b%20c HTTP/1.1\r\nhost: h\r\nx-one: 1\r\nx-one: 2\r\n\r\n",
     "POST /echo HTTP/1.1\r\nhost: h\r\ncontent-length: 5\r\n\r\nhello",
@@ -87,33 +88,33 @@ fn router() -> Router {
 
 /// The responses from the second request on. If the first `cut` bytes of that request arrive with the first one, it is incomplete
 /// and hyper serves it.
-async fn answers(address: std::net::SocketAddr, request: &[u8], cut: usize) -> String {
+async fn responses(address: std::net::SocketAddr, request: &[u8], cut: usize) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.set_nodelay(true).unwrap();
     let (begins, ends) = request.split_at(cut);
-    stream.write_all(&[ASK, begins].concat()).await.unwrap();
-    let mut answers = read_to(&mut stream, "served").await;
+    stream.write_all(&[GET_REQUEST, begins].concat()).await.unwrap();
+    let mut responses = read_to(&mut stream, "served").await;
     // The server may respond and close before it has read everything.
     let _ = stream.write_all(&[ends, LAST.repeat(4).as_bytes()].concat()).await;
-    answers += &read_to(&mut stream, "\0").await;
-    let (_, answers) = answers.split_once("served").unwrap();
+    responses += &read_to(&mut stream, "\0").await;
+    let (_, responses) = responses.split_once("served").unwrap();
     let is_timed = |line: &&str| line.starts_with("date: ") && line.ends_with("GMT");
-    answers.split("\r\n").filter(|line| !is_timed(line)).collect::<Vec<_>>().join("\n")
+    responses.split("\r\n").filter(|line| !is_timed(line)).collect::<Vec<_>>().join("\n")
 }
 
 #[tokio::test]
-async fn every_request_is_answered_as_hyper_answers_it() {
+async fn the_fast_path_and_hyper_give_identical_responses() {
     let (address, _stop, _serving) = start(router(), CONNECTIONS).await;
     for request in REQUESTS {
         let request = request.as_bytes();
-        let by_hyper = answers(address, request, 1).await;
+        let by_hyper = responses(address, request, 1).await;
         assert!(by_hyper.starts_with("HTTP/1."), "{by_hyper}");
-        assert_eq!(answers(address, request, 0).await, by_hyper, "{}", request.escape_ascii());
+        assert_eq!(responses(address, request, 0).await, by_hyper, "{}", request.escape_ascii());
     }
 }
 
 #[tokio::test]
-async fn a_request_may_be_damaged_anywhere_and_is_answered_as_hyper_answers_it() {
+async fn the_fast_path_and_hyper_give_identical_responses_to_corrupt_requests() {
     let (address, _stop, _serving) = start(router(), CONNECTIONS).await;
     for seed in 0..2_000 {
         let mut random = fastrand::Rng::with_seed(seed);
@@ -124,60 +125,65 @@ async fn a_request_may_be_damaged_anywhere_and_is_answered_as_hyper_answers_it()
             1 => request.insert(at, *random.choice(b" \r\n:,;0aA\t\0").unwrap()),
             _ => drop(request.remove(at)),
         }
-        let by_hyper = answers(address, &request, 1).await;
-        assert_eq!(answers(address, &request, 0).await, by_hyper, "seed {seed}: {}", request.escape_ascii());
+        let by_hyper = responses(address, &request, 1).await;
+        assert_eq!(
+            responses(address, &request, 0).await,
+            by_hyper,
+            "seed {seed}: {}",
+            request.escape_ascii()
+        );
     }
 }
 
 #[tokio::test]
-async fn a_request_is_dropped_when_its_client_leaves() {
-    struct Left(Arc<Notify>);
-    impl Drop for Left {
+async fn a_handler_is_cancelled_when_its_client_disconnects() {
+    struct NotifyOnDrop(Arc<Notify>);
+    impl Drop for NotifyOnDrop {
         fn drop(&mut self) {
             self.0.notify_one();
         }
     }
-    let (came, left) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
-    let noted = (came.clone(), left.clone());
-    let for_ever = move |_: Request| async move {
-        let _left = Left(noted.1);
-        noted.0.notify_one();
+    let (entered, left) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
+    let signals = (entered.clone(), left.clone());
+    let never_responds = move |_: Request| async move {
+        let _left = NotifyOnDrop(signals.1);
+        signals.0.notify_one();
         std::future::pending::<Response>().await
     };
-    let (address, _stop, _serving) = start(Router::new().route("/", get(for_ever)), CONNECTIONS).await;
+    let (address, _stop, _serving) = start(Router::new().route("/", get(never_responds)), CONNECTIONS).await;
     let mut stream = TcpStream::connect(address).await.unwrap();
-    stream.write_all(ASK).await.unwrap();
-    timeout(PATIENCE, came.notified()).await.expect("it is being worked on");
+    stream.write_all(GET_REQUEST).await.unwrap();
+    timeout(TIME_LIMIT, entered.notified()).await.expect("the handler starts");
     drop(stream);
-    timeout(PATIENCE, left.notified()).await.expect("nobody works on it any more");
+    timeout(TIME_LIMIT, left.notified()).await.expect("the handler is dropped");
 }
 
 #[tokio::test]
-async fn what_is_under_way_when_the_service_stops_is_answered_and_the_last() {
-    let (came, goes_on) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
-    let noted = (came.clone(), goes_on.clone());
+async fn shutdown_completes_the_in_flight_request_and_closes_the_connection() {
+    let (entered, resume) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
+    let signals = (entered.clone(), resume.clone());
     let slowly = move |uri: Uri| async move {
-        noted.0.notify_one();
-        noted.1.notified().await;
+        signals.0.notify_one();
+        signals.1.notified().await;
         // The second response is a stream of unknown length, so hyper sends it.
         match uri.path() {
             "/" => "served".into_response(),
             _ => Body::from_stream(stream::iter(["served"].map(Ok::<_, Infallible>))).into_response(),
         }
     };
-    for ask in [ASK, b"GET /pieces HTTP/1.1\r\nhost: h\r\n\r\n"] {
+    for send_request in [GET_REQUEST, b"GET /pieces HTTP/1.1\r\nhost: h\r\n\r\n"] {
         let (address, stop, serving) = start(Router::new().fallback(slowly.clone()), CONNECTIONS).await;
         let mut stream = TcpStream::connect(address).await.unwrap();
-        stream.write_all(&ask.repeat(2)).await.unwrap();
-        timeout(PATIENCE, came.notified()).await.expect("it is being worked on");
+        stream.write_all(&send_request.repeat(2)).await.unwrap();
+        timeout(TIME_LIMIT, entered.notified()).await.expect("the handler starts");
         drop(stop);
         let refuses = async { while TcpStream::connect(address).await.is_ok() {} };
-        timeout(PATIENCE, refuses).await.expect("nobody new is let in");
-        goes_on.notify_one();
-        let answer = read_to(&mut stream, "\0").await;
-        assert!(answer.contains("connection: close\r\n"), "{answer}");
-        assert_eq!(answer.matches("served").count(), 1, "{answer}");
+        timeout(TIME_LIMIT, refuses).await.expect("new connections are refused");
+        resume.notify_one();
+        let response = read_to(&mut stream, "\0").await;
+        assert!(response.contains("connection: close\r\n"), "{response}");
+        assert_eq!(response.matches("served").count(), 1, "{response}");
         drop(stream);
-        timeout(PATIENCE, serving).await.expect("it ends").unwrap();
+        timeout(TIME_LIMIT, serving).await.expect("the server stops").unwrap();
     }
 }

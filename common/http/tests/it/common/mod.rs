@@ -11,10 +11,10 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-/// A bound on liveness, not a measure of speed.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+/// A generous timeout that only catches hangs. The tests do not measure speed.
+pub const TIME_LIMIT: Duration = Duration::from_secs(60);
 
-pub const ASK: &[u8] = b"GET / HTTP/1.1\r\nhost: h\r\n\r\n";
+pub const GET_REQUEST: &[u8] = b"GET / HTTP/1.1\r\nhost: h\r\n\r\n";
 
 /// Serves `router` with the given connection limit until the returned sender is dropped.
 pub async fn start(router: Router, connections: usize) -> (SocketAddr, oneshot::Sender<()>, JoinHandle<()>) {
@@ -40,6 +40,6 @@ pub async fn read_to(stream: &mut TcpStream, end: &str) -> String {
             }
         }
     };
-    timeout(PATIENCE, reading).await.expect("it is answered");
+    timeout(TIME_LIMIT, reading).await.expect("the server responds");
     text
 }
