@@ -20,7 +20,7 @@ use crate::wire;
 /// The pause between two requests of a probe, and so the resolution of a measured outage.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// The first shelf and operation number of the probes, far above those of the load and of `--kills`. IDs have room for 48 bits.
+/// The first shelf and operation number of the probes, far above those of the load and of `--kills`. An ID holds 48 bits.
 pub const FIRST_NUMBER: u64 = 1 << 41;
 
 /// The TTL of an order, which is stated because the order service would otherwise choose one.
