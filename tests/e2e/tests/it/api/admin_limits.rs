@@ -23,10 +23,10 @@ fn recorded_cluster() -> (Fixture, Cluster) {
     (fixture, cluster)
 }
 
-/// Starts two nodes at model version 5, the last one at which the key table can be full.
+/// Starts two nodes at model version 5, the last version at which the idempotency key table can fill up.
 async fn cluster_at_version_5() -> (Fixture, Cluster) {
     let (fixture, mut cluster) = recorded_cluster();
-    // Recovery replaces the recorded addresses, at which a second member could not reach the first.
+    // `holdfast recover` replaces the addresses stored in the fixture, at which a second node could not reach the first.
     let (peer, address) = (cluster.nodes[0].peer_address.clone(), cluster.nodes[0].http_address.clone());
     let dir = cluster.nodes[0].dir.to_str().expect("a UTF-8 path");
     let recover =
@@ -41,7 +41,7 @@ async fn cluster_at_version_5() -> (Fixture, Cluster) {
     cluster.nodes[second].show(ADMIN_KEY);
     cluster.nodes[second].start(&["--join", &peer, &key_flag]);
     let http = cluster.http(second);
-    eventually("the second node votes", || async {
+    eventually("the second node becomes a voter", || async {
         (http.get("/cluster").await.body["role"] == "FOLLOWER").then_some(())
     })
     .await;
@@ -56,14 +56,14 @@ async fn configure(http: &Http, key: &str, settings: Value) -> holdfast_e2e::Htt
     http.send(Method::PUT, "/config", &[("Idempotency-Key", key)], Some(settings)).await
 }
 
-/// Fills the key table, runs each remedy with an idempotency key, and enlarges the table again.
-async fn run_remedies_on_a_full_key_table(http: &Http, cli: &Cli) {
+/// Fills the idempotency key table, runs each administrative command with an idempotency key, and enlarges the table again.
+async fn run_admin_commands_on_a_full_key_table(http: &Http, cli: &Cli) {
     let row = json!({"storeId": "S1", "itemId": "new", "available": 1});
     let caps = json!({"keyTableCapBytes": 64, "eventTableCapBytes": 64});
     configure(http, "shrink", caps.clone()).await.expect(200);
     http.post_with_key("/admin/newSKU", "row", row.clone()).await.expect_problem(503, "key_table_full");
 
-    // Stored keys are still recognized.
+    // Idempotency keys that are already in the full table are still recognized.
     assert_eq!(configure(http, "shrink", caps).await.expect(200).header("idempotency-replayed"), "true");
     configure(http, "shrink", json!({"maxHoldLines": 9})).await.expect_problem(422, "idempotency_key_reused");
 
@@ -72,12 +72,12 @@ async fn run_remedies_on_a_full_key_table(http: &Http, cli: &Cli) {
     http.post_with_key("/keys", "create", api_key).await.expect(201);
     cli.text(&["key", "revoke", "leaked"]).await;
 
-    // A retry creates no duplicate, although its key was not stored.
+    // A retry creates no duplicate subscription, although the full table could not store its idempotency key.
     let created = http.post_with_key("/subscriptions", "subscribe", subscription("A")).await.expect(201).body;
     let retried = http.post_with_key("/subscriptions", "subscribe", subscription("A")).await.expect(200).body;
     assert_eq!(created, retried);
 
-    // A batch keeps its order, and only its administrative commands are exempt.
+    // A batch runs in order, and only its administrative commands are exempt from the key table's limit.
     let id = created["subscriptionId"].as_str().expect("an id");
     let mut subscribe = subscription("B");
     subscribe["op"] = json!("subscribe");
@@ -107,15 +107,15 @@ async fn run_remedies_on_a_full_key_table(http: &Http, cli: &Cli) {
 async fn a_full_key_table_does_not_block_administrative_commands() {
     let (fixture, mut cluster) = cluster_at_version_5().await;
     let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-    run_remedies_on_a_full_key_table(&cluster.follower_http().await, &cli).await;
+    run_admin_commands_on_a_full_key_table(&cluster.follower_http().await, &cli).await;
     cluster.equal_digests().await;
 }
 
 #[tokio::test]
-async fn a_full_key_table_does_not_block_them_before_the_model_version_is_raised() {
+async fn a_full_key_table_does_not_block_administrative_commands_at_model_version_2() {
     let (fixture, cluster) = upgraded_cluster().await;
     let http = cluster.http(0);
-    run_remedies_on_a_full_key_table(&http, &Cli::new(&current_bin(), &cluster, fixture.dir())).await;
+    run_admin_commands_on_a_full_key_table(&http, &Cli::new(&current_bin(), &cluster, fixture.dir())).await;
     assert_eq!(http.get("/cluster").await.expect(200).body["modelVersion"], 2);
 }
 
@@ -147,7 +147,7 @@ async fn an_exhausted_memory_budget_does_not_block_administrative_commands() {
     let http = cluster.leader_http().await;
     let created = http.post("/subscriptions", subscription("A")).await.expect(201).body;
 
-    // Four uploads that each stop one byte short hold the whole budget.
+    // Four uploads that each stall one byte before their end use up the node's whole memory budget.
     let head = format!(
         "POST /batch HTTP/1.1\r\nhost: h\r\ncontent-type: application/json\r\ncontent-length: {UPLOAD_BYTES}\r\n\r\n"
     );
@@ -157,7 +157,7 @@ async fn an_exhausted_memory_budget_does_not_block_administrative_commands() {
         upload.say(&padding).await.expect("the node reads the upload");
         uploads.push(upload);
     }
-    // The probe is malformed, so it releases its memory as soon as it has been read.
+    // The probe request is malformed, so the node frees its memory as soon as it has read the body.
     eventually("the budget is exhausted", || async {
         (http.post("/admin/newSKU", json!({})).await.code() == "overloaded").then_some(())
     })

@@ -1,4 +1,5 @@
-//! Atomic batches in JSON and in the binary encoding, sent through a follower, and the binary replies that released clients read.
+//! Atomic batches in JSON and in the binary encoding, sent through a follower. Also checks that clients of earlier releases can
+//! decode the binary replies.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM, WireReplies};
 use holdfast_e2e::{Cluster, Http, HttpResponse};
@@ -16,7 +17,7 @@ async fn atomically(http: &Http, key: &str, commands: &[Value]) -> HttpResponse 
     http.post_with_key("/batch", key, json!({"atomic": true, "commands": commands})).await
 }
 
-/// The last sequence number and the digests of everything but the keys and the clock.
+/// Returns the last sequence number and the state digests, leaving out those that cover the idempotency keys and the clock.
 async fn state(http: &Http) -> Value {
     let audit = http.get("/audit").await.expect(200).body;
     assert_eq!(audit["violations"], json!([]));
@@ -48,7 +49,7 @@ async fn refuse_then_apply_then_retry(cluster: &mut Cluster) {
 
     create(&http, "S1", "missing", 0).await;
     http.post("/inventory/S1/items/A/receive", json!({"qty": 1})).await.expect(200);
-    // The key has its outcome, although the batch would succeed now.
+    // A retry with the same idempotency key replays the stored refusal, although the batch would succeed now.
     atomically(&http, "first", &commands).await.expect_problem(409, "batch_aborted");
     let applied = atomically(&http, "second", &commands).await.expect(200).body;
     let outcomes = [201, 200, 201, 200, 201, 201].map(|status| json!({"status": status, "replayed": false}));
@@ -65,13 +66,13 @@ async fn refuse_then_apply_then_retry(cluster: &mut Cluster) {
     atomically(&http, "third", &[group]).await.expect_problem(400, "malformed");
 }
 
-async fn count_late(http: &Http) {
+async fn apply_a_late_count(http: &Http) {
     create(http, "S1", "counted", 10).await;
-    let seen = row(http, "S1", "counted").await["lastSeq"].clone();
+    let seq_at_count = row(http, "S1", "counted").await["lastSeq"].clone();
     http.post("/inventory/S1/items/counted/sale", json!({"qty": 2})).await.expect(200);
     let commands = [
         on_row("sale", "counted", json!({"qty": 1})),
-        on_row("count", "counted", json!({"counted": 9, "asOfSeq": seen})),
+        on_row("count", "counted", json!({"counted": 9, "asOfSeq": seq_at_count})),
         on_row("adjust", "counted", json!({"delta": -7, "reason": "more than is left"})),
     ];
     let refused = atomically(http, "late-1", &commands).await.expect_problem(409, "batch_aborted").body;
@@ -85,7 +86,7 @@ fn command(json: &Value) -> BatchCommand {
     serde_json::from_str(&json.to_string()).unwrap()
 }
 
-fn marker(commands: u32) -> BatchCommand {
+fn atomic_marker(commands: u32) -> BatchCommand {
     BatchCommand { command: Command::Atomic { commands }, idempotency_key: None }
 }
 
@@ -107,7 +108,7 @@ async fn use_the_binary_encoding(http: &Http, url: &str) {
     let block = command(&json!({"op": "block", "reason": "dented", "lines": [line("S1", "binary", 2)]}));
     let adjust = |delta: i64| command(&on_row("adjust", "binary", json!({"delta": delta, "reason": "lost"})));
 
-    let replies = with_details(url, &[marker(2), block.clone(), adjust(-4)]).await;
+    let replies = with_details(url, &[atomic_marker(2), block.clone(), adjust(-4)]).await;
     let refusals: Vec<Refusal> = replies.into_iter().map(|reply| reply.result.unwrap_err()).collect();
     assert_eq!(
         refusals,
@@ -115,12 +116,12 @@ async fn use_the_binary_encoding(http: &Http, url: &str) {
     );
     assert_fields(&row(http, "S1", "binary").await, json!({"onHand": 5, "blocked": 0}));
 
-    let replies = with_details(url, &[marker(2), block, adjust(-1)]).await;
+    let replies = with_details(url, &[atomic_marker(2), block, adjust(-1)]).await;
     assert!(replies.len() == 3 && replies.iter().all(|reply| reply.result.is_ok()), "{replies:?}");
     let Ok(Outcome::Row(adjusted)) = &replies[2].result else { panic!("{replies:?}") };
     assert_eq!((adjusted.available, adjusted.detail.blocked), (2, 2));
 
-    for misplaced in [[marker(2), adjust(1)], [adjust(1), marker(1)]] {
+    for misplaced in [[atomic_marker(2), adjust(1)], [adjust(1), atomic_marker(1)]] {
         post_binary(url, &misplaced, 400).await;
     }
     assert_eq!(row(http, "S1", "binary").await["onHand"], 4);
@@ -139,7 +140,7 @@ async fn reply_to_a_released_client(http: &Http, url: &str) {
         command(&json!({"op": "cancelOrder", "orderId": id})),
     ];
 
-    // The released decoder rejects trailing bytes, and knows no `Fulfilled`.
+    // The decoder of earlier releases rejects trailing bytes and does not know the order status `Fulfilled`.
     let codec::AtMost(replies): WireReplies =
         codec::decode_fast(&post_binary(url, &commands, 200).await).unwrap();
     let Ok(Outcome::Row(sold)) = &replies[0].result else { panic!("{replies:?}") };
@@ -160,7 +161,7 @@ async fn an_atomic_batch_is_applied_whole_or_not_at_all_in_both_encodings() {
     let follower = cluster.follower().await;
     let (http, url) =
         (cluster.http(follower), format!("http://{}/batch", cluster.nodes[follower].http_address));
-    count_late(&http).await;
+    apply_a_late_count(&http).await;
     use_the_binary_encoding(&http, &url).await;
     reply_to_a_released_client(&http, &url).await;
     cluster.equal_digests().await;

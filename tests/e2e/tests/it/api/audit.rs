@@ -1,4 +1,4 @@
-//! The audit's progress stream, and audits that run beside writes, trims and each other.
+//! The audit's progress stream, and audits that run concurrently with writes, ledger trims and other audits.
 
 use std::cell::Cell;
 
@@ -29,7 +29,7 @@ async fn reserve_batch(http: &Http, key: &str) {
 }
 
 #[tokio::test]
-async fn the_stream_the_sdk_and_the_cli_give_the_report_of_the_plain_request() {
+async fn the_progress_stream_the_sdk_and_the_cli_return_the_same_audit_report() {
     let (cluster, http, client) = start().await;
     reserve_batch(&http, "first").await;
     let findings = |audit: &Value| {

@@ -1,4 +1,4 @@
-//! The whole API by black box, on a follower where it matters: what a client without any library sees.
+//! Black-box tests of the core HTTP API without an SDK. Most send their requests to a follower, which forwards the writes.
 
 use holdfast_e2e::{Cluster, Http, eventually};
 use reqwest::Method;
@@ -14,8 +14,8 @@ fn transfer_id() -> String {
 
 async fn create(http: &Http, store: &str, item: &str, available: u64) {
     let body = json!({"storeId": store, "itemId": item, "available": available});
-    let answer = http.post("/admin/newSKU", body).await.expect(201);
-    assert_eq!(answer.body["onHand"], available);
+    let response = http.post("/admin/newSKU", body).await.expect(201);
+    assert_eq!(response.body["onHand"], available);
 }
 
 async fn row(http: &Http, store: &str, item: &str) -> Value {
@@ -36,7 +36,7 @@ async fn a_reservation_works_with_the_http1_fast_path_off() {
 }
 
 #[tokio::test]
-async fn rows_are_made_corrected_counted_and_retired() {
+async fn rows_are_created_adjusted_counted_retired_and_deleted() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -55,22 +55,22 @@ async fn rows_are_made_corrected_counted_and_retired() {
     stale.expect_problem(409, "version_conflict");
     http.post(&format!("{path}/adjust"), adjust(-8, None)).await.expect_problem(409, "below_zero");
     http.post(&format!("{path}/adjust"), adjust(0, None)).await.expect_problem(422, "quantity_out_of_range");
-    // A sale, and a count as of before it: the correction leaves the sale right.
+    // A stock count that was taken before a sale but is reported after it must not undo the sale.
     http.post(&format!("{path}/sale"), json!({"qty": 2})).await.expect(200).body["available"]
         .as_i64()
         .unwrap();
     let counted = http.post(&format!("{path}/count"), json!({"counted": 9, "asOfSeq": 2})).await.expect(200);
-    assert_eq!(counted.body["available"], 7, "5 left, and 2 more than the ledger said were there");
+    assert_eq!(counted.body["available"], 7, "5 were left after the sale, and the count found 2 extra units");
     http.post(&format!("{path}/count"), json!({"counted": 9, "asOfSeq": 99}))
         .await
         .expect_problem(422, "seq_ahead");
     let event = json!({"qty": 4, "kind": "RETURN", "eventId": "e1", "occurredAt": "2999-01-01T00:00:00Z"});
     assert_eq!(http.post(&format!("{path}/receive"), event.clone()).await.expect(200).body["available"], 11);
-    let repeat = http.post(&format!("{path}/receive"), event).await.expect(200);
-    assert_eq!((repeat.header("idempotency-replayed"), &repeat.body["available"]), ("true", &json!(11)));
+    let retry = http.post(&format!("{path}/receive"), event).await.expect(200);
+    assert_eq!((retry.header("idempotency-replayed"), &retry.body["available"]), ("true", &json!(11)));
     let policy = json!({"safetyStock": 5, "backorderLimit": 0});
-    let answer = http.send(Method::PUT, &format!("{path}/policy"), &[], Some(policy)).await.expect(200);
-    assert_eq!(answer.body["sellable"], 6);
+    let response = http.send(Method::PUT, &format!("{path}/policy"), &[], Some(policy)).await.expect(200);
+    assert_eq!(response.body["sellable"], 6);
     http.post(&format!("{path}/reserve"), json!({"qty": 7})).await.expect_problem(409, "insufficient_stock");
     assert_eq!(http.post(&format!("{path}/retire"), json!({})).await.expect(200).body["retired"], true);
     http.post(&format!("{path}/reserve"), json!({"qty": 1})).await.expect_problem(409, "item_retired");
@@ -83,7 +83,7 @@ async fn rows_are_made_corrected_counted_and_retired() {
 }
 
 #[tokio::test]
-async fn holds_are_made_sold_in_parts_given_back_and_extended() {
+async fn holds_are_created_partially_confirmed_extended_and_released() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -97,7 +97,7 @@ async fn holds_are_made_sold_in_parts_given_back_and_extended() {
     let other = json!({"holdId": id, "lines": [line("S1", "A", 1)]});
     http.post("/holds", other).await.expect_problem(409, "hold_exists");
     let short = http.post("/holds", json!({"lines": [line("S1", "A", 8), line("S2", "B", 3)]})).await;
-    assert_eq!(short.body["lines"].as_array().unwrap().len(), 2, "every short line is named");
+    assert_eq!(short.body["lines"].as_array().unwrap().len(), 2, "every line that lacks stock is listed");
     short.expect_problem(409, "insufficient_stock");
     let part = json!({"lines": [line("S1", "A", 1)]});
     let confirm = format!("/holds/{id}/confirm");
@@ -107,7 +107,7 @@ async fn holds_are_made_sold_in_parts_given_back_and_extended() {
     let too_much = json!({"lines": [line("S1", "A", 3)]});
     http.post_with_key(&confirm, "k1", too_much.clone()).await.expect_problem(422, "idempotency_key_reused");
     http.post_with_key(&confirm, "k2", too_much).await.expect_problem(409, "exceeds_hold");
-    // A hold of several rows is not sold by the path of one of them.
+    // A hold that spans several rows cannot be confirmed through the route of a single row.
     let by_row = json!({"holdId": id});
     http.post("/inventory/S1/items/A/confirm", by_row.clone()).await.expect_problem(409, "exceeds_hold");
     http.post("/inventory/S1/items/B/confirm", by_row).await.expect_problem(404, "unknown_hold");
@@ -117,7 +117,7 @@ async fn holds_are_made_sold_in_parts_given_back_and_extended() {
         .await
         .expect_problem(422, "ttl_out_of_range");
     let released = http.post(&format!("/holds/{id}/release"), json!({})).await.expect(200);
-    assert_eq!(released.body["status"], "CONFIRMED", "one unit of it was sold");
+    assert_eq!(released.body["status"], "CONFIRMED", "one unit of the hold was sold");
     http.post(&confirm, json!({})).await.expect_problem(409, "hold_released");
     assert_eq!(
         (&row(&http, "S1", "A").await["available"], &row(&http, "S2", "B").await["available"]),
@@ -131,7 +131,7 @@ async fn holds_are_made_sold_in_parts_given_back_and_extended() {
 }
 
 #[tokio::test]
-async fn goods_move_between_stores() {
+async fn transfers_move_stock_between_stores() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -151,13 +151,13 @@ async fn goods_move_between_stores() {
     assert_eq!((&closed.body["status"], &closed.body["shortfall"]), (&json!("RECEIVED"), &json!(2)));
     assert_eq!(http.get(&format!("/transfers/{id}")).await.expect(200).body, closed.body);
     assert_eq!(row(&http, "S2", "A").await["onHand"], 4);
-    let at_once = json!({"itemId": "A", "fromStoreId": "S1", "toStoreId": "S2", "qty": 1, "atOnce": true});
-    assert_eq!(http.post("/transfers", at_once).await.expect(201).body["status"], "RECEIVED");
+    let immediate = json!({"itemId": "A", "fromStoreId": "S1", "toStoreId": "S2", "qty": 1, "atOnce": true});
+    assert_eq!(http.post("/transfers", immediate).await.expect(201).body["status"], "RECEIVED");
     cluster.audit().await;
 }
 
 #[tokio::test]
-async fn the_ledger_tells_everything_in_order() {
+async fn the_ledger_is_paged_in_order_filtered_and_trimmed() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -196,21 +196,22 @@ async fn the_ledger_tells_everything_in_order() {
     http.get("/movements?after=1").await.expect_problem(410, "cursor_compacted");
     http.get("/inventory/S1/items/A?atSeq=1").await.expect_problem(410, "cursor_compacted");
     let page = http.get("/inventory/S1/items/A/movements?before=3").await.expect(200);
-    assert_eq!(page.body, json!({"movements": [], "next": null}), "a history ends where the ledger begins");
+    assert_eq!(page.body, json!({"movements": [], "next": null}), "a row's history omits trimmed records");
     let audit = http.get("/audit").await.expect(200);
     assert_eq!(
         (&audit.body["movements"], &audit.body["violations"]),
         (&json!(5), &json!([])),
-        "3 to 7 are kept"
+        "the trim keeps records 3 to 7"
     );
-    // Its only movement is gone, and it has not moved since: it was then as it is now.
+    // The only movement of S2/A was trimmed and the row has not changed since, so a count as of sequence 5 uses its current
+    // balance.
     let count = json!({"counted": 6, "asOfSeq": 5});
     let counted = http.post("/inventory/S2/items/A/count", count).await.expect(200);
     assert_eq!(counted.body["available"], 6);
 }
 
 #[tokio::test]
-async fn a_batch_decides_each_command_by_itself() {
+async fn commands_in_a_batch_succeed_or_fail_independently() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     let commands = json!({"commands": [
@@ -221,8 +222,8 @@ async fn a_batch_decides_each_command_by_itself() {
         {"op": "policy", "storeId": "S1", "itemId": "A", "safetyStock": 1},
     ]});
     let first = http.post_with_key("/batch", "b", commands.clone()).await.expect(200);
-    let status = |answer: &Value| -> Vec<u64> {
-        answer["outcomes"]
+    let status = |response: &Value| -> Vec<u64> {
+        response["outcomes"]
             .as_array()
             .unwrap()
             .iter()
@@ -231,7 +232,7 @@ async fn a_batch_decides_each_command_by_itself() {
     };
     assert_eq!(status(&first.body), [201, 409, 200, 404, 200]);
     assert_eq!(first.body["outcomes"][1]["body"]["code"], "insufficient_stock");
-    // The key of the batch holds for each of its commands.
+    // The batch's idempotency key covers each of its commands, so a retry replays them all.
     let again = http.post_with_key("/batch", "b", commands).await.expect(200);
     assert_eq!(row(&http, "S1", "A").await["sold"], 2);
     assert!(again.body["outcomes"].as_array().unwrap().iter().all(|outcome| outcome["replayed"] == true));
@@ -246,7 +247,7 @@ async fn a_batch_decides_each_command_by_itself() {
 }
 
 #[tokio::test]
-async fn every_error_is_a_problem() {
+async fn invalid_requests_return_problem_details() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 5).await;
@@ -268,9 +269,9 @@ async fn every_error_is_a_problem() {
         (json!({"qty": 9_007_199_254_740_992_u64}), 422, "quantity_out_of_range"),
         (json!({"qty": 1, "holdId": "x"}), 400, "malformed"),
     ] {
-        let answer = http.post(reserve, body.clone()).await;
-        assert_eq!((answer.status, answer.code()), (status, code), "{body}");
-        assert_eq!(answer.header("content-type"), "application/problem+json");
+        let response = http.post(reserve, body.clone()).await;
+        assert_eq!((response.status, response.code()), (status, code), "{body}");
+        assert_eq!(response.header("content-type"), "application/problem+json");
     }
     let text =
         http.send(Method::POST, reserve, &[("content-type", "text/plain")], Some(json!({"qty": 1}))).await;
@@ -279,17 +280,17 @@ async fn every_error_is_a_problem() {
     http.post(reserve, large).await.expect_problem(413, "too_large");
     http.post_with_key(reserve, &"k".repeat(256), json!({"qty": 1})).await.expect_problem(400, "malformed");
     for time in ["soon", "0", "-1"] {
-        let answer =
+        let response =
             http.send(Method::POST, reserve, &[("Holdfast-Timeout-Ms", time)], Some(json!({"qty": 1}))).await;
-        answer.expect_problem(400, "malformed");
+        response.expect_problem(400, "malformed");
     }
-    assert_eq!(row(&http, "S1", "A").await["reserved"], 0, "none of these changed anything");
-    let patient = [("Holdfast-Timeout-Ms", "60000")];
-    http.send(Method::POST, reserve, &patient, Some(json!({"qty": 1}))).await.expect(201);
+    assert_eq!(row(&http, "S1", "A").await["reserved"], 0, "the invalid requests reserved nothing");
+    let long_timeout = [("Holdfast-Timeout-Ms", "60000")];
+    http.send(Method::POST, reserve, &long_timeout, Some(json!({"qty": 1}))).await.expect(201);
 }
 
 #[tokio::test]
-async fn a_follower_forwards_or_redirects_when_asked_to() {
+async fn a_follower_forwards_writes_unless_the_client_requests_a_redirect() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
     let follower = cluster.follower_http().await;
@@ -300,24 +301,24 @@ async fn a_follower_forwards_or_redirects_when_asked_to() {
     let address = &cluster.nodes[leader].http_address;
     assert_eq!(redirect.status, 307);
     assert_eq!(redirect.header("location"), format!("http://{address}{path}"));
-    let answer = follower.post(path, json!({"qty": 1})).await.expect(201);
-    assert_eq!(answer.header("holdfast-leader"), address);
-    let seq: u64 = answer.header("holdfast-applied-seq").parse().unwrap();
+    let response = follower.post(path, json!({"qty": 1})).await.expect(201);
+    assert_eq!(response.header("holdfast-leader"), address);
+    let seq: u64 = response.header("holdfast-applied-seq").parse().unwrap();
     assert!(seq >= 2);
     assert_eq!(row(&follower, "S1", "A").await["reserved"], 1);
 }
 
 #[tokio::test]
-async fn leadership_goes_where_it_is_sent_and_settings_are_replicated() {
+async fn leadership_transfers_to_the_requested_node_and_settings_are_replicated() {
     let mut cluster = Cluster::start(3).await;
     for _ in 0..4 {
         let follower = cluster.follower().await;
         let to = cluster.nodes[follower].id;
         let http = cluster.http(0);
-        eventually("leadership goes there", || async {
-            // Whether it was handed over may not be known: then it is looked at.
-            let answer = http.post("/cluster/leader", json!({"to": to})).await;
-            let leads = answer.status == 200 || http.get("/cluster").await.body["leader"]["id"] == to;
+        eventually("the follower becomes the leader", || async {
+            // A leadership transfer that returned an error may still have succeeded, so the test also checks which node leads.
+            let response = http.post("/cluster/leader", json!({"to": to})).await;
+            let leads = response.status == 200 || http.get("/cluster").await.body["leader"]["id"] == to;
             leads.then_some(())
         })
         .await;
@@ -336,7 +337,7 @@ async fn leadership_goes_where_it_is_sent_and_settings_are_replicated() {
 }
 
 #[tokio::test]
-async fn a_node_that_is_asked_to_stop_hands_over_and_exits_with_0() {
+async fn a_leader_transfers_leadership_on_sigterm_and_exits_with_0() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
     let follower = cluster.follower_http().await;

@@ -1,4 +1,5 @@
-//! Many requests in one: each is carried out and answered as if it had come by itself.
+//! Request coalescing: several API calls share one HTTP request, and each is executed and gets its response as if it had been sent
+//! alone.
 
 use std::collections::BTreeSet;
 
@@ -15,30 +16,31 @@ use uuid::Uuid;
 const ROW: &str = "/inventory/S1/items/A";
 
 #[tokio::test]
-async fn what_is_asked_of_the_order_service_at_the_same_time_is_answered_one_by_one() {
+async fn concurrent_requests_to_the_order_service_each_get_their_own_response() {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
     node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 60})).await.expect(201);
     let service = OrderService::start(&cluster, &[]).await;
     let http = service.http();
-    let ask_all = || {
+    let send_all = || {
         join_all((0..100).map(|number| {
             let item = if number % 10 == 0 { "none" } else { "A" };
             let (http, path) = (&http, format!("/inventory/S1/items/{item}/reserve"));
             async move { http.post_with_key(&path, &format!("cart-{number}"), json!({"qty": 1})).await }
         }))
     };
-    let answers = ask_all().await;
-    let with = |status: u16| answers.iter().filter(move |answer| answer.status == status);
-    assert_eq!([201, 404, 409].map(|status| with(status).count()), [60, 10, 30]);
-    assert!(with(409).all(|answer| answer.code() == "insufficient_stock"));
-    let holds: BTreeSet<String> = with(201).map(|answer| answer.body["holdId"].to_string()).collect();
-    assert_eq!(holds.len(), 60, "nobody has somebody else's answer");
+    let responses = send_all().await;
+    let with_status = |status: u16| responses.iter().filter(move |response| response.status == status);
+    assert_eq!([201, 404, 409].map(|status| with_status(status).count()), [60, 10, 30]);
+    assert!(with_status(409).all(|response| response.code() == "insufficient_stock"));
+    let holds: BTreeSet<String> =
+        with_status(201).map(|response| response.body["holdId"].to_string()).collect();
+    assert_eq!(holds.len(), 60, "each request gets its own hold");
     assert_eq!(node.get(ROW).await.expect(200).body["reserved"], 60);
 
-    for (first, again) in answers.iter().zip(ask_all().await) {
-        assert_eq!(again.header("idempotency-replayed"), "true", "{again:?}");
-        assert_eq!(again.body["holdId"], first.body["holdId"]);
+    for (first, retry) in responses.iter().zip(send_all().await) {
+        assert_eq!(retry.header("idempotency-replayed"), "true", "{retry:?}");
+        assert_eq!(retry.body["holdId"], first.body["holdId"]);
     }
     assert_eq!(node.get(ROW).await.expect(200).body["reserved"], 60);
     cluster.audit().await;
@@ -50,7 +52,7 @@ fn call(method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> Wir
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_one_is_told_to_that_one_alone() {
+async fn an_invalid_call_does_not_fail_the_other_calls_in_its_request() {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
     node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 5})).await.expect(201);
@@ -62,7 +64,7 @@ async fn what_is_wrong_with_one_is_told_to_that_one_alone() {
     let one = json!({"qty": 1});
     let calls = vec![
         call("POST", &reserve, &[], &one),
-        // A stream among them would never end.
+        // The node refuses a streaming route here, because the combined response would never finish.
         call("GET", "/feed", &[], &Value::Null),
         call("POST", CALLS_PATH, &[], &one),
         call("no method", &reserve, &[], &one),
@@ -72,11 +74,11 @@ async fn what_is_wrong_with_one_is_told_to_that_one_alone() {
         call("POST", &reserve, &[], &json!({"qty": 0})),
         call("POST", &reserve, &[], &json!({"qty": 5})),
     ];
-    let answered = post(codec::encode(&WireCalls(calls)), OCTET_STREAM).await.unwrap();
-    assert_eq!(answered.status(), 200);
-    let answers: Vec<WireAnswer> = codec::decode(&answered.bytes().await.unwrap()).unwrap();
-    let statuses: Vec<u16> = answers.iter().map(|answer| answer.status).collect();
-    assert_eq!(statuses, [201, 400, 400, 400, 400, 400, 404, 422, 409], "{answers:?}");
+    let http_response = post(codec::encode(&WireCalls(calls)), OCTET_STREAM).await.unwrap();
+    assert_eq!(http_response.status(), 200);
+    let responses: Vec<WireAnswer> = codec::decode(&http_response.bytes().await.unwrap()).unwrap();
+    let statuses: Vec<u16> = responses.iter().map(|response| response.status).collect();
+    assert_eq!(statuses, [201, 400, 400, 400, 400, 400, 404, 422, 409], "{responses:?}");
 
     assert_eq!(post(Vec::new(), OCTET_STREAM).await.unwrap().status(), 400);
     assert_eq!(post(b"{}".to_vec(), "application/json").await.unwrap().status(), 415);
@@ -85,14 +87,15 @@ async fn what_is_wrong_with_one_is_told_to_that_one_alone() {
     assert_eq!(node.get(ROW).await.expect(200).body["reserved"], 1);
 }
 
-/// A client that gathers has no JSON made of what it does to whole holds; what it is told is the same.
+/// A coalescing client creates, confirms and releases whole holds without JSON encoding. That path must give the same results as
+/// the JSON routes.
 #[tokio::test]
-async fn a_client_that_gathers_is_told_what_any_other_is() {
+async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
     let mut cluster = Cluster::start(3).await;
     let node = cluster.leader_http().await;
     node.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 60})).await.expect(201);
     let plain = Client::new(cluster.nodes.iter().map(|node| &node.http_address), Options::default()).unwrap();
-    let gathered = plain.gathered();
+    let coalescing = plain.gathered();
     let hold = |qty: u64| {
         let id = HoldId::from_uuid(Uuid::now_v7());
         let body =
@@ -103,20 +106,20 @@ async fn a_client_that_gathers_is_told_what_any_other_is() {
         (ConfirmHold { lines: None, reacquire: false }, ReleaseHold { lines: None, reason: None });
     join_all((0..50).map(async |number| {
         let (id, body) = hold(1);
-        // A repeat is answered as the first was.
-        let held = gathered.hold(body.clone()).await.unwrap();
+        // A retry through the plain client returns the same hold as the coalesced request.
+        let held = coalescing.hold(body.clone()).await.unwrap();
         assert_eq!(held, plain.hold(body).await.unwrap());
         let ended = match number % 2 {
-            0 => (gathered.confirm(id, &whole).await, plain.confirm(id, &whole).await),
-            _ => (gathered.release(id, &released).await, plain.release(id, &released).await),
+            0 => (coalescing.confirm(id, &whole).await, plain.confirm(id, &whole).await),
+            _ => (coalescing.release(id, &released).await, plain.release(id, &released).await),
         };
         assert_eq!(ended.0.unwrap(), ended.1.unwrap());
     }))
     .await;
     let (id, too_much) = hold(36);
     for (one, other) in [
-        (gathered.hold(too_much.clone()).await, plain.hold(too_much).await),
-        (gathered.confirm(id, &whole).await, plain.confirm(id, &whole).await),
+        (coalescing.hold(too_much.clone()).await, plain.hold(too_much).await),
+        (coalescing.confirm(id, &whole).await, plain.confirm(id, &whole).await),
     ] {
         assert_eq!(one.unwrap_err().problem(), other.unwrap_err().problem());
     }

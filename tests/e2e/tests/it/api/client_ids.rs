@@ -9,7 +9,8 @@ use holdfast_sdk::{Client, FeedEvent, FeedFilter, Options};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-/// IDs that mean something to a URL, a shell, a broker or HTML. The last one has the maximum length, 128 bytes.
+/// Returns IDs with characters that are special in a URL, a shell, a message broker or HTML. The last ID has the maximum length,
+/// 128 bytes.
 pub fn ids() -> Vec<String> {
     let short = [
         "Main Street",
@@ -33,7 +34,7 @@ pub fn longest_id() -> String {
     "店".repeat(42) + "ab"
 }
 
-/// How an ID is spelled in a header or broker key for which it is too long.
+/// Returns the SHA-256 form that replaces an ID that is too long for a header or a broker key.
 pub fn hashed(id: &str) -> String {
     Sha256::digest(id.as_bytes()).iter().fold("%%".to_owned(), |text, byte| format!("{text}{byte:02x}"))
 }
@@ -85,7 +86,7 @@ async fn the_sdk_encodes_ids_in_every_path_and_query() {
 }
 
 #[tokio::test]
-async fn the_cli_can_name_any_row() {
+async fn the_cli_accepts_ids_with_special_characters() {
     let cluster = Cluster::start(1).await;
     let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
     for id in ids() {
@@ -122,7 +123,7 @@ async fn the_order_service_relays_ids_and_refunds_any_payment() {
     let hashed_key = hashed(&longest);
     let refunds =
         [("pi_1+2", "pi_1+2"), ("Köln 7", "K%C3%B6ln%207"), (longest.as_str(), hashed_key.as_str())];
-    // The first payment is accepted, so every further one is refunded.
+    // The order accepts its first payment, so every further payment is refunded.
     http.post(&path, json!({"paymentId": "BOLT#8", "outcome": "SUCCEEDED"})).await.expect(200);
     for (payment, key) in refunds {
         http.post(&path, json!({"paymentId": payment, "outcome": "SUCCEEDED"})).await.expect(200);

@@ -1,4 +1,4 @@
-//! The feed as a client without any library sees it: cursors, filters, forms, refusals, and how it ends.
+//! Black-box tests of the change feed and the stock snapshot: cursors, filters, stream formats, errors and shutdown.
 
 use holdfast_e2e::{Cluster, Http, Stream, seqs};
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ fn address(cluster: &Cluster, index: usize) -> &str {
 }
 
 #[tokio::test]
-async fn every_node_serves_what_was_and_then_what_comes() {
+async fn every_node_streams_past_records_and_then_live_records() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
@@ -28,27 +28,27 @@ async fn every_node_serves_what_was_and_then_what_comes() {
     for index in 0..3 {
         let mut stream = Stream::open(address(&cluster, index), "/feed?after=0").await;
         assert_eq!(seqs(&stream.records(4).await), [1, 2, 3, 4], "node {index}");
-        let now = Stream::open(address(&cluster, index), "/feed").await;
-        streams.push((stream, now));
+        let from_now = Stream::open(address(&cluster, index), "/feed").await;
+        streams.push((stream, from_now));
     }
     sell(&http, "S1", "A", 2).await;
     let pages = http.get("/movements?after=4").await.expect(200).body["movements"].clone();
-    for (stream, now) in &mut streams {
+    for (stream, from_now) in &mut streams {
         let live = stream.records(2).await;
         assert_eq!(seqs(&live), [5, 6]);
-        assert_eq!(live[0]["record"], pages[0], "a record is what a page of movements has");
-        assert_eq!(seqs(&now.records(2).await), [5, 6], "without a cursor it starts with what comes");
+        assert_eq!(live[0]["record"], pages[0], "the feed and /movements return the same record");
+        assert_eq!(seqs(&from_now.records(2).await), [5, 6], "a feed without a cursor has only new records");
     }
 }
 
 #[tokio::test]
-async fn a_cursor_of_one_node_goes_on_at_another_and_what_was_seen_last_stands_over_the_address() {
+async fn a_cursor_resumes_on_any_node_and_last_event_id_overrides_the_query() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
     sell(&http, "S1", "A", 4).await;
-    let seen = Stream::open(address(&cluster, 0), "/feed?after=0").await.records(2).await;
-    let cursor = seen[1]["cursor"].as_str().unwrap();
+    let received = Stream::open(address(&cluster, 0), "/feed?after=0").await.records(2).await;
+    let cursor = received[1]["cursor"].as_str().unwrap();
     let status = http.get("/cluster").await.expect(200);
     assert_eq!(cursor, format!("{}.2", status.body["epoch"].as_str().unwrap()));
     for index in 0..3 {
@@ -61,7 +61,7 @@ async fn a_cursor_of_one_node_goes_on_at_another_and_what_was_seen_last_stands_o
 }
 
 #[tokio::test]
-async fn events_and_lines_are_framed_as_their_readers_expect() {
+async fn the_feed_is_framed_as_server_sent_events_or_ndjson() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -74,7 +74,7 @@ async fn events_and_lines_are_framed_as_their_readers_expect() {
     assert_eq!(events.header("cache-control"), "no-store");
     let mut lines: Vec<String> = Vec::new();
     while lines.last().is_none_or(|line| !line.starts_with("data: {\"seq\":")) {
-        lines.push(events.line().await.expect("the stream goes on"));
+        lines.push(events.line().await.expect("the stream stays open"));
     }
     let bookmark = format!("{{\"cursor\":\"{epoch}.0\"}}");
     assert_eq!(
@@ -100,7 +100,7 @@ async fn events_and_lines_are_framed_as_their_readers_expect() {
 }
 
 #[tokio::test]
-async fn a_filter_lets_through_what_is_asked_for_and_its_cursor_moves_all_the_same() {
+async fn a_filter_selects_records_and_the_cursor_advances_without_matches() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     for (store, item) in [("S1", "A"), ("S1", "B"), ("S2", "A")] {
@@ -118,13 +118,13 @@ async fn a_filter_lets_through_what_is_asked_for_and_its_cursor_moves_all_the_sa
         let mut stream = Stream::open(address(&cluster, 1), &format!("/feed?after=0&{query}")).await;
         assert_eq!(seqs(&stream.records(expected.len()).await), expected, "{query}");
     }
-    // Nothing matches, neither of what was nor of what comes.
-    let mut none = Stream::open(address(&cluster, 1), "/feed?after=0&storeId=S3").await;
-    let mut reached = none.json().await.unwrap()["cursor"].as_str().unwrap().to_owned();
+    // This filter matches no past or live record, but the feed still reports its advancing cursor.
+    let mut unmatched = Stream::open(address(&cluster, 1), "/feed?after=0&storeId=S3").await;
+    let mut reached = unmatched.json().await.unwrap()["cursor"].as_str().unwrap().to_owned();
     assert!(reached.ends_with(".0"));
     for last in [5, 8] {
         while !reached.ends_with(&format!(".{last}")) {
-            let line = none.json().await.unwrap();
+            let line = unmatched.json().await.unwrap();
             assert_eq!(line["record"], Value::Null);
             reached = line["cursor"].as_str().unwrap().to_owned();
         }
@@ -159,7 +159,7 @@ async fn a_signal_filter_keeps_the_movements_that_cross_a_threshold() {
 }
 
 #[tokio::test]
-async fn a_cursor_that_makes_no_sense_is_refused_in_words() {
+async fn an_invalid_cursor_is_refused_with_a_specific_error_code() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -192,7 +192,7 @@ async fn a_cursor_that_makes_no_sense_is_refused_in_words() {
 }
 
 #[tokio::test]
-async fn more_readers_than_there_is_room_for_are_sent_away_until_one_goes() {
+async fn feeds_beyond_the_limit_are_refused_until_one_closes() {
     let mut cluster = Cluster::start_with(3, &["--max-feeds", "1"]).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
@@ -203,13 +203,15 @@ async fn more_readers_than_there_is_room_for_are_sent_away_until_one_goes() {
     second.expect_problem(503, "overloaded");
     drop(first);
     let address = address(&cluster, 0).to_owned();
-    let mut next =
-        holdfast_e2e::eventually("its place is free", || Stream::try_open(&address, "/feed?after=0")).await;
+    let mut next = holdfast_e2e::eventually("the node accepts a new feed", || {
+        Stream::try_open(&address, "/feed?after=0")
+    })
+    .await;
     assert_eq!(seqs(&next.records(1).await), [1]);
 }
 
 #[tokio::test]
-async fn a_node_that_is_asked_to_stop_ends_its_streams_with_a_last_word() {
+async fn a_node_ends_its_feeds_with_a_stopped_error_on_sigterm() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
@@ -222,7 +224,7 @@ async fn a_node_that_is_asked_to_stop_ends_its_streams_with_a_last_word() {
 }
 
 #[tokio::test]
-async fn a_snapshot_is_the_stock_at_one_sequence_and_the_feed_goes_on_from_it() {
+async fn a_snapshot_is_consistent_at_one_sequence_and_the_feed_resumes_from_it() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     for (store, item) in [("S1", "A"), ("S1", "B"), ("S1", "C"), ("S2", "A")] {
@@ -236,7 +238,7 @@ async fn a_snapshot_is_the_stock_at_one_sequence_and_the_feed_goes_on_from_it() 
     let head = stream.json().await.unwrap()["snapshot"].clone();
     let mut stock = std::collections::BTreeMap::new();
     let end = loop {
-        let line = stream.json().await.expect("a snapshot has an end");
+        let line = stream.json().await.expect("the snapshot has an end marker");
         if line["end"].is_object() {
             break line["end"]["rows"].as_u64().unwrap();
         }
@@ -254,7 +256,7 @@ async fn a_snapshot_is_the_stock_at_one_sequence_and_the_feed_goes_on_from_it() 
         (3, vec!["S1/A", "S1/B", "S2/A"])
     );
     assert_eq!(stock["S1/B"]["retired"], true);
-    // What follows in the feed makes of it what the cluster has.
+    // Applying the feed from the snapshot's cursor must bring the snapshot up to the cluster's current state.
     let row = http.get("/inventory/S1/items/A").await.expect(200);
     let last = row.body["lastSeq"].as_u64().unwrap();
     let left = usize::try_from(last - head["seq"].as_u64().unwrap()).unwrap();

@@ -1,5 +1,5 @@
-//! Deferred fulfillment, returns, carts, blocked and incoming stock, through real nodes. The request builders here are shared with
-//! `sourcing`, `finding` and `atomic_batches`.
+//! Deferred fulfillment, returns, carts, and blocked and incoming stock, tested against real nodes. Other test modules share the
+//! request builders in this module.
 
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::compat::fixture::read_all;
@@ -85,16 +85,16 @@ async fn fulfil_in_parts_and_cancel_the_rest(http: &Http) {
 
     let lines = json!([line("S1", "part-a", 2)]);
     http.post(&cancel, json!({"lines": lines})).await.expect_problem(400, "idempotency_key_required");
-    let of_amount =
+    let refund_body =
         |minor: u64| json!({"refundId": "R1", "lines": lines, "amountMinor": minor, "currency": "EUR"});
-    http.post(&cancel, of_amount(3001)).await.expect_problem(409, "refund_exceeds_payment");
-    let cancelled = http.post(&cancel, of_amount(1500)).await.expect(200).body;
+    http.post(&cancel, refund_body(3001)).await.expect_problem(409, "refund_exceeds_payment");
+    let cancelled = http.post(&cancel, refund_body(1500)).await.expect(200).body;
     let due = json!({"refundId": "R1", "status": "REFUND_DUE", "lines": lines, "amountMinor": 1500});
     assert_fields(
         &cancelled,
         json!({"status": "PAID", "refundDue": true, "payments": [{"status": "ACCEPTED"}], "refunds": [due]}),
     );
-    assert_eq!(http.post(&cancel, of_amount(1500)).await.expect(200).body, cancelled);
+    assert_eq!(http.post(&cancel, refund_body(1500)).await.expect(200).body, cancelled);
     let listed = http.get("/orders?status=REFUND_DUE&itemId=part-a").await.expect(200).body;
     assert_eq!(listed["orders"], json!([cancelled]));
 
@@ -131,24 +131,27 @@ async fn move_to_another_store_and_cancel(http: &Http) {
     assert_fields(&row(http, "S2", "moved").await, json!({"sellable": 1, "committed": 0}));
 }
 
-async fn return_no_more_than_left(http: &Http, mode: &str) {
+async fn return_at_most_the_fulfilled_quantity(http: &Http, mode: &str) {
     let item = format!("returned-{mode}");
     create(http, "S1", &item, 5).await;
     create(http, "S2", &item, 0).await;
     let order = paid_order(http, json!({"fulfillment": mode, "lines": [line("S1", &item, 3)]})).await;
     let returns = format!("{order}/returns");
-    let back = |id: &str, qty: u64| json!({"returnId": id, "lines": [line("S1", &item, qty)]});
+    let return_body = |id: &str, qty: u64| json!({"returnId": id, "lines": [line("S1", &item, qty)]});
     if mode == "DEFERRED" {
-        http.post(&returns, back("B1", 1)).await.expect_problem(409, "over_return");
+        http.post(&returns, return_body("B1", 1)).await.expect_problem(409, "over_return");
         http.post(&format!("{order}/fulfillments"), json!({"fulfillmentId": "F1"})).await.expect(200);
     }
-    let refused = http.post(&returns, back("B1", 4)).await.expect_problem(409, "over_return").body;
+    let refused = http.post(&returns, return_body("B1", 4)).await.expect_problem(409, "over_return").body;
     assert_fields(&refused, json!({"lines": [{"requested": 4, "available": 3}]}));
     for _ in 0..2 {
-        assert_eq!(http.post(&returns, back("B1", 2)).await.expect(200).body["lines"][0]["returned"], 2);
+        assert_eq!(
+            http.post(&returns, return_body("B1", 2)).await.expect(200).body["lines"][0]["returned"],
+            2
+        );
     }
-    http.post(&returns, back("B1", 1)).await.expect_problem(409, "return_exists");
-    http.post(&returns, back("B2", 2)).await.expect_problem(409, "over_return");
+    http.post(&returns, return_body("B1", 1)).await.expect_problem(409, "return_exists");
+    http.post(&returns, return_body("B2", 2)).await.expect_problem(409, "over_return");
 
     let damaged =
         json!({"returnId": "B2", "lines": [line("S1", &item, 1)], "toStoreId": "S2", "blocked": true});
@@ -160,7 +163,7 @@ async fn return_no_more_than_left(http: &Http, mode: &str) {
         json!({"onHand": 4, "sellable": 4, "sold": 3, "received": 2}),
     );
     assert_fields(&row(http, "S2", &item).await, json!({"onHand": 1, "blocked": 1, "sellable": 0}));
-    http.post(&returns, back("B3", 1)).await.expect_problem(409, "over_return");
+    http.post(&returns, return_body("B3", 1)).await.expect_problem(409, "over_return");
 }
 
 async fn change_the_cart_in_a_second_tab(http: &Http) {
@@ -169,8 +172,8 @@ async fn change_the_cart_in_a_second_tab(http: &Http) {
     let order = format!("/orders/{}", first_tab["orderId"].as_str().unwrap());
     let more = json!({"lines": [line("S1", "tabs", 5)]});
     let second_tab = put(http, &format!("{order}/lines"), more).await.expect(200).body;
-    let pay = async |id: &str, seen: &Value| {
-        let payment = json!({"paymentId": id, "outcome": "SUCCEEDED", "holdId": seen["holdId"]});
+    let pay = async |id: &str, order_version: &Value| {
+        let payment = json!({"paymentId": id, "outcome": "SUCCEEDED", "holdId": order_version["holdId"]});
         http.post(&format!("{order}/payment"), payment).await.expect(200).body
     };
     assert_fields(
@@ -187,10 +190,11 @@ async fn turn_a_cart_into_an_order(http: &Http, order_service: &Http) {
     let cart = new_id("H");
     let body = json!({"holdId": cart, "ttlSeconds": 600, "lines": [line("S1", "cart", 2)]});
     http.post("/holds", body).await.expect(201);
-    let (path, of) = (format!("/holds/{cart}/lines"), |qty| json!({"lines": [line("S1", "cart", qty)]}));
-    let replaced = put(http, &path, of(3)).await.expect(200).body;
+    let (path, cart_lines) =
+        (format!("/holds/{cart}/lines"), |qty| json!({"lines": [line("S1", "cart", qty)]}));
+    let replaced = put(http, &path, cart_lines(3)).await.expect(200).body;
     assert_fields(&replaced, json!({"holdId": cart, "lines": [{"reserved": 3}]}));
-    let refused = put(http, &path, of(4)).await.expect_problem(409, "insufficient_stock").body;
+    let refused = put(http, &path, cart_lines(4)).await.expect_problem(409, "insufficient_stock").body;
     assert_eq!(refused["lines"][0]["available"], 3);
 
     let (id, last_seq) = (new_id("O"), row(http, "S1", "cart").await["lastSeq"].clone());
@@ -201,7 +205,7 @@ async fn turn_a_cart_into_an_order(http: &Http, order_service: &Http) {
     let keeps_the_stock = |movement: &Value| movement["kind"] == "EXTENDED";
     assert!(since["movements"].as_array().unwrap().iter().all(keeps_the_stock), "{since}");
     http.post("/orders", json!({"fromHoldId": cart})).await.expect_problem(409, "hold_of_order");
-    put(http, &path, of(1)).await.expect_problem(409, "hold_of_order");
+    put(http, &path, cart_lines(1)).await.expect_problem(409, "hold_of_order");
 
     let extended = order_service.post(&format!("/orders/{id}/extend"), json!({"ttlSeconds": 7200})).await;
     assert!(extended.expect(200).body["expiresInMs"].as_u64().unwrap() > 7_000_000);
@@ -215,7 +219,7 @@ async fn an_order_accounts_for_every_unit_from_cart_to_return() {
     fulfil_in_parts_and_cancel_the_rest(&http).await;
     move_to_another_store_and_cancel(&http).await;
     for mode in ["IMMEDIATE", "DEFERRED"] {
-        return_no_more_than_left(&http, mode).await;
+        return_at_most_the_fulfilled_quantity(&http, mode).await;
     }
     change_the_cart_in_a_second_tab(&http).await;
     let order_service = OrderService::start(&cluster, &[]).await;
@@ -224,7 +228,7 @@ async fn an_order_accounts_for_every_unit_from_cart_to_return() {
     cluster.audit().await;
 }
 
-/// Leaves an open block of 2 units on `S1/recalled`.
+/// Blocks, releases and writes off stock. A block of 2 units stays open on `S1/recalled`.
 async fn block_release_and_write_off(http: &Http) {
     create(http, "S1", "recalled", 5).await;
     let cart = http.post("/holds", json!({"lines": [line("S1", "recalled", 2)]})).await.expect(201).body;
@@ -251,8 +255,8 @@ async fn block_release_and_write_off(http: &Http) {
     assert_fields(&row(http, "S1", "recalled").await, after);
 }
 
-/// Leaves a delivery and a transfer in transit to `S2/incoming`.
-async fn expect_and_receive(http: &Http) {
+/// Creates incoming stock for `S2/incoming` and receives part of it. A supplier delivery and two transfers stay in transit.
+async fn create_and_receive_incoming_stock(http: &Http) {
     const PAST: &str = "2020-01-01T08:00:00.000Z";
     const FUTURE: &str = "2999-01-01T08:00:00.000Z";
     create(http, "S1", "incoming", 10).await;
@@ -283,7 +287,7 @@ async fn expect_and_receive(http: &Http) {
     assert_fields(&row(http, "S2", "incoming").await, received);
 }
 
-/// Checks that `cluster` has the state in `expected`, and that it still recognises the ids in `order`.
+/// Asserts that `cluster` returns the responses in `expected`, and that it still knows the fulfillment and the return of `order`.
 async fn assert_state(cluster: &mut Cluster, expected: &Value, order: &str) {
     let http = cluster.leader_http().await;
     assert_eq!(&read_all(&http, expected.as_object().unwrap().keys()).await, expected);
@@ -301,7 +305,7 @@ async fn blocks_deliveries_groups_and_open_orders_survive_a_restart_and_a_restor
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     block_release_and_write_off(&http).await;
-    expect_and_receive(&http).await;
+    create_and_receive_incoming_stock(&http).await;
     create(&http, "S1", "kept", 9).await;
     put(&http, "/inventory/S1/items/kept/policy", json!({"lowStockAt": 4})).await.expect(200);
     put(&http, "/groups/all", json!({"storeIds": ["S2", "S1"]})).await.expect(200);

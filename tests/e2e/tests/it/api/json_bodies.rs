@@ -61,15 +61,15 @@ async fn the_node_and_the_order_service_accept_a_byte_order_mark_and_whole_float
     let request = reqwest::Client::new().post(format!("http://{node}{CALLS_PATH}"));
     let response =
         request.header("content-type", OCTET_STREAM).body(codec::encode(&calls)).send().await.unwrap();
-    let answers: Vec<WireAnswer> = codec::decode(&response.bytes().await.unwrap()).unwrap();
-    assert_eq!(answers[0].status, 201, "{answers:?}");
+    let responses: Vec<WireAnswer> = codec::decode(&response.bytes().await.unwrap()).unwrap();
+    assert_eq!(responses[0].status, 201, "{responses:?}");
 
     let row = http.get(ROW).await.expect(200).body;
     assert_eq!((&row["onHand"], &row["reserved"]), (&json!(97), &json!(5)));
 }
 
 #[tokio::test]
-async fn store_events_accept_them_too_and_dead_letters_stay_verbatim() {
+async fn store_events_accept_a_byte_order_mark_and_whole_floats_and_dead_letters_stay_verbatim() {
     let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     http.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 100})).await.expect(201);

@@ -1,4 +1,5 @@
-//! Late, repeated and reordered facts through real nodes and the sync service, and what their movements show.
+//! Sales, receipts and counts that arrive late, twice or out of order, through real nodes and the sync service, and the movements
+//! that they produce.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -10,7 +11,7 @@ use serde_json::{Value, json};
 
 struct Shop {
     cluster: Cluster,
-    /// A follower, so that every request is forwarded.
+    /// A client of a follower, so that every write is forwarded to the leader.
     node: Http,
     sync: Sync,
 }
@@ -40,7 +41,7 @@ impl Shop {
         Self { cluster, node, sync }
     }
 
-    /// Creates a row and returns the sequence of that movement.
+    /// Creates a row and returns the sequence number of its `CREATED` movement.
     async fn create(&self, item: &str, on_hand: u64) -> Value {
         let row = json!({"storeId": "S1", "itemId": item, "available": on_hand});
         self.node.post("/admin/newSKU", row).await.expect(201).body["lastSeq"].clone()
@@ -54,12 +55,12 @@ impl Shop {
         self.node.get(&path(item, "")).await.expect(200).body
     }
 
-    /// A row's movements, newest first.
+    /// Returns a row's movements, newest first.
     async fn history(&self, item: &str) -> Value {
         self.node.get(&path(item, "/movements")).await.expect(200).body["movements"].clone()
     }
 
-    /// The row in the sync service's view, once that has caught up with the cluster.
+    /// Waits until the sync service's view of a row has caught up with the cluster, and returns the row from the view.
     async fn synced(&self, item: &str) -> Value {
         let (last_seq, http) = (self.row(item).await["lastSeq"].clone(), self.sync.http());
         eventually("the view has the row's last movement", || async {
@@ -81,7 +82,7 @@ impl Shop {
 async fn a_new_cluster_starts_at_the_newest_model_version_before_any_write() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
-    eventually("the newest version is in force", || async {
+    eventually("the cluster is at the newest model version", || async {
         (http.get("/cluster").await.body["modelVersion"] == MODEL_VERSION).then_some(())
     })
     .await;
@@ -141,7 +142,7 @@ async fn the_balance_depends_on_when_facts_occurred_and_not_on_their_arrival() {
 }
 
 #[tokio::test]
-async fn a_time_needs_no_event_id_and_movements_show_it_with_the_kind_of_receipt() {
+async fn occurred_at_needs_no_event_id_and_appears_in_movements_with_the_receipt_kind() {
     let shop = Shop::open().await;
     shop.create("A", 10).await;
     let returned = json!({"qty": 1, "kind": "RETURN", "occurredAt": "2024-01-31T00:30:00.25+05:30"});
@@ -158,7 +159,8 @@ async fn a_time_needs_no_event_id_and_movements_show_it_with_the_kind_of_receipt
     shop.report(sale).await;
     assert_eq!(shop.row("A").await["onHand"], 6, "5 counted, 2 received, and one sale that was sent twice");
 
-    let shown = |movement: &Value| json!([movement["kind"], movement["occurredAt"], movement["receiptKind"]]);
+    let summary =
+        |movement: &Value| json!([movement["kind"], movement["occurredAt"], movement["receiptKind"]]);
     let expected = [
         json!(["SOLD", utc, null]),
         json!(["COUNTED", "2024-01-30T15:00:00.000Z", null]),
@@ -166,7 +168,7 @@ async fn a_time_needs_no_event_id_and_movements_show_it_with_the_kind_of_receipt
         json!(["RECEIVED", "2024-01-30T19:00:00.250Z", "RETURN"]),
         json!(["CREATED", null, null]),
     ];
-    assert_eq!(shop.history("A").await.as_array().unwrap().iter().map(shown).collect::<Vec<_>>(), expected);
+    assert_eq!(shop.history("A").await.as_array().unwrap().iter().map(summary).collect::<Vec<_>>(), expected);
     let feed = shop.cli(&["watch", "--after", "0", "--count", "5", "-o", "json"]);
     assert!(feed.contains(r#""occurredAt":"2024-01-30T19:00:00.250Z","receiptKind":"RETURN""#), "{feed}");
     let export = shop.cli(&["export", "movements"]);
@@ -182,7 +184,7 @@ async fn a_time_needs_no_event_id_and_movements_show_it_with_the_kind_of_receipt
 }
 
 #[tokio::test]
-async fn a_count_beyond_the_look_up_limit_is_kept_as_a_dead_letter_and_its_batch_is_applied() {
+async fn a_count_beyond_the_lookup_limit_is_dead_lettered_and_the_rest_of_its_batch_is_applied() {
     const BATCH: u64 = 10_000;
     let shop = Shop::open().await;
     shop.create("busy", 1_000_000).await;
@@ -235,7 +237,7 @@ async fn a_retired_row_sells_nothing_new_until_it_is_reactivated() {
 }
 
 #[tokio::test]
-async fn a_refusal_gives_the_state_that_the_hold_shows() {
+async fn a_refusal_reports_the_current_status_of_the_hold() {
     let shop = Shop::open().await;
     shop.create("A", 10).await;
     let sdk = holdfast_sdk::Client::new([&shop.cluster.nodes[0].http_address], Default::default())

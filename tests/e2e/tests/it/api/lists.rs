@@ -1,11 +1,11 @@
-//! Filters and paging of holds, orders, transfers and rows, and what a key with a store scope sees of them.
+//! Filtering and pagination of holds, orders, transfers and rows, including the results for a store-scoped API key.
 
 use holdfast_e2e::{Cluster, Http};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{assert_fields, create, deferred, line, paid_order, put};
 
-/// Follows `next` in pages of two, and returns the field `id` of every element of the field `list`.
+/// Reads `path` in pages of two, and returns the field `id` of every element of each page's array `list`.
 async fn all_pages(http: &Http, path: &str, list: &str, id: &str) -> Vec<String> {
     let first = format!("{path}{}limit=2", if path.contains('?') { '&' } else { '?' });
     let (mut ids, mut path) = (Vec::new(), first.clone());
@@ -232,7 +232,7 @@ async fn holds_are_found_by_owner_and_transfers_and_movements_by_reference() {
 }
 
 #[tokio::test]
-async fn a_store_key_finds_and_handles_only_its_own_side() {
+async fn a_store_scoped_key_lists_and_changes_only_its_own_part_of_a_record() {
     let cluster = Cluster::start_with_auth(1, &[]).await;
     let admin = cluster.http(0);
     let mut keys = Vec::new();

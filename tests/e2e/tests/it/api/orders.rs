@@ -1,4 +1,4 @@
-//! Orders by black box: what a client without any library sees.
+//! Black-box tests of a node's order routes, without an SDK.
 
 use holdfast_e2e::{Cluster, Http, Stream, seqs};
 use reqwest::Method;
@@ -21,8 +21,8 @@ fn line(store: &str, item: &str, qty: u64) -> Value {
     json!({"storeId": store, "itemId": item, "qty": qty})
 }
 
-/// Every record of the ledger as its kind and order.
-async fn told(http: &Http, after: u64) -> Vec<(String, String)> {
+/// Returns the kind and the order id of each ledger record after the sequence number `after`.
+async fn ledger_kinds(http: &Http, after: u64) -> Vec<(String, String)> {
     let page = http.get(&format!("/movements?after={after}")).await.expect(200);
     let records = page.body["movements"].as_array().expect("a list").clone();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
@@ -46,10 +46,10 @@ async fn an_order_is_placed_changed_and_paid() {
     let refused = http.post("/orders", other).await.expect_problem(409, "order_exists");
     assert_eq!(refused.body["state"], "PLACED");
 
-    // The hold of an order ends with the order alone.
+    // The hold of an order can be extended, but it can be confirmed or released only through the order.
     let hold = placed["holdId"].as_str().unwrap();
-    let of = http.post(&format!("/holds/{hold}/confirm"), json!({})).await;
-    assert_eq!(of.expect_problem(409, "hold_of_order").body["orderId"], json!(id));
+    let confirm = http.post(&format!("/holds/{hold}/confirm"), json!({})).await;
+    assert_eq!(confirm.expect_problem(409, "hold_of_order").body["orderId"], json!(id));
     http.post(&format!("/holds/{hold}/release"), json!({})).await.expect_problem(409, "hold_of_order");
     http.post(&format!("/holds/{hold}/extend"), json!({"ttlSeconds": 900})).await.expect(200);
 
@@ -61,7 +61,7 @@ async fn an_order_is_placed_changed_and_paid() {
         (&json!(10), json!(0))
     );
     assert_ne!(replaced["holdId"], placed["holdId"]);
-    assert!(replaced["expiresInMs"].as_u64().unwrap() > 800_000, "the end stays as it was: {replaced}");
+    assert!(replaced["expiresInMs"].as_u64().unwrap() > 800_000, "the expiry time is unchanged: {replaced}");
     let again = http.send(Method::PUT, &path, &[], Some(lines)).await.expect(200);
     assert_eq!(again.header("idempotency-replayed"), "true");
     let too_many = json!({"lines": [line("S1", "A", 11)]});
@@ -82,7 +82,7 @@ async fn an_order_is_placed_changed_and_paid() {
     http.post(&format!("/orders/{id}/cancel"), json!({})).await.expect_problem(409, "order_conflict");
     assert_eq!(http.get(&format!("/orders/{id}")).await.expect(200).body, paid);
 
-    let kinds = told(&http, 2).await;
+    let kinds = ledger_kinds(&http, 2).await;
     let kinds: Vec<&str> =
         kinds.iter().inspect(|(_, order)| assert_eq!(*order, id)).map(|(kind, _)| kind.as_str()).collect();
     let expected = [
@@ -101,13 +101,17 @@ async fn an_order_is_placed_changed_and_paid() {
     ];
     assert_eq!(kinds, expected);
     let of_store = http.get("/movements?storeId=S2").await.expect(200);
-    assert_eq!(of_store.body["movements"].as_array().unwrap().len(), 4, "no order events among a store's");
+    assert_eq!(
+        of_store.body["movements"].as_array().unwrap().len(),
+        4,
+        "a store filter excludes order events"
+    );
     cluster.equal_digests().await;
     cluster.audit().await;
 }
 
 #[tokio::test]
-async fn money_that_comes_too_late_is_owed_and_listed_until_it_is_given_back() {
+async fn late_and_duplicate_payments_are_listed_as_refund_due_until_refunded() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     create(&http, "S1", "A", 10).await;
@@ -122,8 +126,11 @@ async fn money_that_comes_too_late_is_owed_and_listed_until_it_is_given_back() {
         (&json!("CANCELLED"), json!(1))
     );
     let pay = |payment: &str| json!({"paymentId": payment, "outcome": "SUCCEEDED", "reacquire": true});
-    let owed = http.post(&format!("/orders/{cancelled}/payment"), pay("p1")).await.expect(200).body;
-    assert_eq!((&owed["refundDue"], &owed["payments"][0]["status"]), (&json!(true), &json!("REFUND_DUE")));
+    let refund_due = http.post(&format!("/orders/{cancelled}/payment"), pay("p1")).await.expect(200).body;
+    assert_eq!(
+        (&refund_due["refundDue"], &refund_due["payments"][0]["status"]),
+        (&json!(true), &json!("REFUND_DUE"))
+    );
     http.post(&format!("/orders/{paid}/payment"), pay("p1")).await.expect(200);
     http.post(&format!("/orders/{paid}/payment"), pay("p2")).await.expect(200);
     let listed = async |query: &str| {
@@ -146,9 +153,9 @@ async fn money_that_comes_too_late_is_owed_and_listed_until_it_is_given_back() {
     http.post(&path, refund("p1")).await.expect_problem(409, "refund_not_due");
     http.post(&path, refund("p9")).await.expect_problem(404, "unknown_payment");
     for replayed in ["", "true"] {
-        let answer = http.post(&path, refund("p2")).await.expect(200);
+        let response = http.post(&path, refund("p2")).await.expect(200);
         assert_eq!(
-            (&answer.body["refundDue"], answer.header("idempotency-replayed")),
+            (&response.body["refundDue"], response.header("idempotency-replayed")),
             (&json!(false), replayed)
         );
     }
@@ -160,13 +167,13 @@ async fn money_that_comes_too_late_is_owed_and_listed_until_it_is_given_back() {
 }
 
 #[tokio::test]
-async fn orders_outlive_all_their_nodes_and_expire_afterwards() {
+async fn orders_survive_a_full_cluster_restart_and_still_expire() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
-    let (kept, over) = (order_id(), order_id());
+    let (kept, expiring) = (order_id(), order_id());
     http.post("/orders", json!({"orderId": kept, "lines": [line("S1", "A", 2)]})).await.expect(201);
-    let short = json!({"orderId": over, "ttlSeconds": 2, "lines": [line("S1", "A", 3)]});
+    let short = json!({"orderId": expiring, "ttlSeconds": 2, "lines": [line("S1", "A", 3)]});
     http.post("/orders", short).await.expect(201);
     http.post("/cluster/snapshot", json!({})).await.expect(200);
     for index in 0..3 {
@@ -178,13 +185,13 @@ async fn orders_outlive_all_their_nodes_and_expire_afterwards() {
     let http = cluster.leader_http().await;
     assert_eq!(http.get(&format!("/orders/{kept}")).await.expect(200).body["status"], "PLACED");
     holdfast_e2e::eventually("the order expires", || async {
-        let order = http.get(&format!("/orders/{over}")).await.expect(200).body;
+        let order = http.get(&format!("/orders/{expiring}")).await.expect(200).body;
         (order["status"] == "EXPIRED").then_some(())
     })
     .await;
     assert_eq!(row(&http, "S1", "A").await["reserved"], 2);
     let late = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "reacquire": true});
-    let paid = http.post(&format!("/orders/{over}/payment"), late).await.expect(200);
+    let paid = http.post(&format!("/orders/{expiring}/payment"), late).await.expect(200);
     assert_eq!(
         (&paid.body["status"], row(&http, "S1", "A").await["sold"].clone()),
         (&json!("PAID"), json!(3))
@@ -194,7 +201,7 @@ async fn orders_outlive_all_their_nodes_and_expire_afterwards() {
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_an_order_is_said() {
+async fn invalid_order_requests_are_refused_with_specific_error_codes() {
     let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 10).await;
@@ -222,14 +229,14 @@ async fn what_is_wrong_with_an_order_is_said() {
     http.post(&path, json!({"paymentId": "p1", "outcome": "FAILED"}))
         .await
         .expect_problem(404, "unknown_order");
-    // A batch takes orders too, and a key covers ids that are made.
+    // A batch accepts order commands, and its idempotency key prevents a second order when the server generates the order id.
     let commands = json!({"commands": [
         {"op": "placeOrder", "lines": [line("S1", "A", 1)]},
         {"op": "payOrder", "orderId": unknown, "paymentId": "p1", "outcome": "SUCCEEDED"},
     ]});
     for replayed in [false, true] {
-        let answer = http.post_with_key("/batch", "b", commands.clone()).await.expect(200).body;
-        let outcomes = &answer["outcomes"];
+        let response = http.post_with_key("/batch", "b", commands.clone()).await.expect(200).body;
+        let outcomes = &response["outcomes"];
         assert_eq!(
             (&outcomes[0]["replayed"], &outcomes[1]["body"]["code"]),
             (&json!(replayed), &json!("unknown_order"))
@@ -239,7 +246,7 @@ async fn what_is_wrong_with_an_order_is_said() {
 }
 
 #[tokio::test]
-async fn order_events_travel_in_the_feed_between_their_movements() {
+async fn the_feed_interleaves_order_events_with_their_movements() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.leader_http().await;
     let follower = cluster.follower().await;

@@ -1,4 +1,4 @@
-//! The quoted and the bare spelling of an `Idempotency-Key` are the same key.
+//! The quoted and the unquoted form of an `Idempotency-Key` header are the same key.
 
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::{Cli, Cluster, Http, OrderService};
@@ -16,7 +16,7 @@ async fn reserve(http: &Http, key: &str) -> u16 {
 }
 
 #[tokio::test]
-async fn both_spellings_are_one_key_on_the_node_and_the_order_service() {
+async fn quoted_and_unquoted_keys_are_equal_on_the_node_and_the_order_service() {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
     create_row(&node).await;
@@ -46,7 +46,8 @@ async fn both_spellings_are_one_key_on_the_node_and_the_order_service() {
     for key in [format!(r#""{longest}""#), longest] {
         node.post_with_key("/batch", &key, json!({"commands": [adjust]})).await.expect(200);
     }
-    // This stores the key exactly as release 42a3f96 stores the header `"old"` for the first command of a batch.
+    // This command stores its idempotency key with the quotes, exactly as release 42a3f96 stores the header value `"old"` for the
+    // first command of a batch.
     let mut legacy = adjust.clone();
     legacy["idempotencyKey"] = json!("\"old\"#0");
     node.post("/batch", json!({"commands": [legacy]})).await.expect(200);
@@ -61,7 +62,7 @@ async fn a_key_stored_with_its_quotes_is_recognized_after_the_upgrade() {
     let (fixture, cluster) = upgraded_cluster().await;
     let http = cluster.http(0);
     create_row(&http).await;
-    // Until the model version is raised, keys are stored as they were sent, as the release does.
+    // Until the model version is raised, the node stores idempotency keys verbatim, as release 42a3f96 does.
     for (key, status) in [(r#""k1""#, 201), ("k1", 200), ("k2", 201), (r#""k2""#, 200)] {
         assert_eq!(reserve(&http, key).await, status, "{key}");
     }

@@ -1,4 +1,4 @@
-//! Subscriptions and dead letters by black box: kept by the cluster, through restarts, for whoever serves the stores.
+//! Black-box tests of webhook subscriptions and dead letters, which the cluster stores durably for the sync service.
 
 use holdfast_e2e::Cluster;
 use reqwest::Method;
@@ -12,10 +12,11 @@ fn id(prefix: &str) -> String {
     format!("{prefix}-{}", uuid::Uuid::now_v7())
 }
 
-/// What the files of a directory say.
-fn written_by(dir: &std::path::Path) -> String {
-    let files = std::fs::read_dir(dir).expect("the directory of logs");
-    let texts = files.map(|file| std::fs::read_to_string(file.expect("a file").path()).expect("a text"));
+/// Returns the concatenated contents of all files in `dir`.
+fn read_all_files(dir: &std::path::Path) -> String {
+    let files = std::fs::read_dir(dir).expect("the log directory is readable");
+    let texts = files
+        .map(|file| std::fs::read_to_string(file.expect("a directory entry").path()).expect("a UTF-8 file"));
     texts.collect()
 }
 
@@ -32,20 +33,20 @@ async fn restart(cluster: &mut Cluster) {
 }
 
 #[tokio::test]
-async fn subscriptions_are_kept_with_secrets_that_only_those_see_who_ask() {
+async fn subscriptions_survive_a_restart_and_return_their_secrets_only_on_request() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     let (first, second) = (id("W"), id("W"));
     let body = |id: &str, store: &str, secret: String| json!({"subscriptionId": id, "storeId": store, "url": "https://shop.example/hook", "secret": secret});
-    let made = http.post("/subscriptions", body(&first, "S1", secret("A"))).await.expect(201);
-    assert_eq!(made.body, json!({"subscriptionId": first}));
+    let created = http.post("/subscriptions", body(&first, "S1", secret("A"))).await.expect(201);
+    assert_eq!(created.body, json!({"subscriptionId": first}));
     http.post("/subscriptions", body(&second, "S2", secret("A"))).await.expect(201);
     let again = http.post("/subscriptions", body(&first, "S1", secret("A"))).await.expect(200);
     assert_eq!(again.header("idempotency-replayed"), "true");
     http.post("/subscriptions", body(&first, "S2", secret("A")))
         .await
         .expect_problem(409, "subscription_exists");
-    // Another secret: both are good from now on.
+    // Posting the subscription with a new secret rotates it: the old and the new secret are both valid from now on.
     http.post("/subscriptions", body(&first, "S1", secret("B"))).await.expect(201);
     let wrong = http.post("/subscriptions", body(&id("W"), "S1", "whsec_short".to_owned())).await;
     let wrong = wrong.expect_problem(400, "malformed");
@@ -61,7 +62,7 @@ async fn subscriptions_are_kept_with_secrets_that_only_those_see_who_ask() {
     let rest = http.get(&format!("/subscriptions?after={}", page["next"])).await.expect(200).body;
     assert_eq!((&rest["subscriptions"][0]["subscriptionId"], &rest["next"]), (&json!(second), &Value::Null));
     for node in &cluster.nodes {
-        let log = written_by(&node.dir.join("log"));
+        let log = read_all_files(&node.dir.join("log"));
         assert!(!log.is_empty() && !log.contains(&"A".repeat(32)), "no secret is written to a log: {log}");
     }
     http.get("/subscriptions?secrets=yes").await.expect_problem(400, "malformed");
@@ -82,7 +83,7 @@ async fn subscriptions_are_kept_with_secrets_that_only_those_see_who_ask() {
 }
 
 #[tokio::test]
-async fn dead_letters_are_kept_whole_until_they_are_removed() {
+async fn dead_letters_are_stored_intact_until_they_are_deleted() {
     let mut cluster = Cluster::start(3).await;
     let http = cluster.follower_http().await;
     let letter = |id: &str, store: &str, reason: &str, body: &str| json!({"deadLetterId": id, "storeId": store, "direction": "FROM_STORE", "reason": reason, "bodyBase64": body});
@@ -103,7 +104,7 @@ async fn dead_letters_are_kept_whole_until_they_are_removed() {
     let page = http.get("/dead-letters?storeId=S1").await.expect(200).body;
     let kept = &page["deadLetters"][0];
     assert_eq!((&kept["bodyBase64"], &kept["status"]), (&json!("AP8K"), &json!("REQUEUED")));
-    // Tried in vain: it waits again, and says why.
+    // Posting a requeued dead letter again reports a failed replay: its status returns to `DEAD`, with the new reason.
     http.post("/dead-letters", letter(&first, "S1", "still not JSON", "AP8K")).await.expect(201);
     let kept = http.get(&format!("/dead-letters/{first}")).await.expect(200).body;
     assert_eq!((&kept["status"], &kept["reason"]), (&json!("DEAD"), &json!("still not JSON")));
@@ -129,7 +130,7 @@ async fn dead_letters_are_kept_whole_until_they_are_removed() {
 }
 
 #[tokio::test]
-async fn the_times_of_dead_letters_and_api_keys_survive_downtime() {
+async fn the_timestamps_of_dead_letters_and_api_keys_are_unchanged_after_downtime() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let http = cluster.leader_http().await;
     let letter = json!({"deadLetterId": id("D"), "storeId": "S1", "direction": "FROM_STORE", "reason": "r", "bodyBase64": ""});

@@ -10,7 +10,7 @@ use crate::api::fulfillment::{create, line, paid_order, put};
 
 const MIB: u64 = 1 << 20;
 
-/// The total size of the files under `path`. A file that is deleted meanwhile counts as empty.
+/// Returns the total size of the files under `path`. A file that is deleted during the scan counts as empty.
 fn bytes_under(path: &Path) -> u64 {
     match std::fs::read_dir(path) {
         Ok(entries) => entries.flatten().map(|entry| bytes_under(&entry.path())).sum(),
@@ -40,11 +40,11 @@ async fn fill_ledger(http: &Http, bytes: u64) {
 /// sequence numbers of the oldest retained record and of the last one.
 async fn trim_with(settings: Value) -> (u64, u64) {
     let mut cluster = Cluster::start(1).await;
-    let shop = Archiving::configure(&mut cluster).await;
-    let (http, ledger) = (&shop.http, cluster.nodes[0].dir.join("ledger"));
+    let archiving = Archiving::configure(&mut cluster).await;
+    let (http, ledger) = (&archiving.http, cluster.nodes[0].dir.join("ledger"));
     create(http, "S1", "A", 1).await;
     let order = paid_order(http, json!({"lines": [line("S1", "A", 1)]})).await;
-    shop.archive_all().await;
+    archiving.archive_all().await;
     fill_ledger(http, 4 * MIB).await;
     let (before, last) = (bytes_under(&ledger), status(http, "appliedSeq").await);
     http.get("/movements?after=1&limit=1").await.expect(200);
@@ -52,8 +52,9 @@ async fn trim_with(settings: Value) -> (u64, u64) {
     put(http, "/config", settings).await.expect(200);
     eventually("disk space is freed", || async { (bytes_under(&ledger) < before / 2).then_some(()) }).await;
     let trimmed = http.get("/movements?after=1&limit=1").await.expect_problem(410, "cursor_compacted").body;
-    // The archive keeps a record for at least the key, event and ended windows.
-    assert_eq!(shop.after_archiving(http.get(&order)).await.expect(200).body["status"], "PAID");
+    // Trimming the ledger must not lose the archived order: the archive keeps a record for at least the retention windows of
+    // idempotency keys, event ids and ended records.
+    assert_eq!(archiving.after_archiving(http.get(&order)).await.expect(200).body["status"], "PAID");
     (trimmed["oldestSeq"].as_u64().expect("a number"), last)
 }
 

@@ -1,4 +1,4 @@
-//! Bulk availability, store groups and the choice of stores, through real nodes.
+//! Bulk availability queries, store groups, and how a node chooses the stores for a group line.
 
 use futures_util::future::join_all;
 use holdfast_e2e::{Cluster, Http, Sync, eventually};
@@ -19,8 +19,8 @@ async fn set_group(http: &Http, group: &str, stores: impl Into<Value>) {
     put(http, &format!("/groups/{group}"), json!({"storeIds": stores.into()})).await.expect(200);
 }
 
-/// The reserved lines of a hold or an order, each as `store/item=qty`.
-fn bound(body: &Value) -> Vec<String> {
+/// Returns the reserved lines of a hold or an order, each formatted as `store/item=qty`.
+fn reserved_lines(body: &Value) -> Vec<String> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let name =
         |line: &Value| format!("{}/{}={}", text(&line["storeId"]), text(&line["itemId"]), line["reserved"]);
@@ -72,7 +72,10 @@ async fn choose_few_stores(http: &Http) {
         (json!([line("S3", "B", 1), group_line("G", "A", 1)]), vec!["S3/B=1", "S3/A=1"]),
     ];
     for (lines, expected) in cases {
-        assert_eq!(bound(&http.post("/holds", json!({"lines": lines})).await.expect(201).body), expected);
+        assert_eq!(
+            reserved_lines(&http.post("/holds", json!({"lines": lines})).await.expect(201).body),
+            expected
+        );
     }
 
     let lines = json!([group_line("G", "C", 4), group_line("G", "A", 1), group_line("G", "none", 1)]);
@@ -85,7 +88,7 @@ async fn choose_few_stores(http: &Http) {
     assert_eq!(refused.body["lines"], short);
     assert_eq!(row(http, "S1", "A").await["reserved"], 1, "the refused order reserves nothing");
     let split = json!({"allowSplit": true, "lines": [group_line("G", "C", 4)]});
-    assert_eq!(bound(&http.post("/orders", split).await.expect(201).body), ["S2/C=3", "S1/C=1"]);
+    assert_eq!(reserved_lines(&http.post("/orders", split).await.expect(201).body), ["S2/C=3", "S1/C=1"]);
 }
 
 async fn exceed_the_limits(http: &Http) {
@@ -128,7 +131,8 @@ async fn availability_is_read_in_bulk_and_group_lines_are_bound_to_few_stores() 
     cluster.audit().await;
 }
 
-/// Each group has 20 units, but the two have only 30 together. Each gets 30 buyers, so every unit finds one.
+/// Two store groups share a store, so each has 20 units but together they have only 30. Each group gets 30 concurrent buyers, so
+/// exactly 30 units must be reserved.
 async fn compete_through_overlapping_groups(cluster: &Cluster) {
     let http = cluster.http(0);
     for store in ["W", "M", "E"] {
@@ -144,7 +148,7 @@ async fn compete_through_overlapping_groups(cluster: &Cluster) {
     let mut promised = Vec::new();
     for response in join_all(buyers).await {
         if matches!(response.status, 200 | 201) {
-            promised.extend(bound(&response.body));
+            promised.extend(reserved_lines(&response.body));
         } else {
             response.expect_problem(409, "insufficient_stock");
         }
@@ -167,8 +171,8 @@ async fn retry_after_the_leader_is_killed(cluster: &mut Cluster) {
     let by_key = json!({"lines": lines});
     let order = http.post("/orders", by_id.clone()).await.expect(201).body;
     let hold = http.post_with_key("/holds", "cart", by_key.clone()).await.expect(201).body;
-    assert_eq!([bound(&order), bound(&hold)].concat(), ["E/retried=2"; 2]);
-    // From now on a new request would choose W.
+    assert_eq!([reserved_lines(&order), reserved_lines(&hold)].concat(), ["E/retried=2"; 2]);
+    // After this receipt a new request would reserve in store W, but a retry must still return store E.
     http.post("/inventory/W/items/retried/receive", json!({"qty": 9})).await.expect(200);
 
     cluster.nodes[leader].kill().await;
@@ -177,7 +181,7 @@ async fn retry_after_the_leader_is_killed(cluster: &mut Cluster) {
     let retry = http.post_with_key("/holds", "cart", by_key.clone()).await;
     assert_eq!((retry.header("idempotency-replayed"), &retry.body), ("true", &hold));
     assert_eq!(row(&http, "E", "retried").await["reserved"], 4);
-    assert_eq!(bound(&http.post("/holds", by_key).await.expect(201).body), ["W/retried=2"]);
+    assert_eq!(reserved_lines(&http.post("/holds", by_key).await.expect(201).body), ["W/retried=2"]);
     cluster.start_node(leader);
 }
 

@@ -103,8 +103,8 @@ async fn use_other_routes(http: &Http, address: &str) {
         body: json!({"qty": 1}).to_string(),
     };
     let body = post_binary(address, CALLS_PATH, codec::encode(&WireCalls(vec![call]))).await;
-    let answers: Vec<WireAnswer> = codec::decode(&body).unwrap();
-    assert_eq!(answers[0].status, 201, "{answers:?}");
+    let responses: Vec<WireAnswer> = codec::decode(&body).unwrap();
+    assert_eq!(responses[0].status, 201, "{responses:?}");
 }
 
 async fn use_scoped_key(admin: &Http) {
@@ -200,7 +200,7 @@ async fn an_upgraded_cluster_refuses_unicode_ids_until_its_model_version_is_rais
     assert!(replies[1].result.is_ok(), "{replies:?}");
     assert_eq!(version().await, 2);
 
-    // A request that needs version 3 raises the cluster no further.
+    // A request that needs model version 3 raises the cluster to 3 only, which does not enable Unicode ids.
     http.post("/inventory/U1/items/A/sale", json!({"qty": 1, "occurredAt": OCCURRED_AT})).await.expect(200);
     assert_eq!(version().await, 3);
     assert_eq!(batch().await, [422, 200, 422, 200]);

@@ -1,8 +1,9 @@
-//! Compares this build with what earlier releases stored and exposed. `tests/fixtures/README.md` describes the records.
+//! Checks that this build is compatible with the stored data and the public interfaces of earlier releases.
+//! `tests/fixtures/README.md` describes the fixtures.
 
 mod stored_data;
 
-// The program is frozen, so later lints and deprecations must not force an edit.
+// This SDK program is a frozen fixture, so later lints and deprecations must not force an edit.
 #[rustfmt::skip]
 #[allow(deprecated, clippy::all, clippy::pedantic)]
 #[path = "../../../../fixtures/42a3f96/sdk_program.rs"]
@@ -24,7 +25,7 @@ fn fixture_dir(commit: &str) -> PathBuf {
 }
 
 #[tokio::test]
-async fn the_surface_contains_that_of_every_release() {
+async fn the_public_interface_has_no_breaking_change_since_any_release() {
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
     let current = Surface::capture(&current_bin(), &scripts).await;
     for release in ["42a3f96", "6adace1"] {

@@ -1,4 +1,4 @@
-//! Data directories, sync views and backups that releases wrote open whole with this build.
+//! This build opens the data directories, sync views and backups of earlier releases without losing data.
 
 use holdfast_e2e::compat::fixture::{BACKUP_CHAINS, Fixture, SNAPSHOT_STORE, read_all, retry, wait_for_view};
 use holdfast_e2e::compat::json::assert_contains;
@@ -14,7 +14,7 @@ macro_rules! releases {
     ($($module:ident = $commit:literal,)*) => {$(
         mod $module {
             #[tokio::test]
-            async fn the_data_directory_opens_whole_and_recognises_retries() {
+            async fn the_data_directory_opens_intact_and_recognises_retries() {
                 super::data_directory($commit).await;
             }
 
@@ -48,7 +48,7 @@ async fn data_directory(commit: &str) {
     let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
     let status = node.get("/cluster").await.expect(200).body;
     assert_eq!(status["snapshotIndex"], expected["snapshotIndex"], "the state must come from the log tail");
-    assert_eq!(status["modelVersion"], expected["modelVersion"], "starting must not change the rules");
+    assert_eq!(status["modelVersion"], expected["modelVersion"], "startup changed the model version");
     check_state(&node, expected).await;
     check_archive(&node, expected).await;
     let retried = fixture.state_after_retries();
@@ -57,21 +57,22 @@ async fn data_directory(commit: &str) {
     assert_eq!(
         node.get("/cluster").await.body["modelVersion"],
         expected["modelVersion"],
-        "a retry changed the rules"
+        "a retry changed the model version"
     );
 
     raise_model_version(&fixture, &cluster).await;
     check_retries(&node, expected).await;
     check_state(&node, &retried).await;
 
-    // What this build writes of the old state must load as the same state.
+    // A snapshot that this build writes of the old state must load as the same state.
     node.post("/cluster/snapshot", json!({})).await.expect(200);
     cluster.nodes[0].kill().await;
     cluster.start_node(0);
     check_state(&cluster.leader_http().await, &retried).await;
 }
 
-/// No earlier retry has brought the archived records back, so the newest rules must find them in the archive.
+/// Raises the model version before any retry has loaded the archived records into memory, so the newest version must find them in
+/// the archive.
 async fn retries_after_raise(commit: &str) {
     let fixture = Fixture::unpack(&fixture_dir(commit));
     let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
@@ -86,7 +87,7 @@ async fn backups(commit: &str) {
         let fixture = Fixture::unpack(&fixture_dir(commit));
         let cluster = fixture.prepare_cluster();
         let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
-        // No leader runs here, so the whole digest is reproducible, the clock included.
+        // `backup verify` runs offline, where no leader advances the clock, so the whole digest is reproducible.
         let verified = cli.json(&[&["backup", "verify"], chain].concat()).await;
         assert_contains("backup verify", &fixture.expected["backups"][index], &verified);
 
@@ -111,7 +112,7 @@ async fn sync_view(commit: &str) {
     sync.ready().await;
     let http = sync.http().with_key(Some(ADMIN_KEY));
 
-    // The view ends where the log tail begins, and must catch up through the feed.
+    // The fixture's sync view lacks the records in the node's log tail, so the sync service must catch up through the feed.
     wait_for_view(&http, &node).await;
     let state = http.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body;
     assert_contains("the view", &view["rows"], &state["rows"]);
@@ -129,7 +130,7 @@ async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, 
     std::fs::rename(fixture.dir().join(dir), &cluster.nodes[0].dir).expect("the directory moves into place");
     cluster.start_node(0);
     let node = cluster.leader_http().await;
-    // Clients follow this header, and the stored membership has the address at which the fixture was recorded.
+    // Clients follow the `Holdfast-Leader` header, so it must have the node's current address, not the one stored in the fixture.
     assert_eq!(node.get("/config").await.header("holdfast-leader"), cluster.nodes[0].http_address);
     (cluster, node)
 }
@@ -137,13 +138,13 @@ async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, 
 async fn check_state(node: &Http, expected: &Value) {
     let paths = expected["contents"].as_object().expect("responses by path").keys();
     assert_contains("the contents", &expected["contents"], &read_all(node, paths).await);
-    // A leader advances the clock, which is in the `config` part of the digest and so in the total.
+    // The leader advances the clock, which changes the `config` and `total` digests, so the comparison skips those two.
     let mut audit = expected["audit"].clone();
     audit["digest"].as_object_mut().expect("a digest").retain(|part, _| part != "config" && part != "total");
     assert_contains("the audit", &audit, &node.get("/audit").await.expect(200).body);
 }
 
-/// A release without an archive must open with an empty one.
+/// Checks the archive's bounds. Data from a release that had no archive must open with an empty archive.
 async fn check_archive(node: &Http, expected: &Value) {
     let bounds = expected.get("archive").cloned().unwrap_or_else(|| json!({"last": 0}));
     assert_contains("the archive", &bounds, &node.get("/archive").await.expect(200).body);
@@ -165,7 +166,7 @@ async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
     assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], MODEL_VERSION);
 }
 
-/// The sync service would post to the webhooks of the fixture, which have no receiver.
+/// Deletes the fixture's webhook subscriptions. Otherwise the sync service would post to their URLs, where nothing listens.
 async fn remove_subscriptions(node: &Http) {
     let page = node.get("/subscriptions").await.expect(200).body;
     for subscription in page["subscriptions"].as_array().expect("subscriptions") {

@@ -8,14 +8,14 @@ use holdfast_e2e::{Cluster, WAIT_LIMIT};
 use serde_json::Value;
 use tokio::process::Command;
 
-/// The contents of the code blocks in `language`, joined.
+/// Returns the concatenated contents of the page's code blocks in `language`.
 fn blocks(page: &str, language: &str) -> String {
     let fence = format!("```{language}\n");
     page.split(&fence).skip(1).map(|rest| rest.split_once("```").expect("the block ends").0).collect()
 }
 
 #[tokio::test]
-async fn the_recipes_give_the_results_that_the_guide_shows() {
+async fn the_fulfillment_recipes_return_the_documented_responses() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/fulfillment.md");
     let guide = std::fs::read_to_string(path).expect("the guide can be read");
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
@@ -24,7 +24,8 @@ async fn the_recipes_give_the_results_that_the_guide_shows() {
     }
     let follower = cluster.follower().await;
 
-    // `scripts/cluster` writes this file for its own cluster. `connect-to` sends every request to this test's node instead.
+    // The guide uses the curl configuration `.holdfast/curl`, which `scripts/cluster` normally writes. This copy adds `connect-to`,
+    // which sends every request to the test's node.
     let dir = tempfile::tempdir().unwrap();
     let (ca, address) = (certificates.ca(), &cluster.nodes[follower].http_address);
     std::fs::create_dir(dir.path().join(".holdfast")).unwrap();
@@ -34,16 +35,21 @@ async fn the_recipes_give_the_results_that_the_guide_shows() {
     let mut shell = Command::new("bash");
     shell.args(["-euc", &blocks(&guide, "sh")]).current_dir(dir.path()).kill_on_drop(true);
     shell.env_clear().env("HOME", dir.path()).env("PATH", std::env::var_os("PATH").unwrap());
-    let output = tokio::time::timeout(WAIT_LIMIT, shell.output()).await.expect("the recipes end").unwrap();
+    let output =
+        tokio::time::timeout(WAIT_LIMIT, shell.output()).await.expect("the recipes finish in time").unwrap();
     assert!(output.status.success(), "{output:?}");
 
-    let (shown, real) = (blocks(&guide, "json"), String::from_utf8(output.stdout).unwrap());
-    assert!(!shown.is_empty(), "the guide shows no response");
-    assert_eq!(shown.lines().count(), real.lines().count(), "the guide must show every response:\n{real}");
+    let (documented, actual) = (blocks(&guide, "json"), String::from_utf8(output.stdout).unwrap());
+    assert!(!documented.is_empty(), "the guide shows no response");
+    assert_eq!(
+        documented.lines().count(),
+        actual.lines().count(),
+        "the guide must show every response:\n{actual}"
+    );
     let parse =
         |line: &str| serde_json::from_str::<Value>(line).unwrap_or_else(|error| panic!("{error}: {line}"));
-    for (shown, real) in shown.lines().zip(real.lines()) {
-        assert_contains(real, &parse(shown), &parse(real));
+    for (documented, actual) in documented.lines().zip(actual.lines()) {
+        assert_contains(actual, &parse(documented), &parse(actual));
     }
     cluster.audit().await;
 }

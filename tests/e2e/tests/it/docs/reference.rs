@@ -22,7 +22,8 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Compares a page with its rendering, or writes it. `blocks` are its paragraphs, headings and tables.
+/// Compares a committed page with its generated text, or overwrites the page if `HOLDFAST_UPDATE_DOCS=1`. `blocks` are the page's
+/// paragraphs, headings and tables.
 fn check_page(name: &str, title: &str, blocks: &[String]) {
     let path = root().join("docs/reference").join(name);
     let body = blocks.join("\n\n");
@@ -55,7 +56,7 @@ fn code(text: &str) -> String {
     if text.is_empty() { String::new() } else { format!("`{text}`") }
 }
 
-/// The `--help` of a command, without its options, and each option with its description.
+/// A command's `--help` output, split into its options (each with its description) and the remaining text.
 struct Help {
     text: String,
     options: Vec<String>,
@@ -106,14 +107,14 @@ impl Help {
             .skip_while(|line| *line != "Commands:")
             .skip(1)
             .take_while(|line| !line.is_empty())
-            // A wrapped description is indented further, which leaves an empty name.
+            // The continuation line of a wrapped description is indented further, so it yields an empty name and is filtered out.
             .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
             .filter(|name| !name.is_empty() && *name != "help")
             .collect()
     }
 }
 
-/// The flag and value name that an option begins with, such as `--dir <DIR>`.
+/// Returns the flag and value name that an option's help begins with, such as `--dir <DIR>`.
 fn flag(option: &str) -> &str {
     let line = option.trim_start().lines().next().unwrap_or_default();
     line.split_once("  ").map_or(line, |(flag, _)| flag)
@@ -171,7 +172,7 @@ fn option_row(option: &str) -> [String; 4] {
     [code(flag), code(variable.trim_end_matches('=')), default, description.replace('<', "&lt;")]
 }
 
-/// The doc comment of a variant of `Setting`, given the source of its file.
+/// Extracts the doc comment of a `Setting` variant from the source of the file that declares it.
 fn setting_description(source: &str, setting: Setting) -> String {
     let (before, _) = source.split_once(&format!("\n    {setting:?},")).expect("the variant is declared");
     let mut lines: Vec<&str> =
@@ -181,7 +182,7 @@ fn setting_description(source: &str, setting: Setting) -> String {
     unwrapped(&lines.join(" "))
 }
 
-/// The metrics that any of `processes` exports, sorted by name.
+/// Renders a table of the metrics that any of `processes` exports, sorted by name.
 async fn metrics_table(processes: &[Http]) -> String {
     let mut rows = BTreeMap::new();
     for http in processes {
@@ -247,7 +248,8 @@ async fn configuration_page_is_current() {
     // A new cluster overrides some of `Config::default()`, so the defaults come from a running one.
     let mut cluster = Cluster::start(1).await;
     let defaults = cluster.leader_http().await.get("/config").await.expect(200).body;
-    let source = std::fs::read_to_string(root().join("cluster/model/src/config.rs")).expect("it can be read");
+    let source = std::fs::read_to_string(root().join("cluster/model/src/config.rs"))
+        .expect("the source file can be read");
     let rows = Setting::all().map(|setting| {
         let (min, max) = setting.range();
         let default = defaults[setting.name()].as_u64().expect("every setting has a value");
@@ -269,10 +271,10 @@ async fn metrics_page_is_current() {
     // Sink metrics need a sink but no broker. This socket reserves a port and refuses connections.
     let socket = tokio::net::TcpSocket::new_v4().expect("a socket");
     socket.bind("127.0.0.1:0".parse().expect("an address")).expect("a free port");
-    let sink = format!("nats://{}/holdfast", socket.local_addr().expect("it is bound"));
+    let sink = format!("nats://{}/holdfast", socket.local_addr().expect("the socket is bound"));
     let sync = Sync::start(&cluster, &["--sink", &sink]).await;
 
-    // A labelled metric may appear only with its first sample, so cause a success and a refusal.
+    // A labelled metric may be exported only after its first sample, so the test causes one success and one refusal.
     let row = json!({"storeId": "S1", "itemId": "A", "available": 5});
     cluster.leader_http().await.post("/admin/newSKU", row).await.expect(201);
     for (qty, status) in [(1, 201), (1000, 409)] {

@@ -3,8 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-/// The files whose texts say why a node does not start, or has stopped.
-const LAST_WORDS: [&str; 8] = [
+/// Source files, relative to `cluster/replica/src`, whose string literals explain why a node failed to start or has stopped.
+const FATAL_MESSAGE_FILES: [&str; 8] = [
     "membership/bootstrap.rs",
     "open.rs",
     "raft/consistency_check.rs",
@@ -15,23 +15,23 @@ const LAST_WORDS: [&str; 8] = [
     "start.rs",
 ];
 
-/// What stands before a text that ends no node: it is logged while the node goes on, is one of several reasons, or is for
-/// whoever reads the code.
-const OTHERS: [&str; 4] = ["tracing::", ".push(", "expect(", "#[error("];
+/// Code that precedes a string literal that is not a fatal message: a log line, one reason in a list, an `expect` message or an
+/// error attribute.
+const NON_FATAL_MARKERS: [&str; 4] = ["tracing::", ".push(", "expect(", "#[error("];
 
-/// Shorter texts are parts of others.
-const LEAST_WORDS: usize = 5;
+/// A string literal with fewer words is treated as a fragment of another message.
+const MIN_MESSAGE_WORDS: usize = 5;
 
-/// A message of fewer words that always stay the same is too common to be looked for.
-const LEAST_FIXED_WORDS: usize = 3;
+/// A documented message with fewer constant words would match too much code, so the test does not search for it.
+const MIN_CONSTANT_WORDS: usize = 3;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// The code of a file in one line, without its tests and comments.
+/// Returns a file's source code as a single line, without its tests and comments.
 fn code(path: &Path) -> String {
-    let source = std::fs::read_to_string(path).expect("it can be read");
+    let source = std::fs::read_to_string(path).expect("the source file can be read");
     let source = source.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
     let mut code = String::new();
     for line in source.lines().map(str::trim_start).filter(|line| !line.starts_with("//")) {
@@ -43,33 +43,34 @@ fn code(path: &Path) -> String {
     code
 }
 
-/// The texts in the code of a file, each with what stands before it.
-fn texts(path: &Path) -> Vec<(String, String)> {
+/// Returns each string literal in a file as a pair: the code that precedes the literal, and the literal's text.
+fn string_literals(path: &Path) -> Vec<(String, String)> {
     let code = code(path);
     let parts: Vec<&str> = code.split('"').collect();
     parts.chunks_exact(2).map(|pair| (pair[0].to_owned(), pair[1].to_owned())).collect()
 }
 
-/// What a message always says of what comes before its first stop: the longest part between what varies.
-fn gist(message: &str) -> &str {
+/// Returns the longest constant part of a message before its first `:`, `;` or `(`. Placeholders, ellipses and digits count as
+/// variable.
+fn constant_part(message: &str) -> &str {
     let sentence = message.split([':', ';', '(']).next().unwrap_or_default();
-    let mut is_name = false;
+    let mut in_placeholder = false;
     let parts = sentence.split(|c: char| {
-        is_name = c == '{' || is_name && c != '}';
-        is_name || c == '}' || c == '…' || c.is_ascii_digit()
+        in_placeholder = c == '{' || in_placeholder && c != '}';
+        in_placeholder || c == '}' || c == '…' || c.is_ascii_digit()
     });
     parts.map(str::trim).max_by_key(|part| part.len()).unwrap_or_default()
 }
 
-/// Whether a text of the code becomes a message, or its beginning, when a word is put where its first name is.
-fn becomes(text: &str, message: &str) -> bool {
+/// Whether the format string `text` begins with `message` once one word is substituted for its first placeholder.
+fn formats_to(text: &str, message: &str) -> bool {
     let Some((before, after)) = text.split_once('{') else { return false };
     let after = after.split_once('}').map_or("", |(_, after)| after.trim_start());
     let filled = message.strip_prefix(before).filter(|_| !before.is_empty());
     filled.is_some_and(|rest| after.starts_with(rest.split_once(' ').map_or("", |(_, rest)| rest)))
 }
 
-/// The messages that the tables of the runbook explain.
+/// Returns the messages in the first column of the runbook's message tables.
 fn explained(runbook: &str) -> Vec<String> {
     let tables = runbook.split("\n| message |").skip(1).filter_map(|table| table.split("\n\n").next());
     let rows = tables.flat_map(|table| table.lines().skip(2));
@@ -77,11 +78,11 @@ fn explained(runbook: &str) -> Vec<String> {
     first.flat_map(|cell| cell.split('`').skip(1).step_by(2).map(str::to_owned).collect::<Vec<_>>()).collect()
 }
 
-fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
+fn collect_rust_files(dir: &Path, found: &mut Vec<PathBuf>) {
     for entry in std::fs::read_dir(dir).expect("a directory").flatten() {
         let path = entry.path();
         if path.is_dir() {
-            sources(&path, found);
+            collect_rust_files(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             found.push(path);
         }
@@ -89,16 +90,19 @@ fn sources(dir: &Path, found: &mut Vec<PathBuf>) {
 }
 
 #[test]
-fn every_message_that_ends_a_node_is_explained_and_no_other() {
-    let runbook =
-        std::fs::read_to_string(root().join("docs/operating/troubleshooting.md")).expect("it can be read");
+fn the_runbook_lists_every_fatal_node_message_and_no_stale_message() {
+    let runbook = std::fs::read_to_string(root().join("docs/operating/troubleshooting.md"))
+        .expect("the runbook can be read");
     let explained = explained(&runbook);
     let mut unexplained = Vec::new();
-    for file in LAST_WORDS {
-        for (before, text) in texts(&root().join("cluster/replica/src").join(file)) {
-            let is_other = OTHERS.iter().any(|other| before.contains(other));
-            let is_whole = text.split_whitespace().count() >= LEAST_WORDS;
-            if is_whole && !is_other && !explained.iter().any(|message| message.contains(gist(&text))) {
+    for file in FATAL_MESSAGE_FILES {
+        for (before, text) in string_literals(&root().join("cluster/replica/src").join(file)) {
+            let is_non_fatal = NON_FATAL_MARKERS.iter().any(|marker| before.contains(marker));
+            let is_full_message = text.split_whitespace().count() >= MIN_MESSAGE_WORDS;
+            if is_full_message
+                && !is_non_fatal
+                && !explained.iter().any(|message| message.contains(constant_part(&text)))
+            {
                 unexplained.push(text);
             }
         }
@@ -107,16 +111,22 @@ fn every_message_that_ends_a_node_is_explained_and_no_other() {
 
     let mut files = Vec::new();
     for dir in ["cluster", "common", "node", "client"] {
-        sources(&root().join(dir), &mut files);
+        collect_rust_files(&root().join(dir), &mut files);
     }
-    let said: Vec<String> = files.iter().map(|file| code(file)).collect();
-    let texts: Vec<String> = files.iter().flat_map(|file| texts(file)).map(|(_, text)| text).collect();
-    let is_looked_for = |message: &&String| gist(message).split_whitespace().count() >= LEAST_FIXED_WORDS;
-    let is_said = |message: &String| {
-        let gist = gist(message);
-        said.iter().any(|code| code.contains(gist)) || texts.iter().any(|text| becomes(text, gist))
+    let source_code: Vec<String> = files.iter().map(|file| code(file)).collect();
+    let string_literals: Vec<String> =
+        files.iter().flat_map(|file| string_literals(file)).map(|(_, text)| text).collect();
+    let is_searchable =
+        |message: &&String| constant_part(message).split_whitespace().count() >= MIN_CONSTANT_WORDS;
+    let is_emitted = |message: &String| {
+        let constant_part = constant_part(message);
+        source_code.iter().any(|code| code.contains(constant_part))
+            || string_literals.iter().any(|text| formats_to(text, constant_part))
     };
     let unknown: Vec<&String> =
-        explained.iter().filter(is_looked_for).filter(|message| !is_said(message)).collect();
-    assert!(unknown.is_empty(), "docs/operating/troubleshooting.md explains what nobody says: {unknown:#?}");
+        explained.iter().filter(is_searchable).filter(|message| !is_emitted(message)).collect();
+    assert!(
+        unknown.is_empty(),
+        "docs/operating/troubleshooting.md lists messages that no process emits: {unknown:#?}"
+    );
 }

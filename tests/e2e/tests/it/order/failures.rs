@@ -1,6 +1,6 @@
-//! Order services are killed again and again, and leaders with them, while orders are played through two of them. In the
-//! end every order stands as its buyer was told, nothing is reserved for ever, nothing was sold twice, and each refund was
-//! asked for under one key.
+//! Crash tests of the order service. Concurrent buyers place orders through two order services while the services and the cluster's
+//! leader are killed repeatedly. Afterwards every order must match the last response to its buyer, no reservation may leak, no unit
+//! may be sold twice, and each refund must have been requested under a single idempotency key.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,20 +10,20 @@ use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventual
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// How often a service is killed; HOLDFAST_ORDER_KILLS=50 for the long form.
+/// The default number of rounds in which order services are killed. Set `HOLDFAST_ORDER_KILLS=50` for a longer run.
 const KILLS: usize = 12;
-/// A leader dies with so many of the services.
+/// The cluster's leader is also killed once in this many rounds of service kills.
 const KILLS_PER_LEADER: usize = 4;
-/// Orders that are begun between two kills, at least.
+/// The minimum number of orders that buyers start between two kills.
 const ORDERS_PER_KILL: usize = 20;
 const BUYERS: usize = 8;
 
-/// There is enough of the first, and not nearly of the second.
+/// Item ids: `PLENTY` never runs out of stock, and `SCARCE` sells out early.
 const PLENTY: &str = "PLENTY";
 const SCARCE: &str = "SCARCE";
 const STOCK: [(&str, u64); 2] = [(PLENTY, 1_000_000), (SCARCE, 40)];
 
-/// Seconds that a buyer has: some orders expire while their buyers wait for a service.
+/// The TTL of orders and holds. It is short, so that some orders expire while their buyers wait for a service to restart.
 const TTL_SECONDS: &str = "8";
 
 fn kills() -> usize {
@@ -34,112 +34,124 @@ fn order_id() -> String {
     format!("O-{}", uuid::Uuid::now_v7())
 }
 
-/// What a buyer was told last of an order.
+/// The state of an order in the last response that its buyer received.
 #[derive(Debug, Clone)]
-struct Told {
+struct ObservedOrder {
     status: String,
     item: &'static str,
     qty: u64,
-    /// What became of each payment.
+    /// The status of each payment, by payment id.
     payments: BTreeMap<String, String>,
 }
 
-/// What all buyers were told.
+/// The outcomes that buyers observed, which the test compares with the cluster's final state.
 #[derive(Debug, Default)]
-struct Books {
-    /// Orders that were placed, and those that were refused for want of stock.
-    orders: BTreeMap<String, Told>,
+struct Observations {
+    /// The orders that were placed, by order id.
+    orders: BTreeMap<String, ObservedOrder>,
+    /// The ids of the orders that were refused for insufficient stock.
     refused: Vec<String>,
-    /// Sold without an order, by item.
+    /// Units sold by confirming a hold without an order, by item id.
     sold_by_holds: BTreeMap<&'static str, u64>,
 }
 
-/// One who buys through whichever service answers.
+/// A simulated customer that fails over between the order services.
 struct Buyer {
     services: Vec<Http>,
-    number: usize,
-    books: Books,
+    order_number: usize,
+    observations: Observations,
 }
 
 impl Buyer {
-    /// Asks until there is an answer that tells what has become of it. Repeats have one effect, by the id or the key in
-    /// them.
-    async fn insist(&self, method: Method, path: &str, key: Option<&str>, body: &Value) -> HttpResponse {
+    /// Retries a request, alternating between the services, until it gets a response other than 503. The id or the idempotency key
+    /// in the request makes the retries safe.
+    async fn send_with_retries(
+        &self,
+        method: Method,
+        path: &str,
+        key: Option<&str>,
+        body: &Value,
+    ) -> HttpResponse {
         let headers: Vec<(&str, &str)> = key.map(|key| ("idempotency-key", key)).into_iter().collect();
-        let turn = AtomicUsize::new(fastrand::usize(..2));
-        eventually("a service answers", || async {
-            let http = &self.services[turn.fetch_add(1, Ordering::Relaxed) % self.services.len()];
-            let answer = http.send(method.clone(), path, &headers, Some(body.clone())).await;
-            (answer.status != 0 && answer.status != 503).then_some(answer)
+        let attempt = AtomicUsize::new(fastrand::usize(..2));
+        eventually("an order service responds", || async {
+            let http = &self.services[attempt.fetch_add(1, Ordering::Relaxed) % self.services.len()];
+            let response = http.send(method.clone(), path, &headers, Some(body.clone())).await;
+            (response.status != 0 && response.status != 503).then_some(response)
         })
         .await
     }
 
     async fn post(&self, path: &str, body: Value) -> HttpResponse {
-        self.insist(Method::POST, path, None, &body).await
+        self.send_with_retries(Method::POST, path, None, &body).await
     }
 
-    /// Places an order, by its own id or by a key; none when there is not enough.
+    /// Places an order, made idempotent by either a client-chosen order id or an idempotency key. Returns `None` if the stock is
+    /// insufficient.
     async fn place(&mut self, item: &'static str, qty: u64) -> Option<String> {
         let lines = json!([{"storeId": "S1", "itemId": item, "qty": qty}]);
-        let (id, by_key) = (order_id(), self.number.is_multiple_of(3));
+        let (id, by_key) = (order_id(), self.order_number.is_multiple_of(3));
         let body = if by_key { json!({"lines": lines}) } else { json!({"lines": lines, "orderId": id}) };
-        let answer = self.insist(Method::POST, "/orders", by_key.then_some(id.as_str()), &body).await;
-        if answer.status == 409 {
-            answer.expect_problem(409, "insufficient_stock");
+        let response =
+            self.send_with_retries(Method::POST, "/orders", by_key.then_some(id.as_str()), &body).await;
+        if response.status == 409 {
+            response.expect_problem(409, "insufficient_stock");
             if !by_key {
-                self.books.refused.push(id);
+                self.observations.refused.push(id);
             }
             return None;
         }
-        assert!(matches!(answer.status, 200 | 201), "{answer:?}");
-        let id = answer.body["orderId"].as_str().expect("an id").to_owned();
-        self.note(&id, item, qty, &answer.body);
+        assert!(matches!(response.status, 200 | 201), "{response:?}");
+        let id = response.body["orderId"].as_str().expect("an id").to_owned();
+        self.record(&id, item, qty, &response.body);
         Some(id)
     }
 
-    fn note(&mut self, id: &str, item: &'static str, qty: u64, order: &Value) {
+    fn record(&mut self, id: &str, item: &'static str, qty: u64, order: &Value) {
         let payments = order["payments"].as_array().into_iter().flatten();
-        let payments = payments.map(|one| (text(&one["paymentId"]), text(&one["status"]))).collect();
-        let told = Told { status: text(&order["status"]), item, qty, payments };
-        self.books.orders.insert(id.to_owned(), told);
+        let payments =
+            payments.map(|payment| (text(&payment["paymentId"]), text(&payment["status"]))).collect();
+        let observed = ObservedOrder { status: text(&order["status"]), item, qty, payments };
+        self.observations.orders.insert(id.to_owned(), observed);
     }
 
-    /// Tells how a payment went, more than once.
+    /// Reports a payment's outcome once or twice, to simulate duplicate notifications.
     async fn pay(&mut self, id: &str, item: &'static str, qty: u64, outcome: &str) {
         let payment = format!("{outcome}-{id}");
         let body = json!({"paymentId": payment, "outcome": outcome, "amountMinor": 5, "currency": "EUR"});
         for _ in 0..=fastrand::usize(..2) {
-            let answer = self.post(&format!("/orders/{id}/payment"), body.clone()).await.expect(200);
-            self.note(id, item, qty, &answer.body);
+            let response = self.post(&format!("/orders/{id}/payment"), body.clone()).await.expect(200);
+            self.record(id, item, qty, &response.body);
         }
     }
 
-    /// Cancels an order, unless it has ended otherwise meanwhile.
+    /// Cancels an order, tolerating the conflict that occurs if the order has already expired.
     async fn cancel(&mut self, id: &str, item: &'static str, qty: u64) {
-        let answer = self.post(&format!("/orders/{id}/cancel"), json!({})).await;
-        match answer.status {
-            200 => self.note(id, item, qty, &answer.body),
-            _ => drop(answer.expect_problem(409, "order_conflict")),
+        let response = self.post(&format!("/orders/{id}/cancel"), json!({})).await;
+        match response.status {
+            200 => self.record(id, item, qty, &response.body),
+            _ => drop(response.expect_problem(409, "order_conflict")),
         }
     }
 
-    /// Orders more of the same; none when the order has ended meanwhile, or there is not enough.
-    async fn take_more(&mut self, id: &str, item: &'static str, qty: u64) -> Option<u64> {
+    /// Adds one unit to an order and returns the new quantity. Returns `None` if the order has expired or the stock is
+    /// insufficient.
+    async fn add_unit(&mut self, id: &str, item: &'static str, qty: u64) -> Option<u64> {
         let more = qty + 1;
-        // A repeat under the same key is not a second change.
+        // The idempotency key prevents a retry from replacing the order's lines a second time.
         let (key, lines) =
             (format!("more-{id}"), json!({"lines": [{"storeId": "S1", "itemId": item, "qty": more}]}));
-        let answer =
-            self.insist(Method::PUT, &format!("/orders/{id}/lines"), Some(key.as_str()), &lines).await;
-        if answer.status == 409 {
+        let response = self
+            .send_with_retries(Method::PUT, &format!("/orders/{id}/lines"), Some(key.as_str()), &lines)
+            .await;
+        if response.status == 409 {
             return None;
         }
-        self.note(id, item, more, &answer.expect(200).body);
+        self.record(id, item, more, &response.expect(200).body);
         Some(more)
     }
 
-    /// A line without an order: it is sold, given back, or left alone.
+    /// Reserves stock without an order, then randomly confirms the hold, releases it or lets it expire.
     async fn hold(&mut self) {
         let hold = format!("H-{}", uuid::Uuid::now_v7());
         let path = |action: &str| format!("/inventory/S1/items/{PLENTY}/{action}");
@@ -151,21 +163,21 @@ impl Buyer {
         }
         let ended = self.post(&path(action), json!({"holdId": hold})).await;
         match (action, ended.status) {
-            ("confirm", 200) => *self.books.sold_by_holds.entry(PLENTY).or_default() += 2,
+            ("confirm", 200) => *self.observations.sold_by_holds.entry(PLENTY).or_default() += 2,
             ("confirm", _) => drop(ended.expect_problem(409, "hold_expired")),
             _ => assert!(matches!(ended.status, 200 | 409), "{ended:?}"),
         }
     }
 
-    /// One order from its beginning to its end.
+    /// Places one order and takes it through a randomly chosen scenario.
     async fn buy(&mut self) {
-        let item = if self.number.is_multiple_of(2) { PLENTY } else { SCARCE };
+        let item = if self.order_number.is_multiple_of(2) { PLENTY } else { SCARCE };
         let Some(id) = self.place(item, 1).await else { return };
         match fastrand::u8(..8) {
             0 => self.cancel(&id, item, 1).await,
-            // Its buyer never comes back: it expires.
+            // The buyer abandons the order, so the order expires.
             1 => {}
-            // The money comes when the order is no more.
+            // The payment arrives after the order was cancelled, so it must be refunded.
             2 => {
                 self.cancel(&id, item, 1).await;
                 self.pay(&id, item, 1, "SUCCEEDED").await;
@@ -175,7 +187,7 @@ impl Buyer {
                 self.pay(&id, item, 1, "SUCCEEDED").await;
             }
             4 => {
-                let qty = self.take_more(&id, item, 1).await.unwrap_or(1);
+                let qty = self.add_unit(&id, item, 1).await.unwrap_or(1);
                 self.pay(&id, item, qty, "SUCCEEDED").await;
             }
             5 => self.hold().await,
@@ -185,26 +197,31 @@ impl Buyer {
 }
 
 fn text(value: &Value) -> String {
-    value.as_str().expect("a text").to_owned()
+    value.as_str().expect("a JSON string").to_owned()
 }
 
-/// Buys until it is over.
-async fn shop(services: Vec<Http>, numbers: Arc<AtomicUsize>, is_over: Arc<AtomicBool>) -> Books {
-    let mut buyer = Buyer { services, number: 0, books: Books::default() };
-    while !is_over.load(Ordering::Relaxed) {
-        buyer.number = numbers.fetch_add(1, Ordering::Relaxed);
+/// Runs one buyer until `should_stop` is set, and returns the outcomes that it observed.
+async fn run_buyer(
+    services: Vec<Http>,
+    orders_started: Arc<AtomicUsize>,
+    should_stop: Arc<AtomicBool>,
+) -> Observations {
+    let mut buyer = Buyer { services, order_number: 0, observations: Observations::default() };
+    while !should_stop.load(Ordering::Relaxed) {
+        buyer.order_number = orders_started.fetch_add(1, Ordering::Relaxed);
         buyer.buy().await;
     }
-    buyer.books
+    buyer.observations
 }
 
-/// Kills one service or the other, or both, and now and then the leader with them, while orders are begun.
-async fn kill_often(cluster: &mut Cluster, services: &mut [OrderService], numbers: &AtomicUsize) {
+/// Repeatedly kills and restarts one or both order services, and periodically the leader too, while buyers place orders.
+async fn kill_repeatedly(cluster: &mut Cluster, services: &mut [OrderService], orders_started: &AtomicUsize) {
     let mut dead = None;
     for kill in 1..=kills() {
-        let next = numbers.load(Ordering::Relaxed) + ORDERS_PER_KILL + fastrand::usize(..ORDERS_PER_KILL);
-        eventually("so many orders have begun", || async {
-            (numbers.load(Ordering::Relaxed) >= next).then_some(())
+        let next =
+            orders_started.load(Ordering::Relaxed) + ORDERS_PER_KILL + fastrand::usize(..ORDERS_PER_KILL);
+        eventually("enough orders have started since the last kill", || async {
+            (orders_started.load(Ordering::Relaxed) >= next).then_some(())
         })
         .await;
         let both = fastrand::u8(..4) == 0;
@@ -242,7 +259,7 @@ async fn row(node: &Http, item: &str) -> Value {
     node.get(&format!("/inventory/S1/items/{item}")).await.expect(200).body
 }
 
-/// All orders of the cluster, by id.
+/// Returns all orders in the cluster, by order id.
 async fn orders(node: &Http) -> BTreeMap<String, Value> {
     let (mut all, mut path) = (BTreeMap::new(), "/orders?limit=1000".to_owned());
     loop {
@@ -257,9 +274,9 @@ async fn orders(node: &Http) -> BTreeMap<String, Value> {
     }
 }
 
-/// Waits until nothing is under way any more: all that nobody paid has expired, and all that is owed was given back.
-async fn settled(node: &Http) {
-    eventually("what nobody paid has expired, and what is owed is settled", || async {
+/// Waits until every unpaid order and open hold has expired and every due refund is settled.
+async fn wait_until_settled(node: &Http) {
+    eventually("unpaid orders and holds expire, and due refunds are settled", || async {
         let status = node.get("/cluster").await;
         let is_open = |name: &str| status.body[name].as_u64() != Some(0);
         (!["ordersPlaced", "refundsDue", "holdsOpen"].into_iter().any(is_open)).then_some(())
@@ -267,28 +284,28 @@ async fn settled(node: &Http) {
     .await;
 }
 
-/// Compares an order with what its buyer was told: only time, and a refund, may have changed it since.
-fn assert_told(id: &str, told: &Told, order: &Value) {
+/// Asserts that an order matches the last response to its buyer. Only expiry or a settled refund may have changed it since.
+fn assert_matches_observed(id: &str, observed: &ObservedOrder, order: &Value) {
     let status = text(&order["status"]);
-    let has_expired = told.status == "PLACED" && status == "EXPIRED";
-    let is_expected = status == told.status || has_expired;
-    assert!(is_expected, "{id}: {told:?}, but it is {order}");
+    let has_expired = observed.status == "PLACED" && status == "EXPIRED";
+    let is_expected = status == observed.status || has_expired;
+    assert!(is_expected, "{id}: the buyer observed {observed:?}, but the cluster has {order}");
     let payments: BTreeMap<String, String> = order["payments"]
         .as_array()
         .expect("payments")
         .iter()
-        .map(|one| (text(&one["paymentId"]), text(&one["status"])))
+        .map(|payment| (text(&payment["paymentId"]), text(&payment["status"])))
         .collect();
-    assert_eq!(payments.keys().collect::<Vec<_>>(), told.payments.keys().collect::<Vec<_>>(), "{id}");
-    for (payment, was) in &told.payments {
-        let is = payments[payment].as_str();
-        let was = if was == "REFUND_DUE" { "REFUNDED" } else { was };
-        assert_eq!(is, was, "{payment}: {told:?}");
+    assert_eq!(payments.keys().collect::<Vec<_>>(), observed.payments.keys().collect::<Vec<_>>(), "{id}");
+    for (payment, expected) in &observed.payments {
+        let actual = payments[payment].as_str();
+        let expected = if expected == "REFUND_DUE" { "REFUNDED" } else { expected };
+        assert_eq!(actual, expected, "{payment}: {observed:?}");
     }
 }
 
 #[tokio::test]
-async fn two_services_and_leaders_that_die_at_any_moment_leave_every_order_as_its_buyer_was_told() {
+async fn orders_match_their_responses_after_repeated_service_and_leader_crashes() {
     let mut cluster = Cluster::start(3).await;
     for (item, available) in STOCK {
         create(&mut cluster, item, available).await;
@@ -304,68 +321,79 @@ async fn two_services_and_leaders_that_die_at_any_moment_leave_every_order_as_it
     .concat();
     let mut services =
         [OrderService::start(&cluster, &flags).await, OrderService::start(&cluster, &flags).await];
-    let (numbers, is_over) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+    let (orders_started, should_stop) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
     let mut buyers = tokio::task::JoinSet::new();
     for _ in 0..BUYERS {
-        let https = services.iter().map(|service| service.http()).collect();
-        buyers.spawn(shop(https, numbers.clone(), is_over.clone()));
+        let clients = services.iter().map(|service| service.http()).collect();
+        buyers.spawn(run_buyer(clients, orders_started.clone(), should_stop.clone()));
     }
-    kill_often(&mut cluster, &mut services, &numbers).await;
-    is_over.store(true, Ordering::Relaxed);
-    let mut books = Books::default();
-    for mut one in buyers.join_all().await {
-        books.orders.append(&mut one.orders);
-        books.refused.append(&mut one.refused);
-        for (item, qty) in one.sold_by_holds {
-            *books.sold_by_holds.entry(item).or_default() += qty;
+    kill_repeatedly(&mut cluster, &mut services, &orders_started).await;
+    should_stop.store(true, Ordering::Relaxed);
+    let mut observations = Observations::default();
+    for mut of_buyer in buyers.join_all().await {
+        observations.orders.append(&mut of_buyer.orders);
+        observations.refused.append(&mut of_buyer.refused);
+        for (item, qty) in of_buyer.sold_by_holds {
+            *observations.sold_by_holds.entry(item).or_default() += qty;
         }
     }
     let node = cluster.leader_http().await;
-    settled(&node).await;
+    wait_until_settled(&node).await;
 
     let all = orders(&node).await;
-    assert_eq!(all.keys().collect::<Vec<_>>(), books.orders.keys().collect::<Vec<_>>(), "one order each");
-    books.orders.iter().for_each(|(id, told)| assert_told(id, told, &all[id]));
-    for id in &books.refused {
+    assert_eq!(
+        all.keys().collect::<Vec<_>>(),
+        observations.orders.keys().collect::<Vec<_>>(),
+        "the cluster has exactly the acknowledged orders"
+    );
+    observations.orders.iter().for_each(|(id, observed)| assert_matches_observed(id, observed, &all[id]));
+    for id in &observations.refused {
         node.get(&format!("/orders/{id}")).await.expect_problem(404, "unknown_order");
     }
     for (item, opening) in STOCK {
-        let paid: u64 = books
+        let paid: u64 = observations
             .orders
             .values()
-            .filter(|told| told.item == item && told.status == "PAID")
-            .map(|told| told.qty)
+            .filter(|observed| observed.item == item && observed.status == "PAID")
+            .map(|observed| observed.qty)
             .sum();
-        let sold = paid + books.sold_by_holds.get(item).copied().unwrap_or(0);
+        let sold = paid + observations.sold_by_holds.get(item).copied().unwrap_or(0);
         let stock = row(&node, item).await;
         assert_eq!((&stock["sold"], &stock["reserved"]), (&json!(sold), &json!(0)), "{stock}");
         assert_eq!(stock["available"], json!(opening - sold), "{stock}");
         assert!(sold > 0, "nothing was sold of {item}");
     }
-    let asked = refunder.asked();
-    let owed: Vec<&String> = books
+    let refund_requests = refunder.asked();
+    let refunds_due: Vec<&String> = observations
         .orders
         .values()
-        .flat_map(|told| &told.payments)
+        .flat_map(|observed| &observed.payments)
         .filter(|(_, status)| matches!(status.as_str(), "REFUND_DUE" | "REFUNDED"))
         .map(|(payment, _)| payment)
         .collect();
-    let mut keys: Vec<&String> = owed.clone();
+    let mut keys: Vec<&String> = refunds_due.clone();
     keys.sort();
-    assert_eq!(asked.keys().collect::<Vec<_>>(), keys, "each that is owed was asked for under its own key");
-    assert!(asked.values().all(|times| times.iter().all(|told| *told == times[0])), "always for the same");
+    assert_eq!(
+        refund_requests.keys().collect::<Vec<_>>(),
+        keys,
+        "each due refund was requested under its own key"
+    );
     assert!(
-        !owed.is_empty() && !books.refused.is_empty(),
-        "{} owed, {} refused",
-        owed.len(),
-        books.refused.len()
+        refund_requests.values().all(|bodies| bodies.iter().all(|body| *body == bodies[0])),
+        "every retry of a refund has the same body"
+    );
+    assert!(
+        !refunds_due.is_empty() && !observations.refused.is_empty(),
+        "the run must cover both cases: {} refunds due, {} orders refused",
+        refunds_due.len(),
+        observations.refused.len()
     );
     cluster.equal_digests().await;
     cluster.audit().await;
 }
 
 #[tokio::test]
-async fn a_refund_that_was_taken_when_the_service_died_is_asked_for_again_under_the_same_key() {
+async fn a_refund_accepted_just_before_a_crash_is_sent_again_under_the_same_key() {
     let mut cluster = Cluster::start(3).await;
     create(&mut cluster, PLENTY, 10).await;
     let refunder = Refunder::start(204).await;
@@ -378,18 +406,19 @@ async fn a_refund_that_was_taken_when_the_service_died_is_asked_for_again_under_
     http.post(&format!("/orders/{id}/cancel"), json!({})).await.expect(200);
     let paid = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 5, "currency": "EUR"});
     http.post(&format!("/orders/{id}/payment"), paid).await.expect(200);
-    let asked = || async { (!refunder.asked().is_empty()).then_some(()) };
-    eventually("the refund is asked for", asked).await;
-    // Nobody can settle it now; it is taken all the same, and the service knows that when it dies.
+    let is_requested = || async { (!refunder.asked().is_empty()).then_some(()) };
+    eventually("the receiver gets the refund request", is_requested).await;
+    // With every node down, the service cannot record the refund as settled. The receiver accepts the refund, and the service is
+    // killed after it has seen that response.
     for node in &mut cluster.nodes {
         node.kill().await;
     }
     refunder.answer(204);
-    eventually("the service has heard that it was taken", || async {
-        let numbers = http.get("/metrics").await.text;
-        let is_taken =
+    eventually("the service sees that the receiver accepted the refund", || async {
+        let metrics = http.get("/metrics").await.text;
+        let is_accepted =
             |line: &str| line.starts_with("holdfast_order_refunds_announced_total ") && !line.ends_with(" 0");
-        numbers.lines().any(is_taken).then_some(())
+        metrics.lines().any(is_accepted).then_some(())
     })
     .await;
     service.kill().await;
@@ -398,15 +427,23 @@ async fn a_refund_that_was_taken_when_the_service_died_is_asked_for_again_under_
     }
     let node = cluster.leader_http().await;
     let order = node.get(&format!("/orders/{id}")).await.expect(200);
-    assert_eq!(order.body["payments"][0]["status"], "REFUND_DUE", "it was not settled: {order:?}");
+    assert_eq!(order.body["payments"][0]["status"], "REFUND_DUE", "the refund must still be due: {order:?}");
     service.run();
-    eventually("it is settled", || async {
+    eventually("the refund is settled", || async {
         let order = node.get(&format!("/orders/{id}")).await.body;
         (order["payments"][0]["status"] == "REFUNDED").then_some(())
     })
     .await;
-    let asked = refunder.asked();
-    assert_eq!(asked.keys().collect::<Vec<_>>(), ["p1"], "under the payment's id alone");
-    assert!(asked["p1"].len() > 1 && asked["p1"].iter().all(|told| *told == asked["p1"][0]), "{asked:?}");
+    let refund_requests = refunder.asked();
+    assert_eq!(
+        refund_requests.keys().collect::<Vec<_>>(),
+        ["p1"],
+        "the payment id is the only idempotency key"
+    );
+    assert!(
+        refund_requests["p1"].len() > 1
+            && refund_requests["p1"].iter().all(|body| *body == refund_requests["p1"][0]),
+        "{refund_requests:?}"
+    );
     cluster.audit().await;
 }

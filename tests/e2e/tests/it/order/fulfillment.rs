@@ -4,7 +4,7 @@ use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventual
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// A one-node cluster with `on_hand` units of item A in store S1, and a client of the node.
+/// Starts a single-node cluster with `on_hand` units of item A in store S1, and returns it with a client of the node.
 async fn stocked(on_hand: u64) -> (Cluster, Http) {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
@@ -18,7 +18,7 @@ fn lines(qty: u64) -> Value {
     json!([{"storeId": "S1", "itemId": "A", "qty": qty}])
 }
 
-/// The row's `onHand`, `reserved`, `committed` and `sold`.
+/// Returns the `onHand`, `reserved`, `committed` and `sold` quantities of item A in store S1.
 async fn stock(node: &Http) -> [i64; 4] {
     let row = node.get("/inventory/S1/items/A").await.expect(200).body;
     ["onHand", "reserved", "committed", "sold"].map(|name| row[name].as_i64().unwrap())
@@ -111,16 +111,20 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
     assert_eq!((&state["status"], &state["payments"][0]["status"]), (&json!("PAID"), &json!("ACCEPTED")));
     assert_eq!(stock(&node).await, [5, 2, 2, 0]);
 
-    let asked = refunder.asked();
-    assert_eq!((asked.len(), state["refunds"].as_array().unwrap().len()), (3, 2), "{asked:?}");
+    let refund_requests = refunder.asked();
+    assert_eq!(
+        (refund_requests.len(), state["refunds"].as_array().unwrap().len()),
+        (3, 2),
+        "{refund_requests:?}"
+    );
     let part_of =
         |order: &Value| json!({"orderId": order["orderId"], "paymentId": "p1", "reference": "web 7"});
     let expected = json!({"refundId": "Köln 7", "lines": lines(1), "amountMinor": 225, "currency": "EUR", "partOf": part_of(&first)});
-    assert_eq!(asked[first["refunds"][0]["idempotencyKey"].as_str().unwrap()], [expected]);
+    assert_eq!(refund_requests[first["refunds"][0]["idempotencyKey"].as_str().unwrap()], [expected]);
     for refund in state["refunds"].as_array().unwrap() {
         let id = refund["refundId"].as_str().unwrap();
         let unpriced = json!({"refundId": id, "lines": lines(1), "amountMinor": null, "currency": null, "partOf": part_of(&state)});
-        assert_eq!(asked[id], [unpriced]);
+        assert_eq!(refund_requests[id], [unpriced]);
     }
     cluster.audit().await;
 }
@@ -143,10 +147,17 @@ async fn a_refund_that_is_in_flight_during_a_crash_is_sent_again_under_the_same_
     service.run();
     service.ready().await;
     assert_eq!(settled(&node, &order).await["refunds"][0]["status"], "REFUNDED");
-    let (asked, id) = (refunder.asked(), cancelled["refunds"][0]["refundId"].as_str().unwrap());
-    assert_eq!(asked.keys().collect::<Vec<_>>(), [id]);
-    assert!(asked[id].len() >= 2 && asked[id].iter().all(|message| *message == asked[id][0]), "{asked:?}");
-    assert_eq!(asked[id][0]["amountMinor"], 900, "cancelling a whole order refunds the payment's amount");
+    let (refund_requests, id) = (refunder.asked(), cancelled["refunds"][0]["refundId"].as_str().unwrap());
+    assert_eq!(refund_requests.keys().collect::<Vec<_>>(), [id]);
+    assert!(
+        refund_requests[id].len() >= 2
+            && refund_requests[id].iter().all(|message| *message == refund_requests[id][0]),
+        "{refund_requests:?}"
+    );
+    assert_eq!(
+        refund_requests[id][0]["amountMinor"], 900,
+        "cancelling a whole order refunds the payment's amount"
+    );
     assert_eq!(stock(&node).await, [2, 0, 0, 0]);
     cluster.audit().await;
 }
@@ -157,19 +168,19 @@ async fn a_payment_for_replaced_lines_sells_nothing_and_is_refunded_whole() {
     let refunder = Refunder::start(204).await;
     let service = OrderService::start(&cluster, &["--refund-url", &refunder.url]).await;
     let shop = service.http();
-    let seen = shop.post("/orders", json!({"lines": lines(1)})).await.expect(201).body;
-    let order = path_of(&seen);
+    let original = shop.post("/orders", json!({"lines": lines(1)})).await.expect(201).body;
+    let order = path_of(&original);
     let current = put(&shop, &format!("{order}/lines"), json!({"lines": lines(3)})).await.expect(200).body;
     let pay = async |payment: &str, version: &Value| {
         let body = json!({"paymentId": payment, "outcome": "SUCCEEDED", "holdId": version["holdId"]});
         shop.post(&format!("{order}/payment"), body).await.expect(200).body
     };
 
-    assert_eq!(pay("p1", &seen).await["status"], "PLACED");
+    assert_eq!(pay("p1", &original).await["status"], "PLACED");
     assert_eq!(settled(&shop, &order).await["payments"][0]["status"], "REFUNDED");
     assert_eq!(stock(&node).await, [5, 3, 0, 0]);
     let whole = json!({
-        "orderId": seen["orderId"], "paymentId": "p1", "amountMinor": null, "currency": null, "reference": null,
+        "orderId": original["orderId"], "paymentId": "p1", "amountMinor": null, "currency": null, "reference": null,
     });
     assert_eq!(json!(refunder.asked()), json!({"p1": [whole]}));
 
@@ -226,8 +237,8 @@ async fn carts_and_unpaid_orders_are_extended_but_never_shortened() {
             assert_eq!(extended.header("idempotency-replayed"), "", "each request gets its own key");
         }
         for replayed in ["", "true"] {
-            let answer = shop.post_with_key(&extend, path, json!({"ttlSeconds": 2400})).await.expect(200);
-            assert_eq!(answer.header("idempotency-replayed"), replayed, "the caller's key is kept");
+            let response = shop.post_with_key(&extend, path, json!({"ttlSeconds": 2400})).await.expect(200);
+            assert_eq!(response.header("idempotency-replayed"), replayed, "the caller's key is kept");
         }
     }
 

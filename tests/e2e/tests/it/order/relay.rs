@@ -1,4 +1,5 @@
-//! The order service by black box: what it adds, what it passes on, and what is left when it dies.
+//! Black-box tests of the order service: the defaults that it adds, the requests that it relays to the cluster, and its recovery
+//! after a crash.
 
 use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
@@ -26,8 +27,8 @@ async fn pay(http: &Http, order: &str, payment: &str, outcome: &str) -> HttpResp
     http.post(&format!("/orders/{order}/payment"), body).await
 }
 
-/// An order that has expired.
-async fn expired(http: &Http, item: &str, qty: u64) -> String {
+/// Places an order with a TTL of one second, waits until it expires, and returns its id.
+async fn expired_order(http: &Http, item: &str, qty: u64) -> String {
     let id = order_id();
     let body = json!({"orderId": id, "ttlSeconds": 1, "lines": lines(item, qty)});
     http.post("/orders", body).await.expect(201);
@@ -40,15 +41,15 @@ async fn expired(http: &Http, item: &str, qty: u64) -> String {
 }
 
 #[tokio::test]
-async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
+async fn the_service_adds_a_default_ttl_and_relays_the_order_lifecycle() {
     let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 10).await;
     let mut service = OrderService::start(&cluster, &["--order-ttl-seconds", "300"]).await;
     let (http, node) = (service.http(), cluster.leader_http().await);
 
     let placed = http.post("/orders", json!({"lines": lines("A", 2)})).await.expect(201);
-    let left = placed.body["expiresInMs"].as_u64().unwrap();
-    assert!((200_000..=300_000).contains(&left), "the service's own end: {placed:?}");
+    let expires_in_ms = placed.body["expiresInMs"].as_u64().unwrap();
+    assert!((200_000..=300_000).contains(&expires_in_ms), "the service's default TTL applies: {placed:?}");
     assert_eq!(
         (placed.header("holdfast-applied-seq").is_empty(), placed.header("holdfast-leader")),
         (false, "")
@@ -59,7 +60,7 @@ async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
     let replaced = http.send(Method::PUT, &format!("{path}/lines"), &[], other).await.expect(200);
     assert_eq!(replaced.body["lines"][0]["reserved"], 3);
 
-    // Payments repeated, out of order, and against what was said before.
+    // Payment notifications arrive twice, out of order, and with outcomes that contradict earlier ones.
     assert_eq!(pay(&http, &id, "p1", "FAILED").await.expect(200).body["status"], "PLACED");
     assert_eq!(pay(&http, &id, "p2", "SUCCEEDED").await.expect(200).body["status"], "PAID");
     assert_eq!(pay(&http, &id, "p2", "SUCCEEDED").await.expect(200).header("idempotency-replayed"), "true");
@@ -67,8 +68,8 @@ async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
     assert_eq!(pay(&http, &id, "p1", "SUCCEEDED").await.expect(200).body["refundDue"], true);
     http.post(&format!("{path}/cancel"), json!({})).await.expect_problem(409, "order_conflict");
     assert_eq!(http.get(&path).await.expect(200).body, node.get(&path).await.expect(200).body);
-    let owed = http.get("/orders?status=REFUND_DUE&limit=5").await.expect(200).body;
-    assert_eq!(owed["orders"][0]["orderId"], json!(id));
+    let refund_due = http.get("/orders?status=REFUND_DUE&limit=5").await.expect(200).body;
+    assert_eq!(refund_due["orders"][0]["orderId"], json!(id));
     let refund = json!({"paymentId": "p1"});
     assert_eq!(http.post(&format!("{path}/refund"), refund).await.expect(200).body["refundDue"], false);
 
@@ -91,42 +92,50 @@ async fn an_order_gets_an_end_and_lives_as_it_does_on_a_node() {
     pay(&http, &id, "p9", "MAYBE").await.expect_problem(400, "malformed");
     http.get("/nowhere").await.expect_problem(404, "unknown_route");
     http.send(Method::DELETE, "/orders", &[], None).await.expect_problem(405, "method_not_allowed");
-    let numbers = http.get("/metrics").await.expect(200).text;
-    assert!(numbers.contains("\nholdfast_order_ready 1\n"), "{numbers}");
+    let metrics = http.get("/metrics").await.expect(200).text;
+    assert!(metrics.contains("\nholdfast_order_ready 1\n"), "{metrics}");
     cluster.audit().await;
     assert_eq!(service.stop().await, 0);
 }
 
 #[tokio::test]
-async fn a_payment_that_comes_late_is_sold_or_owed_as_the_policy_says() {
+async fn a_late_payment_reacquires_stock_or_is_refunded_according_to_the_policy() {
     let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 5).await;
     let selling = OrderService::start(&cluster, &[]).await;
     let refunding = OrderService::start(&cluster, &["--late-payments", "refund"]).await;
     let node = cluster.leader_http().await;
 
-    let id = expired(&selling.http(), "A", 3).await;
+    let id = expired_order(&selling.http(), "A", 3).await;
     let sold = pay(&selling.http(), &id, "p1", "SUCCEEDED").await.expect(200).body;
     assert_eq!((&sold["status"], &row(&node, "A").await["sold"]), (&json!("PAID"), &json!(3)));
 
-    let id = expired(&selling.http(), "A", 2).await;
+    let id = expired_order(&selling.http(), "A", 2).await;
     node.post("/inventory/S1/items/A/reserve", json!({"qty": 1})).await.expect(201);
-    let owed = pay(&selling.http(), &id, "p1", "SUCCEEDED").await.expect(200).body;
-    assert_eq!((&owed["status"], &owed["refundDue"]), (&json!("EXPIRED"), &json!(true)), "the stock is gone");
+    let refund_due = pay(&selling.http(), &id, "p1", "SUCCEEDED").await.expect(200).body;
+    assert_eq!(
+        (&refund_due["status"], &refund_due["refundDue"]),
+        (&json!("EXPIRED"), &json!(true)),
+        "the stock is gone"
+    );
 
     let http = refunding.http();
-    let id = expired(&http, "A", 1).await;
-    let owed = pay(&http, &id, "p1", "SUCCEEDED").await.expect(200).body;
-    assert_eq!((&owed["status"], &owed["refundDue"]), (&json!("EXPIRED"), &json!(true)), "by policy");
-    let id = expired(&http, "A", 1).await;
+    let id = expired_order(&http, "A", 1).await;
+    let refund_due = pay(&http, &id, "p1", "SUCCEEDED").await.expect(200).body;
+    assert_eq!(
+        (&refund_due["status"], &refund_due["refundDue"]),
+        (&json!("EXPIRED"), &json!(true)),
+        "the policy is to refund"
+    );
+    let id = expired_order(&http, "A", 1).await;
     let body = json!({"paymentId": "p2", "outcome": "SUCCEEDED", "reacquire": true});
     let sold = http.post(&format!("/orders/{id}/payment"), body).await.expect(200).body;
-    assert_eq!(sold["status"], "PAID", "what the caller says stands");
+    assert_eq!(sold["status"], "PAID", "the request's `reacquire` overrides the policy");
     cluster.audit().await;
 }
 
 #[tokio::test]
-async fn one_key_has_one_effect_through_two_services_at_once() {
+async fn an_idempotency_key_deduplicates_concurrent_requests_to_two_services() {
     let mut cluster = Cluster::start(1).await;
     create(&mut cluster, "A", 100).await;
     let services = [OrderService::start(&cluster, &[]).await, OrderService::start(&cluster, &[]).await];
@@ -143,9 +152,9 @@ async fn one_key_has_one_effect_through_two_services_at_once() {
     let mut first = 0;
     while let Some(done) = sent.join_next().await {
         let (key, order, hold) = done.unwrap();
-        for answer in [&order, &hold] {
-            let is_first = answer.header("idempotency-replayed").is_empty();
-            assert_eq!(answer.status, if is_first { 201 } else { 200 }, "{answer:?}");
+        for response in [&order, &hold] {
+            let is_first = response.header("idempotency-replayed").is_empty();
+            assert_eq!(response.status, if is_first { 201 } else { 200 }, "{response:?}");
             first += usize::from(is_first);
         }
         orders.insert((key, order.body["orderId"].as_str().unwrap().to_owned()));
@@ -156,7 +165,7 @@ async fn one_key_has_one_effect_through_two_services_at_once() {
     let other = services[0].http().post_with_key("/orders", "k0", json!({"lines": lines("A", 1)})).await;
     other.expect_problem(422, "idempotency_key_reused");
 
-    // The same payment through both at once.
+    // Reporting the same payment to both services concurrently sells the stock only once.
     let id = &orders.first().unwrap().1;
     let (one, two) = (services[0].http(), services[1].http());
     let (one, two) = tokio::join!(pay(&one, id, "p1", "SUCCEEDED"), pay(&two, id, "p1", "SUCCEEDED"));
@@ -192,7 +201,7 @@ async fn a_line_is_reserved_confirmed_and_released_without_an_order() {
 }
 
 #[tokio::test]
-async fn a_refund_that_is_due_is_announced_until_it_is_settled_whatever_dies() {
+async fn a_due_refund_is_retried_until_settled_across_receiver_errors_and_a_service_crash() {
     let mut cluster = Cluster::start(3).await;
     create(&mut cluster, "A", 10).await;
     let refunder = Refunder::start(500).await;
@@ -209,30 +218,34 @@ async fn a_refund_that_is_due_is_announced_until_it_is_settled_whatever_dies() {
         id
     };
     let first = cancelled(&http, "p1").await;
-    eventually("it is tried again", || async {
-        (refunder.asked().get("p1").is_some_and(|asked| asked.len() > 2)).then_some(())
+    eventually("the refund request is retried", || async {
+        (refunder.asked().get("p1").is_some_and(|attempts| attempts.len() > 2)).then_some(())
     })
     .await;
     service.kill().await;
-    // What became due while no service ran is found in the list.
+    // After a restart, the service lists the `REFUND_DUE` orders to find refunds that became due while it was down.
     let node = cluster.leader_http().await;
     cancelled(&node, "p2").await;
     refunder.answer(204);
     service.run();
     service.ready().await;
     let settled = || async {
-        let owed = node.get("/orders?status=REFUND_DUE").await;
-        (owed.status == 200 && owed.body["orders"] == json!([])).then_some(())
+        let refund_due = node.get("/orders?status=REFUND_DUE").await;
+        (refund_due.status == 200 && refund_due.body["orders"] == json!([])).then_some(())
     };
-    eventually("both are settled", settled).await;
-    // What becomes due now is heard of from the feed.
+    eventually("both refunds are settled", settled).await;
+    // A running service learns of a newly due refund from the change feed.
     cancelled(&http, "p3").await;
-    eventually("the third is settled", settled).await;
-    let asked = refunder.asked();
-    assert_eq!(asked.keys().collect::<Vec<_>>(), ["p1", "p2", "p3"], "under the payment's id, each");
-    let told = &asked["p1"][0];
+    eventually("the third refund is settled", settled).await;
+    let refund_requests = refunder.asked();
     assert_eq!(
-        (&told["orderId"], &told["amountMinor"], &told["currency"]),
+        refund_requests.keys().collect::<Vec<_>>(),
+        ["p1", "p2", "p3"],
+        "each refund's idempotency key is its payment id"
+    );
+    let first_request = &refund_requests["p1"][0];
+    assert_eq!(
+        (&first_request["orderId"], &first_request["amountMinor"], &first_request["currency"]),
         (&json!(first), &json!(5), &json!("EUR"))
     );
     let order = node.get(&format!("/orders/{first}")).await.expect(200).body;

@@ -1,4 +1,5 @@
-//! Who may ask for what, with real processes: every route of every service with every kind of credentials.
+//! Authentication and authorization with real processes: every route of every service is called with every kind of credential. Also
+//! covers the audit log and rate limits.
 
 use holdfast_api::access::{Access, NODE, Need, SYNC, Scope};
 use holdfast_e2e::{ADMIN_KEY, Cluster, Http, HttpResponse, Issuer, Node, OrderService, Sync, eventually};
@@ -14,34 +15,34 @@ const TRANSFER: [&str; 2] =
 const SUBSCRIPTION: [&str; 2] =
     ["W-01981c50-0000-7000-8000-000000000001", "W-01981c50-0000-7000-8000-000000000002"];
 const GROUP: [&str; 2] = ["first", "second"];
-/// The ledger records of the receipts that follow the creation of the three rows.
+/// The ledger sequence numbers of the receipts that `seed_records` posts in S1 and S2, after it has created three rows.
 const RECEIPT_SEQ: [&str; 2] = ["4", "5"];
 
-/// Makes a key and returns its secret.
+/// Creates an API key, retrying while the administrator is rate limited, and returns the key's secret.
 pub async fn key(admin: &Http, name: &str, roles: &[&str], stores: Option<&[&str]>) -> String {
-    let made = eventually("the administrator may ask again", || async {
-        let made = admin.post("/keys", json!({"name": name, "roles": roles, "stores": stores})).await;
-        (made.status != 429).then_some(made)
+    let created = eventually("the administrator is not rate limited", || async {
+        let created = admin.post("/keys", json!({"name": name, "roles": roles, "stores": stores})).await;
+        (created.status != 429).then_some(created)
     });
-    made.await.expect(201).body["secret"].as_str().expect("the node made it").to_owned()
+    created.await.expect(201).body["secret"].as_str().expect("the response has the secret").to_owned()
 }
 
-/// A file with the key that services show for themselves.
-async fn own_key(admin: &Http) -> NamedTempFile {
+/// Creates the API key with which the order and sync services authenticate to the cluster, and returns a file with its secret.
+async fn service_key_file(admin: &Http) -> NamedTempFile {
     let file = NamedTempFile::new().unwrap();
     std::fs::write(&file, key(admin, "services", &["admin"], None).await).unwrap();
     file
 }
 
-/// What administrators did, as these nodes have written it down: the lines that have all of `parts`.
-fn trail(cluster: &Cluster, parts: &[&str]) -> Vec<String> {
+/// Returns the audit log lines, from all nodes, that contain every string in `parts`.
+fn audit_log_lines(cluster: &Cluster, parts: &[&str]) -> Vec<String> {
     let output: Vec<String> = cluster.nodes.iter().map(Node::output).collect();
     let lines = output.iter().flat_map(|output| output.lines()).filter(|line| line.contains("administered"));
     lines.filter(|line| parts.iter().all(|part| line.contains(part))).map(str::to_owned).collect()
 }
 
-/// Rows, holds, orders, transfers, subscriptions and groups in the stores S1 and S2.
-async fn stock(admin: &Http) {
+/// Creates a row in each of S1, S2 and S3, and a receipt, hold, order, transfer, subscription and group in each of S1 and S2.
+async fn seed_records(admin: &Http) {
     for store in ["S1", "S2", "S3"] {
         let new = json!({"storeId": store, "itemId": "A", "available": 100});
         admin.post("/admin/newSKU", new).await.expect(201);
@@ -49,50 +50,50 @@ async fn stock(admin: &Http) {
     for store in ["S1", "S2"] {
         admin.post(&format!("/inventory/{store}/items/A/receive"), json!({"qty": 1})).await.expect(200);
     }
-    for (place, store) in ["S1", "S2"].into_iter().enumerate() {
+    for (store_index, store) in ["S1", "S2"].into_iter().enumerate() {
         let lines = json!([{"storeId": store, "itemId": "A", "qty": 1}]);
-        admin.post("/holds", json!({"holdId": HOLD[place], "lines": lines})).await.expect(201);
-        admin.post("/orders", json!({"orderId": ORDER[place], "lines": lines})).await.expect(201);
-        let sent = json!({"transferId": TRANSFER[place], "itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1});
+        admin.post("/holds", json!({"holdId": HOLD[store_index], "lines": lines})).await.expect(201);
+        admin.post("/orders", json!({"orderId": ORDER[store_index], "lines": lines})).await.expect(201);
+        let sent = json!({"transferId": TRANSFER[store_index], "itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1});
         admin.post("/transfers", sent).await.expect(201);
-        let mut webhook = body_of("POST", "/subscriptions", place);
-        webhook["subscriptionId"] = SUBSCRIPTION[place].into();
+        let mut webhook = body_of("POST", "/subscriptions", store_index);
+        webhook["subscriptionId"] = SUBSCRIPTION[store_index].into();
         admin.post("/subscriptions", webhook).await.expect(201);
         let group = Some(json!({"storeIds": [store]}));
-        admin.send(Method::PUT, &format!("/groups/{}", GROUP[place]), &[], group).await.expect(200);
+        admin.send(Method::PUT, &format!("/groups/{}", GROUP[store_index]), &[], group).await.expect(200);
     }
 }
 
-/// A path of a route in one of the two stores.
-fn path_of(access: &Access, place: usize) -> String {
-    let store = ["S1", "S2"][place];
+/// Builds a request path for a route, using the records of store S1 (`store_index` 0) or S2 (1).
+fn path_of(access: &Access, store_index: usize) -> String {
+    let store = ["S1", "S2"][store_index];
     let path = access
         .path
         .replace("{storeId}", store)
         .replace("{itemId}", "A")
-        .replace("{holdId}", HOLD[place])
-        .replace("{orderId}", ORDER[place])
-        .replace("{transferId}", TRANSFER[place])
-        .replace("{groupId}", GROUP[place])
+        .replace("{holdId}", HOLD[store_index])
+        .replace("{orderId}", ORDER[store_index])
+        .replace("{transferId}", TRANSFER[store_index])
+        .replace("{groupId}", GROUP[store_index])
         .replace("{name}", "nobody")
         .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
-        .replace("{seq}", RECEIPT_SEQ[place])
-        .replace("{subscriptionId}", SUBSCRIPTION[place])
+        .replace("{seq}", RECEIPT_SEQ[store_index])
+        .replace("{subscriptionId}", SUBSCRIPTION[store_index])
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
-    // Without a store, these lists return the caller's own records instead of refusing it.
+    // Without a `storeId` parameter, these lists are filtered to the caller's stores instead of returning 403.
     let is_list = access.method == "GET" && ["/holds", "/orders", "/transfers"].contains(&access.path);
     let names_store = is_list || access.scope == Scope::Parameter;
     let of_store = if names_store { format!("storeId={store}") } else { String::new() };
-    // A feed has no end: a cursor that is none is refused once its caller was let in.
+    // An authorized feed request would stream forever, so it gets an invalid cursor, which is refused only after authorization.
     let after = if path.ends_with("/feed") { "&after=nothing" } else { "" };
     format!("{path}?{of_store}{after}")
 }
 
-/// A body for a route in one of the two stores; those that need none or whose path says it all get an empty one.
-fn body_of(method: &str, pattern: &str, place: usize) -> Value {
-    let store = ["S1", "S2"][place];
+/// Builds a request body for a route, using store S1 (`store_index` 0) or S2 (1). Routes that need no body get an empty object.
+fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
+    let store = ["S1", "S2"][store_index];
     let lines = json!([{"storeId": store, "itemId": "A", "qty": 1}]);
     match pattern {
         "/admin/newSKU" => json!({"storeId": store, "itemId": "B", "available": 1}),
@@ -111,8 +112,12 @@ fn body_of(method: &str, pattern: &str, place: usize) -> Value {
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),
-        path if path.ends_with("}/confirm") && path.starts_with("/inv") => json!({"holdId": HOLD[place]}),
-        path if path.ends_with("}/release") && path.starts_with("/inv") => json!({"holdId": HOLD[place]}),
+        path if path.ends_with("}/confirm") && path.starts_with("/inv") => {
+            json!({"holdId": HOLD[store_index]})
+        }
+        path if path.ends_with("}/release") && path.starts_with("/inv") => {
+            json!({"holdId": HOLD[store_index]})
+        }
         path if path.ends_with("/adjust") => json!({"delta": 1, "reason": "found"}),
         path if path.ends_with("/count") => json!({"counted": 100}),
         path if path.ends_with("/sale") || path.ends_with("/receive") && path.starts_with("/inv") => {
@@ -127,44 +132,45 @@ fn body_of(method: &str, pattern: &str, place: usize) -> Value {
             json!({"storeId": store, "direction": "TO_STORE", "reason": "r", "bodyBase64": ""})
         }
         "/keys" => json!({"name": "another", "roles": ["read"]}),
-        // Nothing that would change who leads, or by which settings.
+        // These bodies are deliberately invalid, so that an authorized request changes neither the leader nor the settings.
         "/cluster/leader" => json!({"to": 99}),
         "/config" => json!({"nothing": 0}),
         _ => json!({}),
     }
 }
 
-/// What is shown of an answer: whether it was let in, or by which code it was not.
-fn told(answer: &HttpResponse) -> String {
-    match answer.status {
-        401 | 403 => answer.code().to_owned(),
-        429 => panic!("nobody is to ask too often here: {answer:?}"),
-        _ => "let in".to_owned(),
+/// Returns the error code of a 401 or 403 response, or "allowed" if the request passed authorization.
+fn authorization_result(response: &HttpResponse) -> String {
+    match response.status {
+        401 | 403 => response.code().to_owned(),
+        429 => panic!("this test must not hit the rate limit: {response:?}"),
+        _ => "allowed".to_owned(),
     }
 }
 
-/// Somebody with a role: what it shows where it may act in all stores, and in S1 alone.
-struct Somebody {
+/// The credentials for one role: one is valid in all stores, and the other only in S1.
+struct RoleCredentials {
     role: Role,
-    everywhere: String,
-    in_one_store: String,
+    all_stores: String,
+    only_s1: String,
 }
 
-/// Whoever asks for each route.
+/// The valid and invalid credentials with which the test calls each route.
 struct Callers {
-    known: Vec<Somebody>,
+    by_role: Vec<RoleCredentials>,
     expired: String,
     tampered: String,
     revoked: String,
 }
 
 impl Callers {
-    /// Those who sell and look show tokens, the others keys; whoever is not to be let in would be an administrator.
+    /// Issues tokens for the read and sell roles, and API keys for the stock and admin roles. The expired, tampered and revoked
+    /// credentials all claim the admin role, so only authentication can refuse them.
     async fn make(admin: &Http, issuer: &Issuer) -> Self {
-        let mut known = Vec::new();
+        let mut by_role = Vec::new();
         for role in Role::ALL {
             let (name, roles, one) = (role.as_str(), &[role.as_str()][..], Some(&["S1"][..]));
-            let (everywhere, in_one_store) = match role {
+            let (all_stores, only_s1) = match role {
                 Role::Read | Role::Sell => {
                     (issuer.token(name, roles, None, 3600), issuer.token(name, roles, one, 3600))
                 }
@@ -172,63 +178,64 @@ impl Callers {
                     (key(admin, name, roles, None).await, key(admin, &format!("{name}1"), roles, one).await)
                 }
             };
-            known.push(Somebody { role, everywhere, in_one_store });
+            by_role.push(RoleCredentials { role, all_stores, only_s1 });
         }
         let revoked = key(admin, "gone", &["admin"], None).await;
         admin.send(Method::DELETE, "/keys/gone", &[], None).await.expect(200);
-        // The claims of one token with the signature of another.
+        // The tampered token combines an administrator's claims with the signature of a reader's token.
         let (reader, boss) =
             (issuer.token("reader", &["read"], None, 3600), issuer.token("boss", &["admin"], None, 3600));
         let (claims, signature) = (boss.rsplit_once('.').unwrap().0, reader.rsplit_once('.').unwrap().1);
         let tampered = format!("{claims}.{signature}");
-        Self { known, expired: issuer.token("boss", &["admin"], None, -3600), tampered, revoked }
+        Self { by_role, expired: issuer.token("boss", &["admin"], None, -3600), tampered, revoked }
     }
 
-    fn with(&self, role: Role) -> &Somebody {
-        self.known.iter().find(|somebody| somebody.role == role).expect("there is one of each")
+    fn for_role(&self, role: Role) -> &RoleCredentials {
+        self.by_role.iter().find(|credentials| credentials.role == role).expect("every role has credentials")
     }
 }
 
-/// A service, and a line for each of its routes of what it says to whom.
-struct Table<'a> {
+/// Checks the routes of one service, and prints a Markdown table row for each route with the result for each kind of credential.
+struct AccessTable<'a> {
     service: &'a str,
     http: Http,
     callers: &'a Callers,
 }
 
-impl Table<'_> {
-    fn head() {
+impl AccessTable<'_> {
+    fn print_header() {
         println!(
             "| service | route | no credentials | expired token | tampered token | revoked key | wrong role | wrong store | \
              right |\n|---|---|---|---|---|---|---|---|---|"
         );
     }
 
-    /// What somebody who shows `shown` is told of a route in one of the two stores.
-    async fn ask(&self, access: &Access, shown: Option<&str>, place: usize) -> String {
-        let (method, path) = (access.method.parse().unwrap(), path_of(access, place));
-        let body = (method != Method::GET).then(|| body_of(access.method, access.path, place));
-        told(&self.http.with_key(shown).send(method, &path, &[], body).await)
+    /// Calls a route with `credential` on the records of the store at `store_index`, and returns the authorization result.
+    async fn call(&self, access: &Access, credential: Option<&str>, store_index: usize) -> String {
+        let (method, path) = (access.method.parse().unwrap(), path_of(access, store_index));
+        let body = (method != Method::GET).then(|| body_of(access.method, access.path, store_index));
+        authorization_result(&self.http.with_key(credential).send(method, &path, &[], body).await)
     }
 
-    /// Has everybody ask for a route.
-    async fn line(&self, access: &Access) {
+    /// Calls a route with every kind of credential, asserts that only the authorized ones are allowed, and prints the table row.
+    async fn check_route(&self, access: &Access) {
         let (service, callers, route) =
             (self.service, self.callers, format!("{} {}", access.method, access.path));
-        let nobody = [None, Some(&callers.expired), Some(&callers.tampered), Some(&callers.revoked)];
+        let invalid_credentials =
+            [None, Some(&callers.expired), Some(&callers.tampered), Some(&callers.revoked)];
         let mut line = Vec::new();
-        for shown in nobody {
-            line.push(self.ask(access, shown.map(String::as_str), 0).await);
+        for credential in invalid_credentials {
+            line.push(self.call(access, credential.map(String::as_str), 0).await);
         }
         let (role, other) = match access.need {
             Need::Nothing => {
-                assert_eq!(line, ["let in"; 4], "{service}: {route}");
-                println!("| {service} | `{route}` | {} | – | – | let in |", line.join(" | "));
+                assert_eq!(line, ["allowed"; 4], "{service}: {route}");
+                println!("| {service} | `{route}` | {} | – | – | allowed |", line.join(" | "));
                 return;
             }
-            // In a batch each command needs its own role: here it is a reservation.
+            // Each command in a batch needs its own role. The test's batch has a reservation, which needs the sell role.
             Need::AnyRole if access.path == "/batch" => (Role::Sell, Some(Role::Stock)),
-            // Fulfillments and returns take the sell role or the stock role.
+            // Fulfillments and returns accept either the sell role or the stock role.
             Need::AnyRole if access.path.starts_with("/orders/") => (Role::Sell, Some(Role::Read)),
             Need::AnyRole | Need::Role(Role::Read) => (Role::Read, None),
             Need::Role(Role::Sell) => (Role::Sell, Some(Role::Stock)),
@@ -236,81 +243,82 @@ impl Table<'_> {
         };
         assert_eq!(line, ["unauthenticated"; 4], "{service}: {route}");
         line.push(match other {
-            Some(other) => self.ask(access, Some(&callers.with(other).everywhere), 0).await,
+            Some(other) => self.call(access, Some(&callers.for_role(other).all_stores), 0).await,
             None => "–".to_owned(),
         });
         line.push(match access.scope {
             Scope::NoStore => "–".to_owned(),
-            _ => self.ask(access, Some(&callers.with(role).in_one_store), 1).await,
+            _ => self.call(access, Some(&callers.for_role(role).only_s1), 1).await,
         });
-        let refused = line[4..].iter().all(|told| ["forbidden", "–"].contains(&told.as_str()));
+        let refused = line[4..].iter().all(|result| ["forbidden", "–"].contains(&result.as_str()));
         assert!(refused, "{service}: {route}: {line:?}");
-        // Whoever may comes last: it may change what the others were asked about.
-        line.push(self.ask(access, Some(&callers.with(role).everywhere), 0).await);
-        assert_eq!(line[6], "let in", "{service}: {route}");
+        // The authorized request goes last, because it may change the record that the other requests refer to.
+        line.push(self.call(access, Some(&callers.for_role(role).all_stores), 0).await);
+        assert_eq!(line[6], "allowed", "{service}: {route}");
         println!("| {service} | `{route}` | {} |", line.join(" | "));
     }
 }
 
-/// The routes of the order service, by its own description: each is one of the cluster's.
+/// Reads the order service's routes from its OpenAPI document, and returns the access rule of the matching node route for each.
 async fn routes_of_order(order: &Http) -> Vec<Access> {
     let document = order.get("/openapi.json").await.expect(200).body;
-    let paths = document["paths"].as_object().expect("it has paths").iter();
+    let paths = document["paths"].as_object().expect("the OpenAPI document has paths").iter();
     let routes = paths.flat_map(|(path, methods)| {
         methods.as_object().unwrap().keys().map(move |method| (method.to_uppercase(), path))
     });
-    let known = |(method, path): (String, &String)| {
+    let node_rule = |(method, path): (String, &String)| {
         *NODE
             .iter()
             .find(|access| access.method == method && access.path == path)
-            .expect("a route of the cluster")
+            .expect("the node has the same route")
     };
-    routes.map(known).collect()
+    routes.map(node_rule).collect()
 }
 
-/// `cargo test --workspace --test it security::every_route -- --nocapture` prints the table.
+/// To print the access table, run `cargo test --workspace --test it authorization::every_route -- --nocapture`.
 #[tokio::test]
-async fn every_route_lets_in_who_may_and_nobody_else() {
+async fn every_route_allows_only_authorized_callers() {
     let issuer = Issuer::make();
     let mut cluster = Cluster::start_with_auth(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
     let admin = cluster.leader_http().await;
-    stock(&admin).await;
+    seed_records(&admin).await;
     let callers = Callers::make(&admin, &issuer).await;
-    let own = own_key(&admin).await;
-    let own = ["--api-key-file", own.path().to_str().unwrap()];
-    let (order, sync) = (OrderService::start(&cluster, &own).await, Sync::start(&cluster, &own).await);
+    let service_key = service_key_file(&admin).await;
+    let service_key = ["--api-key-file", service_key.path().to_str().unwrap()];
+    let (order, sync) =
+        (OrderService::start(&cluster, &service_key).await, Sync::start(&cluster, &service_key).await);
 
-    Table::head();
-    let of_order = Table { service: "order", http: order.http(), callers: &callers };
+    AccessTable::print_header();
+    let of_order = AccessTable { service: "order", http: order.http(), callers: &callers };
     let routes = routes_of_order(&order.http()).await;
     assert!(routes.len() > 10, "{routes:?}");
     for access in &routes {
-        of_order.line(access).await;
+        of_order.check_route(access).await;
     }
-    let of_sync = Table { service: "sync", http: sync.http(), callers: &callers };
+    let of_sync = AccessTable { service: "sync", http: sync.http(), callers: &callers };
     for access in SYNC {
-        of_sync.line(access).await;
+        of_sync.check_route(access).await;
     }
-    let of_node = Table { service: "node", http: admin.clone(), callers: &callers };
+    let of_node = AccessTable { service: "node", http: admin.clone(), callers: &callers };
     for access in NODE {
-        of_node.line(access).await;
+        of_node.check_route(access).await;
     }
-    // What is in no table is closed, and what is not asked for by its own name is not told.
-    let seller = admin.with_key(Some(&callers.with(Role::Sell).everywhere));
+    // A path without an access rule is denied by default: only an administrator gets 404 for it.
+    let seller = admin.with_key(Some(&callers.for_role(Role::Sell).all_stores));
     seller.get("/nowhere").await.expect_problem(403, "forbidden");
     admin.get("/nowhere").await.expect_problem(404, "unknown_route");
-    let answer = admin.with_key(None).get("/cluster").await.expect_problem(401, "unauthenticated");
-    assert_eq!(answer.header("www-authenticate"), "Bearer");
+    let response = admin.with_key(None).get("/cluster").await.expect_problem(401, "unauthenticated");
+    assert_eq!(response.header("www-authenticate"), "Bearer");
 }
 
 #[tokio::test]
-async fn a_caller_is_the_actor_of_what_it_does_and_has_idempotency_keys_of_its_own() {
+async fn movements_record_the_caller_as_actor_and_idempotency_keys_are_scoped_per_caller() {
     let mut cluster = Cluster::start_with_auth(3, &[]).await;
     let admin = cluster.leader_http().await;
-    stock(&admin).await;
+    seed_records(&admin).await;
     let (one, other) =
         (key(&admin, "till-1", &["stock"], None).await, key(&admin, "till-2", &["stock"], None).await);
-    // Through a follower, which passes it on with its credentials.
+    // The requests go to a follower, which forwards them to the leader with the caller's credentials.
     let follower = cluster.follower_http().await;
     let path = "/inventory/S1/items/A/adjust";
     let found = json!({"delta": 3, "reason": "found"});
@@ -321,62 +329,66 @@ async fn a_caller_is_the_actor_of_what_it_does_and_has_idempotency_keys_of_its_o
         (again.body["version"].clone(), "true")
     );
     let others = follower.with_key(Some(&other)).post_with_key(path, "k", found).await.expect(200);
-    assert_eq!(others.header("idempotency-replayed"), "", "another caller's key is another key");
+    assert_eq!(others.header("idempotency-replayed"), "", "idempotency keys are scoped to the caller");
     let history = admin.get("/inventory/S1/items/A/movements?limit=2").await.expect(200);
     let actors: Vec<&str> = history.body["movements"]
         .as_array()
         .unwrap()
         .iter()
-        .map(|one| one["actor"].as_str().unwrap())
+        .map(|movement| movement["actor"].as_str().unwrap())
         .collect();
     assert_eq!(actors, ["till-2", "till-1"]);
-    // Keys are replicated, and their secrets are nowhere.
+    // API keys are replicated to every node, and their secrets appear in no node's log output.
     cluster.equal_digests().await;
     for node in &cluster.nodes {
         for secret in [one.as_str(), other.as_str(), ADMIN_KEY] {
-            assert!(!node.output().contains(secret), "a secret is in what node {} writes", node.id);
+            assert!(!node.output().contains(secret), "node {} logged a secret", node.id);
         }
     }
     admin.send(Method::DELETE, "/keys/till-1", &[], None).await.expect(200);
-    let gone = cluster.follower_http().await.with_key(Some(&one));
-    eventually("every node knows that the key is gone", || async {
-        (gone.get("/whoami").await.status == 401).then_some(())
+    let revoked_client = cluster.follower_http().await.with_key(Some(&one));
+    eventually("the follower rejects the revoked key", || async {
+        (revoked_client.get("/whoami").await.status == 401).then_some(())
     })
     .await;
 }
 
 #[tokio::test]
-async fn the_services_ask_the_cluster_who_their_callers_are_and_do_what_they_do_in_their_name() {
+async fn the_sync_service_authenticates_callers_through_the_cluster_and_acts_on_their_behalf() {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let admin = cluster.leader_http().await;
-    stock(&admin).await;
-    let own = own_key(&admin).await;
-    let own = ["--api-key-file", own.path().to_str().unwrap(), "--subscriptions-every-ms", "10"];
-    let sync = Sync::start(&cluster, &own).await;
+    seed_records(&admin).await;
+    let service_key = service_key_file(&admin).await;
+    let service_key =
+        ["--api-key-file", service_key.path().to_str().unwrap(), "--subscriptions-every-ms", "10"];
+    let sync = Sync::start(&cluster, &service_key).await;
     let boss = sync.http().with_key(Some(&key(&admin, "boss", &["admin"], Some(&["S1"])).await));
     let chief = sync.http().with_key(Some(&key(&admin, "chief", &["admin"], None).await));
     let till = sync.http().with_key(Some(&key(&admin, "till", &["stock"], Some(&["S1"])).await));
 
     let event = json!([{"eventId": "e1", "occurredAt": "2999-01-01T00:00:00Z", "type": "SALE", "itemId": "B", "qty": 1}]);
     till.post("/stores/S2/events", event.clone()).await.expect_problem(403, "forbidden");
-    let taken = till.post("/stores/S1/events", event).await.expect(207);
-    let letter = taken.body["results"][0]["deadLetterId"].as_str().expect("S1 has no B").to_owned();
+    let reported = till.post("/stores/S1/events", event).await.expect(207);
+    let letter = reported.body["results"][0]["deadLetterId"]
+        .as_str()
+        .expect("the sale of an unknown item is dead-lettered")
+        .to_owned();
     admin.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "B", "available": 9})).await.expect(201);
     chief.post(&format!("/dlq/{letter}/replay"), json!({})).await.expect(200);
     let history = admin.get("/inventory/S1/items/B/movements?limit=1").await.expect(200);
     assert_eq!(history.body["movements"][0]["actor"], "chief");
-    assert_eq!(trail(&cluster, &["DELETE", &letter, "\"chief\""]).len(), 1);
+    assert_eq!(audit_log_lines(&cluster, &["DELETE", &letter, "\"chief\""]).len(), 1);
 
     let webhook = json!({"url": "http://127.0.0.1:9/hook"});
-    let made = boss.post("/stores/S1/subscriptions", webhook).await.expect(201);
-    let made = made.body["subscriptionId"].as_str().unwrap().to_owned();
-    boss.send(Method::DELETE, &format!("/stores/S1/subscriptions/{made}"), &[], None).await.expect(200);
-    assert_eq!(trail(&cluster, &["POST", "\"/subscriptions\"", "\"boss\""]).len(), 1);
-    assert_eq!(trail(&cluster, &["DELETE", &made, "\"boss\""]).len(), 1);
-    // The service has looked at the secrets all the time, which is told once.
-    assert_eq!(trail(&cluster, &["GET", "\"/subscriptions\"", "\"services\""]).len(), 1);
+    let created = boss.post("/stores/S1/subscriptions", webhook).await.expect(201);
+    let created = created.body["subscriptionId"].as_str().unwrap().to_owned();
+    boss.send(Method::DELETE, &format!("/stores/S1/subscriptions/{created}"), &[], None).await.expect(200);
+    assert_eq!(audit_log_lines(&cluster, &["POST", "\"/subscriptions\"", "\"boss\""]).len(), 1);
+    assert_eq!(audit_log_lines(&cluster, &["DELETE", &created, "\"boss\""]).len(), 1);
+    // The sync service has polled the subscription secrets throughout the test, but the audit log records that only once.
+    assert_eq!(audit_log_lines(&cluster, &["GET", "\"/subscriptions\"", "\"services\""]).len(), 1);
 
-    eventually("the view is there for its store", || async {
+    eventually("the till can read its store's view", || async {
         (till.get("/state/S1/A").await.status == 200).then_some(())
     })
     .await;
@@ -384,15 +396,15 @@ async fn the_services_ask_the_cluster_who_their_callers_are_and_do_what_they_do_
 }
 
 #[tokio::test]
-async fn what_administrators_do_is_written_down_once_and_without_names_where_nobody_has_one() {
-    let mut asking = Cluster::start_with_auth(3, &["--rate-limit", "1000", "--log-level", "warn"]).await;
-    let admin = asking.leader_http().await;
+async fn admin_requests_are_audit_logged_once_and_have_no_actor_without_authentication() {
+    let mut secured = Cluster::start_with_auth(3, &["--rate-limit", "1000", "--log-level", "warn"]).await;
+    let admin = secured.leader_http().await;
     let boss = key(&admin, "boss", &["admin"], None).await;
-    let follower = asking.follower_http().await.with_key(Some(&boss));
+    let follower = secured.follower_http().await.with_key(Some(&boss));
     let revoked = follower.send(Method::DELETE, "/keys/nobody", &[], None).await;
     let revoked = revoked.expect_problem(404, "unknown_api_key");
     assert_eq!(revoked.headers.get_all("ratelimit").iter().count(), 1, "{revoked:?}");
-    assert_eq!(trail(&asking, &["\"/keys/nobody\""]).len(), 1, "by the leader alone");
+    assert_eq!(audit_log_lines(&secured, &["\"/keys/nobody\""]).len(), 1, "only the leader logs the request");
     follower.get("/cluster/backup").await.expect(200);
     follower.get("/subscriptions?secrets=1").await.expect(200);
     follower.get("/subscriptions").await.expect(200);
@@ -401,21 +413,21 @@ async fn what_administrators_do_is_written_down_once_and_without_names_where_nob
         json!({"op": "subscribe", "storeId": "S1", "url": webhook["url"], "secret": webhook["secret"]});
     follower.post("/batch", json!({"commands": [subscribe]})).await.expect(200);
     for path in ["/cluster/backup", "/subscriptions", "/batch"] {
-        assert_eq!(trail(&asking, &[&format!("{path:?}"), "\"boss\""]).len(), 1, "{path}");
+        assert_eq!(audit_log_lines(&secured, &[&format!("{path:?}"), "\"boss\""]).len(), 1, "{path}");
     }
 
-    let mut open = Cluster::start(1).await;
-    open.leader_http().await.post("/cluster/snapshot", json!({})).await.expect(200);
-    let trail = trail(&open, &["\"/cluster/snapshot\""]);
-    assert!(trail.len() == 1 && !trail[0].contains("actor"), "{trail:?}");
+    let mut unsecured = Cluster::start(1).await;
+    unsecured.leader_http().await.post("/cluster/snapshot", json!({})).await.expect(200);
+    let entries = audit_log_lines(&unsecured, &["\"/cluster/snapshot\""]);
+    assert!(entries.len() == 1 && !entries[0].contains("actor"), "{entries:?}");
 }
 
 #[tokio::test]
-async fn a_token_says_who_asks_until_the_issuer_has_other_keys() {
+async fn a_token_authenticates_its_subject_until_the_issuer_rotates_its_keys() {
     let mut issuer = Issuer::make();
     let mut cluster = Cluster::start_with_auth(1, &issuer.node_flags().each_ref().map(String::as_str)).await;
     let admin = cluster.leader_http().await;
-    stock(&admin).await;
+    seed_records(&admin).await;
     let alice = issuer.token("alice", &["stock"], Some(&["S1"]), 3600);
     let http = admin.with_key(Some(&alice));
     let me = http.get("/whoami").await.expect(200).body;
@@ -423,30 +435,30 @@ async fn a_token_says_who_asks_until_the_issuer_has_other_keys() {
         (&me["name"], &me["roles"], &me["stores"]),
         (&json!("jwt:alice"), &json!(["stock"]), &json!(["S1"]))
     );
-    let expires_in_ms = me["expiresInMs"].as_u64().expect("it has an end");
+    let expires_in_ms = me["expiresInMs"].as_u64().expect("the token has an expiry");
     assert!((1..=3_630_000).contains(&expires_in_ms), "{me}");
     http.post("/inventory/S1/items/A/adjust", json!({"delta": 3, "reason": "found"})).await.expect(200);
     let history = admin.get("/inventory/S1/items/A/movements?limit=1").await.expect(200);
     assert_eq!(history.body["movements"][0]["actor"], "jwt:alice");
     issuer.renew();
-    eventually("the old key is good no more", || async {
+    eventually("the token signed with the old key is rejected", || async {
         (http.get("/whoami").await.status == 401).then_some(())
     })
     .await;
     let renewed = issuer.token("alice", &["stock"], None, 3600);
     admin.with_key(Some(&renewed)).get("/whoami").await.expect(200);
-    assert!(!cluster.nodes[0].output().contains(&alice), "a token is in what the node writes");
+    assert!(!cluster.nodes[0].output().contains(&alice), "the node logged a token");
 }
 
 #[tokio::test]
-async fn a_caller_that_asks_too_often_is_told_so_and_others_are_not() {
+async fn the_rate_limit_applies_to_each_caller_separately() {
     let mut cluster = Cluster::start_with_auth(1, &["--rate-limit", "20"]).await;
-    // The administrator is a caller, too, and has asked all the time until now.
+    // The rate limit also applies to the administrator, whose quota may be used up by the polling during startup.
     let admin = cluster.leader_http().await;
-    let own = own_key(&admin).await;
-    let own = ["--api-key-file", own.path().to_str().unwrap()];
-    let order = OrderService::start(&cluster, &own).await;
-    let sync = Sync::start(&cluster, &[&own[..], &["--rate-limit", "10"]].concat()).await;
+    let service_key = service_key_file(&admin).await;
+    let service_key = ["--api-key-file", service_key.path().to_str().unwrap()];
+    let order = OrderService::start(&cluster, &service_key).await;
+    let sync = Sync::start(&cluster, &[&service_key[..], &["--rate-limit", "10"]].concat()).await;
     let services = [
         ("node", admin.clone(), "/config", 20),
         ("order", order.http(), "/orders?status=PLACED", 20),
@@ -459,24 +471,24 @@ async fn a_caller_that_asks_too_often_is_told_so_and_others_are_not() {
         let first = fast.get(path).await.expect(200);
         assert_eq!(first.header("ratelimit-policy"), format!("\"caller\";q={quota};w=1"));
         assert_eq!(first.header("ratelimit"), format!("\"caller\";r={};t=1", quota - 1));
-        let over = eventually("it asks too often", || async {
-            let answers = futures_util::future::join_all((0..60).map(|_| fast.get(path))).await;
-            answers.into_iter().find(|answer| answer.status != 200)
+        let limited = eventually("the caller is rate limited", || async {
+            let responses = futures_util::future::join_all((0..60).map(|_| fast.get(path))).await;
+            responses.into_iter().find(|response| response.status != 200)
         })
         .await;
-        let over = over.expect_problem(429, "rate_limited");
-        assert_eq!((over.header("retry-after"), over.header("ratelimit")), ("1", "\"caller\";r=0;t=1"));
+        let limited = limited.expect_problem(429, "rate_limited");
+        assert_eq!((limited.header("retry-after"), limited.header("ratelimit")), ("1", "\"caller\";r=0;t=1"));
         other.get(path).await.expect(200);
         fast.get("/livez").await.expect(200);
     }
     let guess = admin.with_key(Some("hfk_nobody-knows-this-one"));
     guess.get("/config").await.expect_problem(401, "unauthenticated");
-    let over = eventually("keys are guessed too often", || async {
-        let answers = futures_util::future::join_all((0..200).map(|_| guess.get("/config"))).await;
-        answers.into_iter().find(|answer| answer.status != 401)
+    let limited = eventually("requests with an unknown key are rate limited", || async {
+        let responses = futures_util::future::join_all((0..200).map(|_| guess.get("/config"))).await;
+        responses.into_iter().find(|response| response.status != 401)
     })
     .await;
-    over.expect_problem(429, "rate_limited");
-    let known = key(&admin, "known", &["read"], None).await;
-    admin.with_key(Some(&known)).get("/config").await.expect(200);
+    limited.expect_problem(429, "rate_limited");
+    let valid = key(&admin, "known", &["read"], None).await;
+    admin.with_key(Some(&valid)).get("/config").await.expect(200);
 }

@@ -1,4 +1,4 @@
-//! What web pages on other origins need: CORS on every server, and tickets with which `EventSource` opens the feeds.
+//! Cross-origin browser access: CORS on every server, and the feed tickets with which `EventSource` authenticates.
 
 use holdfast_e2e::{
     ADMIN_KEY, Browser, Cluster, Http, HttpResponse, IdentityProvider, OrderService, Stream, Sync, eventually,
@@ -9,7 +9,7 @@ use tempfile::NamedTempFile;
 
 const SHOP: &str = "https://shop.example";
 
-/// A key file for the order and sync services.
+/// Writes the admin key to a file, for the order and sync services to authenticate with.
 fn service_key() -> NamedTempFile {
     let file = NamedTempFile::new().unwrap();
     std::fs::write(&file, ADMIN_KEY).unwrap();
@@ -40,8 +40,8 @@ async fn preflight(http: &Http, path: &str, origin: &str) -> HttpResponse {
 async fn until_refused(http: &Http, feed: &str) -> HttpResponse {
     let path = format!("{feed}&after=nothing");
     eventually("the ticket is refused", || async {
-        let answer = http.get(&path).await;
-        (answer.status == 401).then_some(answer)
+        let response = http.get(&path).await;
+        (response.status == 401).then_some(response)
     })
     .await
 }
@@ -58,20 +58,23 @@ async fn every_server_sends_cors_headers_only_to_listed_origins() {
         [(cluster.http(0), "/config"), (order.http(), "/orders?status=PLACED"), (sync.http(), "/stores")];
     for (http, path) in servers {
         let (anonymous, admin) = (http.with_key(None), http.with_key(Some(ADMIN_KEY)));
-        // The HTTP/1 fast path serves these, because no preflight has handed the connection over to hyper yet.
+        // The HTTP/1 fast path serves these requests, because no preflight has handed the connection over to hyper yet.
         for (client, path, status) in
             [(&admin, path, 200), (&anonymous, path, 401), (&admin, "/nowhere", 404)]
         {
-            let answer = client.send(Method::GET, path, &[("origin", SHOP)], None).await.expect(status);
+            let response = client.send(Method::GET, path, &[("origin", SHOP)], None).await.expect(status);
             assert_eq!(
-                (answer.header("access-control-allow-origin"), answer.header("vary")),
+                (response.header("access-control-allow-origin"), response.header("vary")),
                 (SHOP, "Origin")
             );
-            assert!(answer.header("access-control-expose-headers").contains("Retry-After"), "{answer:?}");
+            assert!(response.header("access-control-expose-headers").contains("Retry-After"), "{response:?}");
         }
         let foreign = admin.send(Method::GET, path, &[("origin", "https://other.example")], None).await;
-        for answer in [foreign, admin.get(path).await] {
-            assert_eq!((answer.header("access-control-allow-origin"), answer.header("vary")), ("", "Origin"));
+        for response in [foreign, admin.get(path).await] {
+            assert_eq!(
+                (response.header("access-control-allow-origin"), response.header("vary")),
+                ("", "Origin")
+            );
         }
         let allowed = preflight(&anonymous, path, SHOP).await.expect(204);
         assert_eq!(allowed.header("access-control-allow-origin"), SHOP);
@@ -89,8 +92,8 @@ async fn every_server_sends_cors_headers_only_to_listed_origins() {
     }
 
     let without = OrderService::start(&cluster, &own).await;
-    let answer = preflight(&without.http(), "/orders", SHOP).await;
-    assert_eq!((answer.header("access-control-allow-origin"), answer.header("vary")), ("", ""));
+    let response = preflight(&without.http(), "/orders", SHOP).await;
+    assert_eq!((response.header("access-control-allow-origin"), response.header("vary")), ("", ""));
 }
 
 #[tokio::test]
@@ -104,7 +107,7 @@ async fn a_ticket_opens_only_the_feeds_of_its_stores_until_it_expires_or_its_key
 
     let ticket = issue(&sync.http().with_key(Some(&secret)), json!({})).await;
     let narrow = issue(&till, json!({"stores": ["S1"]})).await;
-    let brief = issue(&till, json!({"ttlSeconds": 1})).await;
+    let short_lived = issue(&till, json!({"ttlSeconds": 1})).await;
     till.post("/feed/tickets", json!({"stores": ["S3"]})).await.expect_problem(403, "forbidden");
     till.post("/feed/tickets", json!({"ttlSeconds": 3601})).await.expect_problem(400, "malformed");
 
@@ -123,7 +126,7 @@ async fn a_ticket_opens_only_the_feeds_of_its_stores_until_it_expires_or_its_key
         http.get(&feed("S3", &ticket)).await.expect_problem(403, "forbidden");
         http.get(&feed("S2", &narrow)).await.expect_problem(403, "forbidden");
         http.get(&feed("S1", &secret)).await.expect_problem(401, "unauthenticated");
-        assert!(until_refused(&http, &feed("S1", &brief)).await.text.contains("expired"));
+        assert!(until_refused(&http, &feed("S1", &short_lived)).await.text.contains("expired"));
         for path in ["/whoami", "/state/S1", "/inventory/S1/items"] {
             http.get(&format!("{path}?ticket={ticket}")).await.expect_problem(401, "unauthenticated");
             http.with_key(Some(&ticket)).get(path).await.expect_problem(401, "unauthenticated");
@@ -132,7 +135,7 @@ async fn a_ticket_opens_only_the_feeds_of_its_stores_until_it_expires_or_its_key
         renewal.expect_problem(401, "unauthenticated");
     }
 
-    // A new key with the same name does not revive the tickets of the old one.
+    // A new API key with the same name does not make the revoked key's tickets valid again.
     admin.send(Method::DELETE, "/keys/till", &[], None).await.expect(200);
     admin.post("/keys", json!({"name": "till", "roles": ["read"]})).await.expect(201);
     for &(address, pattern) in &servers {

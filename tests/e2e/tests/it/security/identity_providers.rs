@@ -1,4 +1,4 @@
-//! Tokens in the shapes that Auth0 and Keycloak issue, verified with keys that a node fetches from a provider.
+//! JWTs in the formats that Auth0 and Keycloak issue, verified with signing keys that a node fetches from the identity provider.
 
 use std::time::Instant;
 
@@ -90,7 +90,7 @@ async fn keycloak_tokens_survive_a_rotation_and_unknown_keys_do_not_flood_the_pr
     let me = who_am_i(&node, &old.token(&claims)).await.expect(200);
     assert_eq!(me.body["roles"], json!(["sell", "stock"]));
 
-    // The periodic refresh is minutes away, so only the unknown `kid` can cause this download.
+    // The next periodic JWKS refresh is minutes away, so only the token's unknown `kid` can make the node fetch the new key.
     provider.publish(&[&new]);
     who_am_i(&node, &new.token(&claims)).await.expect(200);
     who_am_i(&node, &old.token(&claims)).await.expect_problem(401, "unauthenticated");
@@ -116,7 +116,7 @@ async fn a_node_starts_and_keeps_its_keys_while_the_provider_is_down() {
     let issued = admin.with_key(Some(&token)).post("/feed/tickets", json!({})).await.expect(200);
     let check = format!("/feed/ticket?ticket={}", issued.body["ticket"].as_str().unwrap());
 
-    // Neither an outage nor a set without signing keys replaces the last good keys.
+    // The node keeps its last valid signing keys when the provider is down or publishes an empty key set.
     for is_down in [true, false] {
         if is_down {
             provider.fail();
@@ -130,7 +130,8 @@ async fn a_node_starts_and_keeps_its_keys_while_the_provider_is_down() {
         admin.get(&check).await.expect(200);
     }
 
-    // The `kid` stays the same, so only the periodic refresh can withdraw the key. Tickets end with it.
+    // The new signing key has the same `kid`, so only the periodic refresh can retire the old key. That also invalidates the feed
+    // tickets issued for the old key's tokens.
     provider.publish(&[&new]);
     until_status(&admin, &token, 401).await;
     admin.get(&check).await.expect_problem(401, "unauthenticated");

@@ -12,16 +12,16 @@ const TRANSFER: &str = "T-01981c50-0000-7000-8000-000000000001";
 const HOLD: &str = "H-01981c50-0000-7000-8000-000000000001";
 
 /// A cluster whose stores S1, S2 and S3 each have 100 of item A. The group `own` has S1, and `both` has S1 and S2.
-struct Chain {
+struct RetailChain {
     cluster: Cluster,
     admin: Http,
-    /// Callers with the sell and stock roles in one store.
+    /// `s1`, `s2` and `s3` are clients whose keys have the sell and stock roles in that store only.
     s1: Http,
     s2: Http,
     s3: Http,
 }
 
-impl Chain {
+impl RetailChain {
     async fn start(nodes: u64) -> Self {
         let mut cluster = Cluster::start_with_auth(nodes, &[]).await;
         let admin = cluster.leader_http().await;
@@ -40,7 +40,7 @@ impl Chain {
         Self { cluster, admin, s1, s2, s3 }
     }
 
-    /// A caller with one role in all stores.
+    /// Returns a client whose key has `role` in all stores.
     async fn with_role(&self, role: &str) -> Http {
         self.admin.with_key(Some(&key(&self.admin, role, &[role], None).await))
     }
@@ -82,16 +82,16 @@ fn with(mut body: Value, name: &str, value: impl Into<Value>) -> Value {
 }
 
 #[track_caller]
-fn created(answer: HttpResponse, id: &str) -> String {
-    answer.expect(201).body[id].as_str().unwrap().to_owned()
+fn created(response: HttpResponse, id: &str) -> String {
+    response.expect(201).body[id].as_str().unwrap().to_owned()
 }
 
 #[track_caller]
-fn forbidden(answer: HttpResponse) {
-    answer.expect_problem(403, "forbidden");
+fn forbidden(response: HttpResponse) {
+    response.expect_problem(403, "forbidden");
 }
 
-/// The text of one member of each element of a JSON array.
+/// Returns the string field `member` of each element of a JSON array.
 #[track_caller]
 fn each<'a>(list: &'a Value, member: &str) -> Vec<&'a str> {
     list.as_array().unwrap().iter().map(|element| element[member].as_str().unwrap()).collect()
@@ -103,8 +103,8 @@ fn stores(record: &Value) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn fulfillments_and_returns_take_either_role_and_blocks_and_groups_take_stock() {
-    let chain = Chain::start(1).await;
+async fn fulfillments_and_returns_need_the_sell_or_stock_role_and_blocks_and_groups_need_stock() {
+    let chain = RetailChain::start(1).await;
     let reader = chain.with_role("read").await;
     let (seller, stocker) = (chain.with_role("sell").await, chain.with_role("stock").await);
     let order = chain.paid_order("DEFERRED", &["S1"]).await;
@@ -136,8 +136,8 @@ async fn fulfillments_and_returns_take_either_role_and_blocks_and_groups_take_st
 }
 
 #[tokio::test]
-async fn a_group_needs_all_of_its_stores() {
-    let chain = Chain::start(1).await;
+async fn using_a_group_requires_access_to_all_of_its_stores() {
+    let chain = RetailChain::start(1).await;
     let s1 = &chain.s1;
     forbidden(s1.get("/groups").await);
     forbidden(s1.get("/groups/both").await);
@@ -163,8 +163,8 @@ async fn a_group_needs_all_of_its_stores() {
 }
 
 #[tokio::test]
-async fn carts_and_blocks_need_all_of_their_stores() {
-    let chain = Chain::start(1).await;
+async fn carts_and_blocks_require_access_to_all_of_their_stores() {
+    let chain = RetailChain::start(1).await;
     let (s1, s2) = (&chain.s1, &chain.s2);
     let cart = created(s2.post("/holds", json!({"lines": [line("S2", 1)]})).await, "holdId");
     forbidden(s1.post("/orders", json!({"fromHoldId": cart})).await);
@@ -184,7 +184,7 @@ async fn carts_and_blocks_need_all_of_their_stores() {
 
 #[tokio::test]
 async fn lists_have_only_the_callers_records_and_lines() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let (admin, s1) = (&chain.admin, &chain.s1);
     let mut orders = Vec::new();
     for stores in [&["S2"][..], &["S1"], &["S2"], &["S2", "S1"], &["S2"]] {
@@ -198,7 +198,7 @@ async fn lists_have_only_the_callers_records_and_lines() {
         let after = first["next"].to_string();
         let second = format!("{path}?storeId=S1&limit=1&after={}", after.trim_matches('"'));
         let second = s1.get(&second).await.expect(200).body;
-        assert_eq!(second["next"], Value::Null, "only foreign records follow");
+        assert_eq!(second["next"], Value::Null, "only other stores' records follow");
         for (page, order) in [(first, &orders[1]), (second, &orders[3])] {
             assert_eq!(each(&page[list], "orderId"), [order.as_str()]);
             assert_eq!(stores(&page[list][0]), ["S1"]);
@@ -222,7 +222,7 @@ async fn lists_have_only_the_callers_records_and_lines() {
 
 #[tokio::test]
 async fn each_store_works_on_its_own_part_of_a_deferred_order() {
-    let chain = Chain::start(3).await;
+    let chain = RetailChain::start(3).await;
     let (s1, s2, s3) = (&chain.s1, &chain.s2, &chain.s3);
     let order = format!("/orders/{}", chain.paid_order("DEFERRED", &["S1", "S2"]).await);
     let (fulfil, cancel) = (format!("{order}/fulfillments"), format!("{order}/cancel"));
@@ -244,7 +244,7 @@ async fn each_store_works_on_its_own_part_of_a_deferred_order() {
     assert_eq!(each(&short.expect(200).body["refunds"], "refundId"), ["short"]);
     forbidden(s1.post(&format!("{order}/refund"), json!({"refundId": "short"})).await);
 
-    // Every open unit is now in S2, so that store needs no lines.
+    // Every unfulfilled unit is now in S2, so that store may fulfil the rest of the order without listing lines.
     let rest = json!({"fulfillmentId": "f2"});
     let done = s2.post(&fulfil, rest.clone()).await.expect(200).body;
     assert_eq!((&done["status"], stores(&done)), (&json!("FULFILLED"), vec!["S2"]));
@@ -256,7 +256,7 @@ async fn each_store_works_on_its_own_part_of_a_deferred_order() {
 
 #[tokio::test]
 async fn a_store_takes_a_return_only_into_its_own_stock() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let returns = format!("/orders/{}/returns", chain.paid_order("IMMEDIATE", &["S1", "S2"]).await);
     let of_s2 = json!({"returnId": "r1", "lines": [line("S2", 1)]});
     forbidden(chain.s1.post(&returns, of_s2.clone()).await);
@@ -274,7 +274,7 @@ async fn a_store_takes_a_return_only_into_its_own_stock() {
 
 #[tokio::test]
 async fn each_store_handles_its_side_of_a_transfer() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let (s1, s2, s3) = (&chain.s1, &chain.s2, &chain.s3);
     forbidden(s2.post("/transfers", shipment("S1", "S2")).await);
     forbidden(s1.post("/transfers", with(shipment("S1", "S2"), "atOnce", true)).await);
@@ -315,7 +315,7 @@ async fn each_store_handles_its_side_of_a_transfer() {
 
 #[tokio::test]
 async fn a_batch_cannot_receive_its_own_shipment_in_another_store() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let s1 = &chain.s1;
     let ship = with(with(shipment("S1", "S2"), "op", "transfer"), "transferId", TRANSFER);
     let expect = json!({
@@ -350,7 +350,7 @@ async fn a_batch_cannot_receive_its_own_shipment_in_another_store() {
 
 #[tokio::test]
 async fn a_retry_does_not_reveal_lines_that_moved_to_another_store() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let cart = json!({"holdId": HOLD, "lines": [line("S1", 1)]});
     chain.s1.post("/holds", cart.clone()).await.expect(201);
     let moved = json!({"lines": [line("S1", 1), line("S2", 4)]});
@@ -363,13 +363,13 @@ async fn a_retry_does_not_reveal_lines_that_moved_to_another_store() {
 
 #[tokio::test]
 async fn batch_replies_have_only_the_callers_lines_in_every_encoding() {
-    let chain = Chain::start(1).await;
+    let chain = RetailChain::start(1).await;
     let order = chain.paid_order("DEFERRED", &["S1", "S2"]).await;
     let fulfil =
         json!({"op": "fulfilOrder", "orderId": order, "fulfillmentId": "f1", "lines": [line("S1", 1)]});
     for atomic in [true, false] {
-        let answer = chain.s1.post("/batch", json!({"commands": [fulfil], "atomic": atomic})).await;
-        assert_eq!(stores(&answer.expect(200).body["outcomes"][0]["body"]), ["S1"]);
+        let response = chain.s1.post("/batch", json!({"commands": [fulfil], "atomic": atomic})).await;
+        assert_eq!(stores(&response.expect(200).body["outcomes"][0]["body"]), ["S1"]);
     }
 
     let secret = key(&chain.admin, "scanner", &["stock"], Some(&["S1"])).await;

@@ -1,4 +1,4 @@
-//! TLS with real processes: who is served, who is refused, and certificates that change.
+//! TLS with real processes: client and peer connections, untrusted certificates, and certificate rotation.
 
 use std::process::Command;
 
@@ -9,8 +9,8 @@ use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-/// What a member says first, for the channel of votes, and a message that says nothing.
-const GREETING: &[u8] = b"HOLDFAST\x01\x02\x01\x00\x00\x00x";
+/// The plaintext peer handshake for the control channel, followed by a one-byte dummy message.
+const PEER_HANDSHAKE: &[u8] = b"HOLDFAST\x01\x02\x01\x00\x00\x00x";
 
 async fn start(cluster: &mut Cluster) {
     for index in 0..cluster.nodes.len() {
@@ -24,7 +24,7 @@ async fn add_item(http: &Http, item: &str) {
 }
 
 #[tokio::test]
-async fn everything_works_over_tls_and_nothing_without_it() {
+async fn nodes_services_and_the_cli_work_over_tls_and_plaintext_is_refused() {
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     start(&mut cluster).await;
     add_item(&cluster.follower_http().await, "A").await;
@@ -32,7 +32,7 @@ async fn everything_works_over_tls_and_nothing_without_it() {
     Http::new(&node.http_address).get("/livez").await.expect_problem(400, "malformed");
     let others = Certificates::make(&[node.host()]);
     let distrusting = Http::secure(&node.http_address, &others.ca());
-    assert_eq!(distrusting.get("/livez").await.status, 0, "the node is known to another authority");
+    assert_eq!(distrusting.get("/livez").await.status, 0, "a client that trusts another CA cannot connect");
 
     let order = OrderService::start_secure(&cluster, &certificates, &[]).await;
     let lines = json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]});
@@ -57,7 +57,7 @@ async fn everything_works_over_tls_and_nothing_without_it() {
 }
 
 #[tokio::test]
-async fn new_certificates_are_taken_without_a_restart() {
+async fn rotated_certificates_are_reloaded_without_a_restart() {
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     start(&mut cluster).await;
     let order = OrderService::start_secure(&cluster, &certificates, &[]).await;
@@ -67,14 +67,14 @@ async fn new_certificates_are_taken_without_a_restart() {
     certificates.take_server_of(&next);
     for node in &cluster.nodes {
         let http = Http::secure(&node.http_address, &next.ca());
-        eventually("the new certificate is shown", || async {
+        eventually("the node presents the new certificate", || async {
             (http.get("/livez").await.status == 200).then_some(())
         })
         .await;
     }
-    // A follower trusts the leader's new certificate, too.
+    // A forwarded write shows that the follower trusts the leader's new certificate.
     add_item(&cluster.follower_http().await, "A").await;
-    // So do the services, which are known to the new authority themselves.
+    // The order and sync services also trust the new certificate, and now present certificates from the new CA themselves.
     let (order, view) = (order.http(), sync.http());
     eventually("an order is placed", || async {
         let lines = json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]});
@@ -88,7 +88,7 @@ async fn new_certificates_are_taken_without_a_restart() {
 }
 
 #[tokio::test]
-async fn whoever_has_no_certificate_of_the_members_is_no_peer() {
+async fn a_peer_without_a_trusted_certificate_is_refused() {
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     start(&mut cluster).await;
     let listing = cluster.listing();
@@ -98,26 +98,26 @@ async fn whoever_has_no_certificate_of_the_members_is_no_peer() {
     let peer = others.peer().to_str().unwrap().to_owned();
     for (item, flags) in [("A", vec!["--peer-tls", &peer]), ("B", Vec::new())] {
         cluster.nodes[refused].kill().await;
-        let told = cluster.nodes[0].output().len() + cluster.nodes[1].output().len();
+        let log_offset = cluster.nodes[0].output().len() + cluster.nodes[1].output().len();
         let leader = cluster.leader().await;
         add_item(&cluster.http(leader), item).await;
         let common = ["--cluster", &listing, "--tls", &server];
         cluster.nodes[refused].start(&[&common[..], &flags].concat());
-        eventually("a member refuses it, and says so", || async {
+        eventually("a member logs that it refused the peer", || async {
             let output = cluster.nodes[0].output() + &cluster.nodes[1].output();
-            output[told..].contains("no secure connection with a peer").then_some(())
+            output[log_offset..].contains("no secure connection with a peer").then_some(())
         })
         .await;
-        // It was not told of what the others have done.
+        // The refused node has not replicated the row that the other nodes committed.
         let row = format!("/inventory/S1/items/{item}?consistency=local");
         cluster.http(refused).get(&row).await.expect_problem(404, "unknown_item");
     }
-    // Nor is anybody answered who only knows how members speak.
-    let mut stranger = TcpStream::connect(&cluster.nodes[0].peer_address).await.unwrap();
-    stranger.write_all(GREETING).await.unwrap();
-    let mut answer = Vec::new();
-    let _ = stranger.read_to_end(&mut answer).await;
-    assert!(!answer.starts_with(&[1]) && answer.len() < 32, "an alert at most: {answer:?}");
+    // A client that speaks the peer protocol without TLS gets no protocol response either.
+    let mut plaintext = TcpStream::connect(&cluster.nodes[0].peer_address).await.unwrap();
+    plaintext.write_all(PEER_HANDSHAKE).await.unwrap();
+    let mut response = Vec::new();
+    let _ = plaintext.read_to_end(&mut response).await;
+    assert!(!response.starts_with(&[1]) && response.len() < 32, "expected at most a TLS alert: {response:?}");
 
     cluster.nodes[refused].kill().await;
     cluster.start_node(refused);
@@ -126,7 +126,7 @@ async fn whoever_has_no_certificate_of_the_members_is_no_peer() {
 }
 
 #[tokio::test]
-async fn certificates_that_do_not_fit_keep_a_node_from_starting() {
+async fn an_invalid_tls_key_prevents_a_node_from_starting() {
     let (mut cluster, certificates) = Cluster::prepare_secure(1);
     std::fs::write(certificates.server().join("tls.key"), "no key").unwrap();
     cluster.start_node(0);
@@ -136,25 +136,25 @@ async fn certificates_that_do_not_fit_keep_a_node_from_starting() {
 }
 
 #[tokio::test]
-async fn webhooks_are_posted_over_tls_to_whom_the_authority_knows() {
+async fn webhooks_are_posted_over_tls_only_to_receivers_with_a_trusted_certificate() {
     let mut cluster = Cluster::start(1).await;
     add_item(&cluster.leader_http().await, "A").await;
     let receiver = Receiver::start_secure().await;
     let secret = Receiver::secret();
     receiver.know(&secret);
-    // The development set's authority is none that this machine trusts.
+    // The receiver's certificate comes from a development CA, which is not in the system's trust store.
     let distrusting = Sync::start(&cluster, &["--webhook-backoff-max-ms", "500"]).await;
     let (http, path) = (distrusting.http(), "/stores/S1/subscriptions");
     http.post(path, json!({"url": receiver.url(), "secret": secret})).await.expect(201);
-    let told = eventually("it is told why", || async {
+    let last_error = eventually("the subscription reports the delivery error", || async {
         let listed = http.get(path).await.expect(200).body;
         listed["subscriptions"][0]["lastError"].as_str().map(str::to_owned)
     })
     .await;
-    assert!(told.contains("certificate") && receiver.received().is_empty(), "{told}");
+    assert!(last_error.contains("certificate") && receiver.received().is_empty(), "{last_error}");
 
     let _trusting = Sync::start(&cluster, &["--webhook-ca", &receiver.ca()]).await;
-    eventually("the store has its balances", || async { receiver.received().pop() }).await;
+    eventually("the receiver gets a webhook", || async { receiver.received().pop() }).await;
 }
 
 #[tokio::test]
@@ -170,7 +170,7 @@ async fn refunds_are_posted_over_tls() {
     http.post(&format!("/orders/{id}/cancel"), json!({})).await.expect(200);
     let paid = json!({"paymentId": "p1", "outcome": "SUCCEEDED"});
     http.post(&format!("/orders/{id}/payment"), paid).await.expect(200);
-    eventually("it is settled", || async {
+    eventually("the refund is settled", || async {
         let order = http.get(&format!("/orders/{id}")).await.expect(200).body;
         (order["refundDue"] == false && refunder.asked().contains_key("p1")).then_some(())
     })

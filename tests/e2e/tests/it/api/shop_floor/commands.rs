@@ -1,4 +1,4 @@
-//! Dated commands, blocked stock, reversals and retries on the node's routes and in the CLI.
+//! Backdated commands, blocked stock, reversals and retries, through the node's routes and the CLI.
 
 use holdfast_e2e::Cli;
 use holdfast_e2e::compat::current_bin;
@@ -36,7 +36,7 @@ async fn a_count_absorbs_every_command_that_occurred_before_it() {
 }
 
 #[tokio::test]
-async fn blocked_units_are_not_sold_and_travel_blocked() {
+async fn blocked_units_are_not_sold_and_stay_blocked_after_a_transfer() {
     let mut shop = Shop::start(1, 5).await;
     let (order, block) = (shop.paid_order(2).await, shop.block(100).await);
     let fulfil = format!("/orders/{order}/fulfillments");
@@ -103,7 +103,7 @@ async fn an_atomic_batch_with_one_more_command_is_not_a_retry() {
 }
 
 #[tokio::test]
-async fn the_cli_dates_and_reverses_a_fulfillment() {
+async fn the_cli_backdates_and_reverses_a_fulfillment() {
     let (shop, dir) = (Shop::start(1, 5).await, TempDir::new().unwrap());
     let cli = Cli::new(&current_bin(), &shop.cluster, dir.path());
     let order = shop.paid_order(2).await;

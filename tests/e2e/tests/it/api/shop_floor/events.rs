@@ -1,4 +1,4 @@
-//! Store events that name an order, a delivery or another event, through the sync service.
+//! Store events that refer to an order, a delivery or another event, sent through the sync service.
 
 use holdfast_e2e::Sync;
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ async fn report(sync: &Sync, event: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn events_settle_their_documents_in_any_order() {
+async fn out_of_order_events_complete_their_order_and_delivery() {
     let mut shop = Shop::start(3, 5).await;
     let sync = Sync::start(&shop.cluster, &[]).await;
     let order = shop.paid_order(2).await;
@@ -42,7 +42,7 @@ async fn events_settle_their_documents_in_any_order() {
 }
 
 #[tokio::test]
-async fn a_voided_sale_leaves_a_later_count_alone() {
+async fn voiding_a_sale_does_not_change_a_later_count() {
     let mut shop = Shop::start(1, 15).await;
     let (sync, at) = (Sync::start(&shop.cluster, &[]).await, shop.now().await);
     report(&sync, &event("sale", &at, "SALE", json!({"itemId": "A", "qty": 3}))).await;
@@ -53,7 +53,7 @@ async fn a_voided_sale_leaves_a_later_count_alone() {
 }
 
 #[tokio::test]
-async fn a_handover_of_a_cancelled_order_is_booked_with_one_dead_letter() {
+async fn a_fulfillment_event_for_a_cancelled_order_is_applied_with_one_dead_letter() {
     let mut shop = Shop::start(1, 5).await;
     let (sync, order) = (Sync::start(&shop.cluster, &[]).await, shop.paid_order(2).await);
     shop.post(&format!("/orders/{order}/cancel"), json!({})).await;
@@ -72,7 +72,7 @@ async fn a_handover_of_a_cancelled_order_is_booked_with_one_dead_letter() {
 }
 
 #[tokio::test]
-async fn a_void_in_a_backlog_comes_before_the_correction_of_its_event() {
+async fn a_void_in_a_backlog_is_applied_before_the_corrected_event() {
     let mut shop = Shop::start(1, 10).await;
     let (sync, order) = (Sync::start(&shop.cluster, &[]).await, shop.paid_order(2).await);
     let before = shop.now().await;

@@ -1,4 +1,5 @@
-//! Late reports, reversals, store scope and refunds, through real processes. The model's golden scripts have the rules in detail.
+//! Late store reports, reversals, store-scoped keys and refunds, tested with real processes. The model's golden scripts cover the
+//! rules in detail.
 
 mod commands;
 mod events;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 /// A cluster whose stores S1 and S2 both have item A.
 struct Shop {
     cluster: Cluster,
-    /// A follower if there is one, so that writes are forwarded.
+    /// A client of a follower, so that writes are forwarded, or of the leader in a single-node cluster.
     node: Http,
 }
 
@@ -72,7 +73,7 @@ impl Shop {
         self.post("/inventory/S1/items/A/count", json!({"counted": counted})).await;
     }
 
-    /// The ledger's latest record.
+    /// Returns the ledger's latest record.
     async fn last_record(&self) -> Value {
         let records = self.get("/movements?limit=1000").await;
         records["movements"]
@@ -82,7 +83,7 @@ impl Shop {
             .clone()
     }
 
-    /// A time by the cluster's clock that is not before any record so far, and is before every later one.
+    /// Returns the timestamp of the latest ledger record, after a short sleep that gives every later record a greater timestamp.
     async fn now(&self) -> Value {
         let at = self.last_record().await["at"].clone();
         tokio::time::sleep(Duration::from_millis(5)).await;

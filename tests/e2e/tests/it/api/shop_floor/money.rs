@@ -16,11 +16,11 @@ async fn two_orders_with_one_refund_id_are_both_refunded() {
         keys.push(text(&cancelled["refunds"][0]["idempotencyKey"]));
         shop.node.post(&cancel, json!({"refundId": "R2"})).await.expect_problem(409, "order_conflict");
     }
-    let asked =
+    let refund_requests =
         eventually("both refunds are sent", || async { Some(refunder.asked()).filter(|it| it.len() == 2) })
             .await;
     keys.sort();
-    assert_eq!(Vec::from_iter(asked.into_keys()), keys);
+    assert_eq!(Vec::from_iter(refund_requests.into_keys()), keys);
 }
 
 #[tokio::test]
@@ -54,9 +54,10 @@ async fn a_payment_after_cancelling_an_expired_order_is_due_for_a_refund() {
     shop.cluster.audit().await;
 }
 
-/// The second cluster stands for a restored one, which has forgotten the fulfillment and the refunds of the first.
+/// The second cluster simulates a restore from backup that lost the first cluster's fulfillment and refunds. Repeating the
+/// cancellations there must produce the same refund keys, so that the customer is not refunded twice.
 #[tokio::test]
-async fn a_repeated_cancellation_has_the_same_key_whatever_the_order_has_forgotten() {
+async fn a_cancellation_repeated_after_a_restore_has_the_same_refund_key() {
     let (order, mut keys) = ("O-01981c50-0000-7000-8000-000000000001", Vec::new());
     let two = [lines("S1", 2), json!([lines("S1", 1)[0], lines("S1", 1)[0]])];
     for (is_restored, lines_of_two) in [false, true].into_iter().zip(two) {

@@ -1,4 +1,4 @@
-//! A store-scoped key races head office, which moves the same order or cart to another store.
+//! A request with a store-scoped key races with an administrator's request that moves the same order or cart to another store.
 
 use holdfast_e2e::Cluster;
 use reqwest::Method;
@@ -10,7 +10,7 @@ use crate::security::authorization::key;
 const RACES: usize = 150;
 
 #[tokio::test]
-async fn a_store_never_books_the_stock_of_the_store_that_its_order_moves_to() {
+async fn a_store_scoped_key_never_changes_another_stores_stock_when_its_order_moves() {
     let mut shop = Shop::stocked(Cluster::start_with_auth(1, &[]).await, 1, 1000).await;
     let staff = shop.node.with_key(Some(&key(&shop.node, "staff", &["sell", "stock"], Some(&["S1"])).await));
     for race in 0..RACES {
@@ -22,9 +22,9 @@ async fn a_store_never_books_the_stock_of_the_store_that_its_order_moves_to() {
         } else {
             (format!("/orders/{}", shop.paid_order(1).await), "cancel", json!({}))
         };
-        let (moves, acts) = (format!("{record}/lines"), format!("{record}/{action}"));
-        let moved = shop.node.send(Method::PUT, &moves, &[], Some(json!({"lines": lines("S2", 1)})));
-        let (moved, acted) = tokio::join!(moved, staff.post(&acts, body));
+        let (move_path, action_path) = (format!("{record}/lines"), format!("{record}/{action}"));
+        let moved = shop.node.send(Method::PUT, &move_path, &[], Some(json!({"lines": lines("S2", 1)})));
+        let (moved, acted) = tokio::join!(moved, staff.post(&action_path, body));
         assert!(
             matches!((moved.status, acted.status), (200, 403) | (409, 200)),
             "{} {}",
@@ -42,18 +42,19 @@ async fn a_store_never_books_the_stock_of_the_store_that_its_order_moves_to() {
 }
 
 #[tokio::test]
-async fn a_condition_refuses_an_order_that_has_moved_or_shrunk() {
+async fn a_fulfillment_precondition_fails_if_the_order_has_moved_or_shrunk() {
     let shop = Shop::start(1, 5).await;
     let order = format!("/orders/{}", shop.paid_order(2).await);
-    let (seen, fulfil) = (shop.get(&order).await["holdId"].take(), format!("{order}/fulfillments"));
+    let (old_hold_id, fulfil) = (shop.get(&order).await["holdId"].take(), format!("{order}/fulfillments"));
     shop.node
         .send(Method::PUT, &format!("{order}/lines"), &[], Some(json!({"lines": lines("S2", 2)})))
         .await
         .expect(200);
 
-    for condition in
-        [json!({"fulfillmentId": "f1", "ifHoldId": seen}), json!({"fulfillmentId": "f1", "ifOpenQty": 3})]
-    {
+    for condition in [
+        json!({"fulfillmentId": "f1", "ifHoldId": old_hold_id}),
+        json!({"fulfillmentId": "f1", "ifOpenQty": 3}),
+    ] {
         shop.node.post(&fulfil, condition).await.expect_problem(409, "record_changed");
     }
     shop.post(&fulfil, json!({"fulfillmentId": "f1", "ifOpenQty": 2})).await;
