@@ -1,8 +1,7 @@
-//! The model's rules as golden scripts: each file under `scripts/` is a test, and its path says what it shows.
+//! Runs the model's golden scripts. Each file under `scripts/` is one test, and its path names the rule that it specifies.
 //!
-//! A script is data: commands in words, and what came of them. `script/` is the only code that knows both the words
-//! and the model. After a change of the rules, `UPDATE_GOLDENFILES=1` writes the answers anew, to be read before they
-//! are kept.
+//! A script lists commands and their expected output. `script/` translates between that text and the model. After changing a rule, run
+//! with `UPDATE_GOLDENFILES=1` to regenerate the expected output, and review the diff before committing it.
 
 mod script;
 

@@ -1,42 +1,42 @@
-//! Damage to bytes that were valid once, and what reading them may cost. Whoever reads bytes from outside or from a disk
-//! tests with it that no bytes make it panic, or take more memory than it says.
+//! Helpers for fuzzing decoders: strategies that corrupt valid bytes, and a measure of peak memory. Code that parses network or disk
+//! input uses them to test that no input causes a panic or exceeds its memory budget.
 //!
-//! `PROPTEST_CASES` sets how many cases each test draws; `scripts/soak fuzz` draws new ones for as long as it is told.
+//! `PROPTEST_CASES` sets the number of cases per test. `scripts/soak fuzz` keeps generating new cases for a given time.
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config, FileFailurePersistence};
 
-/// Memory that reading may take whatever it reads, in bytes: buffers, the text of an error, and the mebibyte that serde
-/// reserves for a list that is only announced.
+/// The memory that a decoder may use regardless of the size of its input. It covers buffers, an error message, and the mebibyte that
+/// serde preallocates for a list's declared length.
 pub const SLACK_BYTES: u64 = (1 << 20) + (64 << 10);
 
-/// The longest piece that is put in, in bytes.
+/// The maximum length of an inserted, replaced or removed range, in bytes.
 const MAX_PIECE: usize = 40;
 
-/// Numbers at which lengths and counts are wrong most easily.
+/// Boundary values that are likely to expose bugs in the handling of lengths and counts.
 const EDGES: [u64; 12] =
     [0, 1, 0x7f, 0x80, 250, 251, 0xff, 0xffff, 0x7fff_ffff, 0xffff_ffff, u64::MAX >> 1, u64::MAX];
 
-/// One change of some bytes.
+/// One mutation of a byte string. Each `Index` is a position in it.
 #[derive(Debug, Clone)]
 pub enum Edit {
-    /// A bit is another one.
+    /// Flips one bit.
     Flip(Index, u8),
-    /// Everything from there on is gone.
+    /// Truncates the input.
     Cut(Index),
-    /// A piece is gone.
+    /// Deletes a range of the given length.
     Remove(Index, usize),
-    /// A piece is put in.
+    /// Inserts bytes.
     Insert(Index, Vec<u8>),
-    /// A piece stands in place of another.
+    /// Overwrites bytes.
     Replace(Index, Vec<u8>),
-    /// A piece comes again elsewhere.
+    /// Inserts a copy of a range at another position.
     Repeat(Index, usize, Index),
-    /// A number of so many bytes stands there, the least significant byte first or last.
+    /// Overwrites bytes with an integer. The fields are the position, the width in bytes, the value and whether it is big-endian.
     Number(Index, usize, u64, bool),
-    /// A small number is more or less by this.
+    /// Adds a small delta to one byte.
     Shift(Index, i8),
 }
 
@@ -94,12 +94,12 @@ fn edit() -> impl Strategy<Value = Edit> {
     ]
 }
 
-/// One to four changes.
+/// Generates one to four mutations.
 pub fn edits() -> impl Strategy<Value = Vec<Edit>> {
     vec(edit(), 1..=4)
 }
 
-/// `bytes` after changes.
+/// A copy of `bytes` with `edits` applied.
 #[must_use]
 pub fn damaged(bytes: &[u8], edits: &[Edit]) -> Vec<u8> {
     let mut bytes = bytes.to_vec();
@@ -107,13 +107,13 @@ pub fn damaged(bytes: &[u8], edits: &[Edit]) -> Vec<u8> {
     bytes
 }
 
-/// Any bytes, and now and then none.
+/// Generates arbitrary bytes, and sometimes an empty input.
 pub fn anything() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![9 => vec(any::<u8>(), 0..300), 1 => Just(Vec::new())]
 }
 
-/// Cases of a test: one in `share` of the usual number, or of what `PROPTEST_CASES` says. What failed is kept beside the
-/// test, and tried first from then on.
+/// The proptest configuration for a fuzz test. It divides the default number of cases, or `PROPTEST_CASES`, by `share`. Failing cases
+/// are saved beside the test and run first from then on.
 #[must_use]
 pub fn cases(share: u32) -> Config {
     let usual = Config::default();
@@ -124,21 +124,21 @@ pub fn cases(share: u32) -> Config {
     }
 }
 
-/// What `read` gives, and the most memory that it took at once, in bytes.
+/// Runs `read`, and returns its result and its peak heap usage in bytes.
 pub fn peak_bytes<T>(read: impl FnOnce() -> T) -> (T, u64) {
     let mut value = None;
     let taken = allocation_counter::measure(|| value = Some(read())).bytes_max;
-    (value.expect("it was read"), taken)
+    (value.expect("the closure ran"), taken)
 }
 
-/// What `read` gives, which may take `factor` times as many bytes of memory as it reads at once, and [`SLACK_BYTES`].
+/// Runs `read` on `bytes`, with a memory budget of `factor` times the input's length plus [`SLACK_BYTES`].
 ///
 /// # Panics
-/// When it takes more.
+/// If the peak heap usage exceeds that budget.
 pub fn within<'a, T>(factor: u64, bytes: &'a [u8], read: impl FnOnce(&'a [u8]) -> T) -> T {
     let limit = bytes.len() as u64 * factor + SLACK_BYTES;
     let (value, taken) = peak_bytes(|| read(bytes));
-    assert!(taken <= limit, "{} bytes were read with {taken} bytes of memory, not {limit}", bytes.len());
+    assert!(taken <= limit, "reading {} bytes used {taken} bytes of memory, over {limit}", bytes.len());
     value
 }
 
@@ -148,14 +148,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn changes_apply_to_any_bytes(bytes in anything(), edits in edits()) {
+        fn edits_apply_to_any_input_with_bounded_growth(bytes in anything(), edits in edits()) {
             let changed = damaged(&bytes, &edits);
             prop_assert!(changed.len() <= (bytes.len() + 4 * MAX_PIECE * 4) * 2);
         }
     }
 
     #[test]
-    fn what_takes_too_much_is_noticed() {
+    fn exceeding_the_memory_budget_panics() {
         let read = |bytes: usize| move |_: &[u8]| vec![0_u8; bytes].len();
         assert_eq!(within(1, b"x", read(10)), 10);
         let too_much = std::panic::catch_unwind(|| within(1, b"x", read(2 << 20)));

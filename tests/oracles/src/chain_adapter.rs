@@ -187,8 +187,8 @@ fn index_of(shelves: &[Shelf], store: &StoreId, item: &str) -> usize {
     found.expect("every row has a shelf")
 }
 
-/// `is_aborted` says whether the reply belongs to an atomic batch that was rolled back. Its refusals then concern a state that
-/// never came to be.
+/// Converts a reply to a verdict. `is_aborted` says whether it belongs to an atomic batch that was rolled back, whose refusals refer
+/// to an intermediate state and so cannot be checked.
 pub fn verdict(reply: &Reply, is_aborted: bool, shelves: &[Shelf]) -> Verdict {
     let lines = match &reply.result {
         _ if reply.replayed => return Verdict::Skipped,

@@ -16,7 +16,7 @@ use crate::leader::{Leader, MIDNIGHT_MS};
 /// A trading day of about twelve hours.
 const DAY: Day = Day { happenings: 300, max_gap_ms: 300_000, undated_counts: true, online: None };
 
-/// The same within a second, where many things happen in the same millisecond.
+/// A day compressed into less than a second, so that many events share a millisecond.
 const RUSH: Day = Day { max_gap_ms: 1, ..DAY };
 
 /// An hour in which most of the trade is online.
@@ -54,7 +54,7 @@ pub fn run(seeds: impl Iterator<Item = u64>) -> Findings {
     run_days(seeds, DAY, RUSH)
 }
 
-/// The same with online trade.
+/// Simulates one day with online trade for each seed.
 pub fn run_online(seeds: impl Iterator<Item = u64>) -> Findings {
     run_days(seeds, ONLINE, Day { online: ONLINE.online, ..RUSH })
 }
@@ -162,7 +162,7 @@ fn trade(
     Ok(())
 }
 
-/// Shows the storefront the new records. `followed` is the number of records that it has seen.
+/// Passes the new ledger records to the storefront. `followed` is the number of records that it has already seen.
 fn follow(leader: &Leader, followed: &mut usize, chain: &mut Chain) -> Result<(), String> {
     let (front, shelves) = chain.storefront();
     let first = std::mem::replace(followed, leader.ledger.len());

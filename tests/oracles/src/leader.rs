@@ -1,4 +1,4 @@
-//! A leader for the shelf oracles: it looks requests up in its ledger, and applies them as a follower would.
+//! A stand-in leader for the shelf oracles. It performs the ledger look-ups for requests, and applies them as a follower would.
 
 use fastrand::Rng;
 use holdfast_model::{
@@ -44,11 +44,11 @@ impl Leader {
         request
     }
 
-    /// Applies one entry from its encoding, and sometimes after restarting from a snapshot.
+    /// Applies one entry after a round trip through the codec. Sometimes it first restores the state from a snapshot.
     pub fn commit(&mut self, requests: Vec<Request>, now_ms: i64) -> Vec<Reply> {
         if self.rng.u8(0..40) == 0 {
-            self.inventory =
-                Inventory::restore(self.inventory.freeze().chunks()).expect("the snapshot is whole");
+            self.inventory = Inventory::restore(self.inventory.freeze().chunks())
+                .expect("a complete snapshot can be restored");
         }
         let stamp = ClusterTime((now_ms - MIDNIGHT_MS).cast_unsigned());
         let bytes = codec::encode_fast(&Entry { stamp, utc_offset_ms: Some(MIDNIGHT_MS), requests });
@@ -57,7 +57,7 @@ impl Leader {
         applied.replies
     }
 
-    /// The same for commands that must not be refused.
+    /// Applies one entry, and asserts that no request is refused.
     pub fn commit_all(&mut self, requests: Vec<Request>, now_ms: i64) {
         for reply in self.commit(requests, now_ms) {
             assert!(reply.result.is_ok(), "{reply:?}");

@@ -44,7 +44,7 @@ impl IndexDisk {
         }
         stored.updates.truncate(kept);
         for (records, upto) in &stored.updates {
-            memory.add(records, *upto).expect("memory does not fail");
+            memory.add(records, *upto).expect("the in-memory index cannot fail");
         }
         SimIndex { disk: self.clone(), memory, process, world }
     }
@@ -60,13 +60,13 @@ pub struct SimIndex {
 
 impl SimIndex {
     fn check_alive(&self) -> io::Result<()> {
-        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process has gone")) }
+        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process was killed")) }
     }
 
     fn verify(&self) -> io::Result<()> {
         if self.disk.0.lock().is_corrupt {
             self.world.fault(Fault::IndexCorrupt);
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "a checksum is wrong"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "checksum mismatch"));
         }
         Ok(())
     }

@@ -19,12 +19,12 @@ use crate::world::World;
 
 /// Which of a machine's two stores this is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Holds {
+pub enum StoreKind {
     Ledger,
     Archive,
 }
 
-impl Holds {
+impl StoreKind {
     /// Selects the fault to count.
     pub const fn fault(self, of_ledger: Fault, of_archive: Fault) -> Fault {
         match self {
@@ -83,17 +83,17 @@ struct Inner {
     /// This store, or an earlier one on this machine, was ever corrupt.
     was_damaged: bool,
     set_aside: u32,
-    ills: StoreIlls,
+    injected: StoreFaults,
 }
 
-/// The write errors that await a store.
+/// The I/O errors that are scheduled for a store.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct StoreIlls {
+pub struct StoreFaults {
     /// The free space in bytes, if it is limited.
-    pub room: Option<usize>,
-    /// This many more writes succeed, and then one fails.
+    pub free_bytes: Option<usize>,
+    /// Number of writes that succeed before an injected error.
     pub fail_write_after: Option<u64>,
-    /// This many more flushes succeed, and then one fails.
+    /// Number of flushes that succeed before an injected error.
     pub fail_flush_after: Option<u64>,
 }
 
@@ -107,21 +107,21 @@ fn fails(left: &mut Option<u64>) -> bool {
 /// A cheaply cloneable handle to one store, which outlives the processes that open it.
 #[derive(Clone)]
 pub struct BlockDisk {
-    pub holds: Holds,
+    pub store_kind: StoreKind,
     inner: Arc<Mutex<Inner>>,
 }
 
 impl BlockDisk {
-    pub fn new(holds: Holds) -> Self {
-        Self { holds, inner: Arc::default() }
+    pub fn new(store_kind: StoreKind) -> Self {
+        Self { store_kind, inner: Arc::default() }
     }
 
-    /// Ends the process that had the store open. `kept` 256ths of the unflushed changes survive.
+    /// Simulates a crash of the process that had the store open. A fraction `kept / 256` of the unflushed changes survives.
     pub fn crash(&self, kept: u8) {
         let mut inner = self.inner.lock();
         let open = inner.changes.len() - inner.flushed;
         let length = inner.flushed + open * usize::from(kept) / 256;
-        inner.ills = StoreIlls { room: inner.ills.room, ..StoreIlls::default() };
+        inner.injected = StoreFaults { free_bytes: inner.injected.free_bytes, ..StoreFaults::default() };
         inner.cut(length);
     }
 
@@ -132,7 +132,7 @@ impl BlockDisk {
     }
 
     /// Corrupts the block that has `later` blocks after it. Returns false if there is none.
-    pub fn spoil(&self, later: usize, is_repairable: bool) -> bool {
+    pub fn corrupt(&self, later: usize, is_repairable: bool) -> bool {
         let mut inner = self.inner.lock();
         let Some(&first) = inner.now.blocks.keys().rev().nth(later) else { return false };
         inner.corruption = Some(Corruption { first, is_repairable, is_noticed: false });
@@ -163,16 +163,16 @@ impl BlockDisk {
         self.inner.lock().was_damaged
     }
 
-    /// Loses the newest changes although they were flushed. `kept` 256ths survive.
+    /// Discards the newest changes although they were flushed. A fraction `kept / 256` of all changes survives.
     pub fn shorten(&self, kept: u8) {
         let mut inner = self.inner.lock();
         let length = inner.changes.len() * usize::from(kept) / 256;
         inner.cut(length);
     }
 
-    /// Changes the write errors that await the store.
-    pub fn ail(&self, change: impl FnOnce(&mut StoreIlls)) {
-        change(&mut self.inner.lock().ills);
+    /// Changes the I/O errors that are scheduled for the store.
+    pub fn inject(&self, change: impl FnOnce(&mut StoreFaults)) {
+        change(&mut self.inner.lock().injected);
     }
 
     /// Deletes everything.
@@ -189,8 +189,8 @@ impl BlockDisk {
 
 impl Inner {
     fn renew(&mut self) {
-        let Self { was_damaged, set_aside, ills, .. } = *self;
-        *self = Self { was_damaged, set_aside, ills, ..Self::default() };
+        let Self { was_damaged, set_aside, injected, .. } = *self;
+        *self = Self { was_damaged, set_aside, injected, ..Self::default() };
     }
 
     fn cut(&mut self, length: usize) {
@@ -226,7 +226,7 @@ impl StoreLocation for SimStore {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
         let mut inner = self.disk.inner.lock();
         if inner.is_broken {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "a checksum is wrong"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "checksum mismatch"));
         }
         if let Some(corruption) = &mut inner.corruption {
             corruption.is_noticed = false;
@@ -238,13 +238,13 @@ impl StoreLocation for SimStore {
         let mut inner = self.disk.inner.lock();
         inner.set_aside += 1;
         inner.renew();
-        Ok(format!("{:?}.damaged-{}", self.disk.holds, inner.set_aside))
+        Ok(format!("{:?}.damaged-{}", self.disk.store_kind, inner.set_aside))
     }
 }
 
 impl SimStore {
     fn fault(&self, of_ledger: Fault, of_archive: Fault) {
-        self.world.fault(self.disk.holds.fault(of_ledger, of_archive));
+        self.world.fault(self.disk.store_kind.fault(of_ledger, of_archive));
     }
 
     fn read(
@@ -266,8 +266,8 @@ impl SimStore {
         corruption.is_noticed = true;
         inner.is_broken |= !corruption.is_repairable;
         self.fault(Fault::LedgerBlockDamaged, Fault::ArchiveBlockDamaged);
-        self.world.trace(&[first.0], || format!("{:?} block {first} cannot be read", self.disk.holds));
-        Err(io::Error::new(io::ErrorKind::InvalidData, "a block is damaged"))
+        self.world.trace(&[first.0], || format!("{:?} block {first} cannot be read", self.disk.store_kind));
+        Err(io::Error::new(io::ErrorKind::InvalidData, "corrupt block"))
     }
 
     fn change(&self, change: Change) -> io::Result<()> {
@@ -282,23 +282,23 @@ impl SimStore {
         if let Some(first) = first.filter(|_| inner.corruption.is_some_and(|it| !it.is_repairable)) {
             self.verify(&mut inner, first)?;
         }
-        if fails(&mut inner.ills.fail_write_after) {
+        if fails(&mut inner.injected.fail_write_after) {
             self.fault(Fault::LedgerWriteFailed, Fault::ArchiveWriteFailed);
             return Err(io::Error::other("input/output error"));
         }
-        if let (Change::Insert(_, block), Some(room)) = (&change, &mut inner.ills.room) {
-            let Some(left) = room.checked_sub(block.len()) else {
+        if let (Change::Insert(_, block), Some(free_bytes)) = (&change, &mut inner.injected.free_bytes) {
+            let Some(left) = free_bytes.checked_sub(block.len()) else {
                 self.fault(Fault::LedgerFull, Fault::ArchiveFull);
                 return Err(io::ErrorKind::StorageFull.into());
             };
-            *room = left;
+            *free_bytes = left;
         }
         inner.make(change);
         Ok(())
     }
 
     fn check_alive(&self) -> io::Result<()> {
-        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process has gone")) }
+        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process was killed")) }
     }
 }
 
@@ -325,7 +325,7 @@ impl Store for SimStore {
         let first = *seqs.start();
         let next = self.disk.inner.lock().now.blocks.range(first..).next().map(|(next, _)| *next);
         self.change(Change::Insert(seqs, Bytes::copy_from_slice(block)))?;
-        if self.disk.holds == Holds::Archive && next.is_some_and(|next| next > first) {
+        if self.disk.store_kind == StoreKind::Archive && next.is_some_and(|next| next > first) {
             self.world.cover(|coverage| coverage.count(ARCHIVE_GAP_FILLED, 1));
         }
         Ok(())
@@ -339,8 +339,8 @@ impl Store for SimStore {
 
     fn remove_before(&self, start: Seq) -> Option<io::Result<()>> {
         let inner = self.disk.inner.lock();
-        // A ledger stands for sled, which lacks this, unless its corruption shows that it is in segment files.
-        if self.disk.holds == Holds::Ledger && !inner.corruption.is_some_and(|it| it.is_repairable) {
+        // A ledger simulates sled, which lacks this operation. Only a ledger with repairable corruption simulates segment files.
+        if self.disk.store_kind == StoreKind::Ledger && !inner.corruption.is_some_and(|it| it.is_repairable) {
             return None;
         }
         let trimmed = inner.now.blocks.iter().take_while(|(_, (last, _))| *last < start);
@@ -361,9 +361,9 @@ impl Store for SimStore {
     fn flush(&self) -> io::Result<()> {
         self.check_alive()?;
         let mut inner = self.disk.inner.lock();
-        if fails(&mut inner.ills.fail_flush_after) {
+        if fails(&mut inner.injected.fail_flush_after) {
             self.fault(Fault::LedgerFlushFailed, Fault::ArchiveFlushFailed);
-            return Err(io::Error::other("the disk did not take it"));
+            return Err(io::Error::other("injected flush error"));
         }
         inner.flushed = inner.changes.len();
         Ok(())

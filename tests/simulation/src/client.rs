@@ -1,4 +1,4 @@
-//! A caller: asks, follows the leader, repeats what is safe to repeat when it does not know what became of it, and reads.
+//! A simulated client. It sends writes to the leader, retries idempotent ones whose outcome is unknown, and reads from any member.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,148 +10,150 @@ use holdfast_replica::SubmitError;
 
 use crate::cluster::Cluster;
 use crate::coverage::Fault;
-use crate::oracle::{Oracle, Sight};
-use crate::workload::{Workload, asked_by, is_repeatable};
+use crate::oracle::{Oracle, RowRead};
+use crate::workload::{Workload, is_idempotent, with_actor};
 use crate::world::World;
 
-/// A caller waits this long for one answer.
-const PATIENCE: Duration = Duration::from_millis(2500);
+/// The timeout of one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(2500);
 
-/// A caller asks so often for the same.
+/// The maximum number of attempts for one write.
 const ATTEMPTS: u32 = 6;
 
-/// What callers share.
+/// The state that all clients share.
 #[derive(Clone)]
-pub struct Shop {
-    /// The simulation.
+pub struct ClientContext {
+    /// The simulation's random source, trace and coverage counters.
     pub world: World,
-    /// Whom they ask.
+    /// The cluster under test.
     pub cluster: Cluster,
-    /// Who looks at what they are told.
+    /// Checks the responses.
     pub oracle: Oracle,
-    /// What they ask.
+    /// Generates the requests.
     pub workload: Arc<Workload>,
-    /// Answers that do not reach their caller, in percent.
-    pub answers_lost: u8,
-    /// Callers stop before their next operation.
+    /// The percentage of responses that are dropped before they reach the client.
+    pub response_loss_percent: u8,
+    /// Once this is set, clients stop before their next operation.
     pub is_closing: Arc<AtomicBool>,
 }
 
-/// What came of an attempt.
-enum Fate {
-    Known,
-    /// Nothing was done; it may be asked again.
-    NotDone,
-    /// It may have been done.
+/// The outcome of one attempt to write.
+enum AttemptOutcome {
+    Acknowledged,
+    /// The write was not applied, so it is safe to retry.
+    NotApplied,
+    /// The write may or may not have been applied.
     Unknown,
 }
 
-/// One caller, until all stop.
-pub async fn run(shop: Shop, number: u64, think_micros: u64) {
-    let mut place = usize::try_from(number).unwrap_or(0) % shop.cluster.len();
+/// Runs one client until `is_closing` is set.
+pub async fn run(context: ClientContext, number: u64, think_micros: u64) {
+    let mut place = usize::try_from(number).unwrap_or(0) % context.cluster.len();
     for operation in 0_u64.. {
-        World::sleep(shop.world.micros(500, think_micros)).await;
-        if shop.is_closing.load(Ordering::Relaxed) {
+        World::sleep(context.world.micros(500, think_micros)).await;
+        if context.is_closing.load(Ordering::Relaxed) {
             return;
         }
-        if shop.world.chance(25) {
-            read(&shop).await;
+        if context.world.chance(25) {
+            read(&context).await;
             continue;
         }
-        let requests = shop.workload.next(&shop.oracle);
-        place = write(&shop, &format!("c{number}-{operation}"), &requests, place).await;
+        let requests = context.workload.next(&context.oracle);
+        place = write(&context, &format!("c{number}-{operation}"), &requests, place).await;
     }
 }
 
-/// Writes until the fate is known, or no repeat is safe; returns where the leader was last.
-pub async fn write(shop: &Shop, name: &str, requests: &[Request], mut place: usize) -> usize {
+/// Retries a write until it is acknowledged, a retry would be unsafe, or the attempts run out. Returns the machine to try next.
+pub async fn write(context: &ClientContext, name: &str, requests: &[Request], mut place: usize) -> usize {
     for attempt in 0..ATTEMPTS {
         let actor = format!("{name}-{attempt}");
-        shop.oracle.invoked(&actor);
-        let submitted = shop.cluster.submit(place, asked_by(requests, &actor), PATIENCE).await;
-        let fate = match submitted {
-            Ok(_) if shop.world.chance(shop.answers_lost) => {
-                shop.world.fault(Fault::CallerGaveUp);
-                Fate::Unknown
+        context.oracle.invoked(&actor);
+        let submitted = context.cluster.submit(place, with_actor(requests, &actor), REQUEST_TIMEOUT).await;
+        let outcome = match submitted {
+            Ok(_) if context.world.chance(context.response_loss_percent) => {
+                context.world.fault(Fault::ClientResponseLost);
+                AttemptOutcome::Unknown
             }
             Ok(submitted) => {
-                shop.world.trace(&[submitted.applied_seq.0], || {
-                    format!("{actor} is answered at {}", submitted.applied_seq)
+                context.world.trace(&[submitted.applied_seq.0], || {
+                    format!("{actor} is acknowledged at {}", submitted.applied_seq)
                 });
-                shop.oracle.acknowledged(&actor, &submitted.replies, submitted.applied_seq);
-                shop.world.cover(|coverage| coverage.count("writes acknowledged", 1));
-                Fate::Known
+                context.oracle.acknowledged(&actor, &submitted.replies, submitted.applied_seq);
+                context.world.cover(|coverage| coverage.count("writes acknowledged", 1));
+                AttemptOutcome::Acknowledged
             }
-            Err(SubmitError::OutcomeUnknown) => Fate::Unknown,
+            Err(SubmitError::OutcomeUnknown) => AttemptOutcome::Unknown,
             Err(SubmitError::Archive(error)) => {
-                shop.oracle.not_applied(&actor);
-                shop.oracle.archive_unavailable(&error);
-                Fate::NotDone
+                context.oracle.not_applied(&actor);
+                context.oracle.archive_unavailable(&error);
+                AttemptOutcome::NotApplied
             }
             Err(error) => {
                 if let SubmitError::Overloaded { .. } = error {
-                    shop.world.cover(|coverage| coverage.count("overloaded", 1));
+                    context.world.cover(|coverage| coverage.count("overloaded", 1));
                 }
-                Fate::NotDone
+                AttemptOutcome::NotApplied
             }
         };
-        match fate {
-            Fate::Known => return place,
-            Fate::Unknown => {
-                shop.world.cover(|coverage| coverage.count("writes of unknown fate", 1));
-                if !requests.iter().all(is_repeatable) {
+        match outcome {
+            AttemptOutcome::Acknowledged => return place,
+            AttemptOutcome::Unknown => {
+                context.world.cover(|coverage| coverage.count("writes with unknown outcome", 1));
+                if !requests.iter().all(is_idempotent) {
                     return place;
                 }
             }
-            Fate::NotDone => {}
+            AttemptOutcome::NotApplied => {}
         }
-        place =
-            shop.cluster.leader().unwrap_or_else(|| shop.world.draw(|rng| rng.usize(0..shop.cluster.len())));
-        World::sleep(shop.world.micros(5_000, 300_000)).await;
+        place = context
+            .cluster
+            .leader()
+            .unwrap_or_else(|| context.world.draw(|rng| rng.usize(0..context.cluster.len())));
+        World::sleep(context.world.micros(5_000, 300_000)).await;
     }
     place
 }
 
-/// Has a member write something that asks for nothing; whether it did.
+/// Submits a no-op write to a member, and returns whether it was acknowledged.
 pub async fn tick(cluster: &Cluster, oracle: &Oracle, place: usize, actor: &str) -> bool {
     let tick = Request { command: Command::Tick, key: None, actor: None };
     oracle.invoked(actor);
-    let submitted = cluster.submit(place, asked_by(&[tick], actor), Duration::from_secs(2)).await;
+    let submitted = cluster.submit(place, with_actor(&[tick], actor), Duration::from_secs(2)).await;
     if let Ok(submitted) = &submitted {
         oracle.acknowledged(actor, &submitted.replies, submitted.applied_seq);
     }
     submitted.is_ok()
 }
 
-/// Reads a row anywhere; most reads must be up to date.
-async fn read(shop: &Shop) {
-    let place = shop.world.draw(|rng| rng.usize(0..shop.cluster.len()));
-    let is_strict = shop.world.chance(85);
-    read_at(&shop.world, &shop.cluster, &shop.oracle, place, is_strict, PATIENCE).await;
+/// Reads a random row from a random member. Most reads are linearizable.
+async fn read(context: &ClientContext) {
+    let place = context.world.draw(|rng| rng.usize(0..context.cluster.len()));
+    let is_linearizable = context.world.chance(85);
+    read_at(&context.world, &context.cluster, &context.oracle, place, is_linearizable, REQUEST_TIMEOUT).await;
 }
 
-/// Reads a row as a member has it, which must be up to date when `is_strict`.
+/// Reads a random row from one member and has the oracle check the result.
 pub async fn read_at(
     world: &World,
     cluster: &Cluster,
     oracle: &Oracle,
     place: usize,
-    is_strict: bool,
-    patience: Duration,
+    is_linearizable: bool,
+    time_limit: Duration,
 ) {
     let Some(row) = world.pick(&rows()) else { return };
-    let floor = is_strict.then(|| oracle.read_began());
-    let sight = cluster.with(place, patience, |replica| async move {
-        if is_strict && replica.read_barrier(patience).await.is_err() {
+    let floor = is_linearizable.then(|| oracle.read_began());
+    let row_read = cluster.with(place, time_limit, |replica| async move {
+        if is_linearizable && replica.read_barrier(time_limit).await.is_err() {
             return None;
         }
         Some(replica.read(|inventory| {
             let RowKey { store, item } = &row;
             let view = inventory.row(store, item);
-            Sight { digest: inventory.digest(), seq: inventory.last_seq(), row: (row.clone(), view) }
+            RowRead { digest: inventory.digest(), seq: inventory.last_seq(), row: (row.clone(), view) }
         }))
     });
-    if let Some(Some(sight)) = sight.await {
-        oracle.read(floor, &sight);
+    if let Some(Some(row_read)) = row_read.await {
+        oracle.read(floor, &row_read);
     }
 }

@@ -1,4 +1,4 @@
-//! The machines of a simulated cluster, and the processes on them: started, killed, and looked at.
+//! The machines of a simulated cluster, with the operations that start, kill and inspect their processes.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,9 +18,9 @@ use openraft_rt_sim::SimRuntime;
 use parking_lot::Mutex;
 
 use crate::archive_index::IndexDisk;
-use crate::block_store::{BlockDisk, Holds, SimStore};
+use crate::block_store::{BlockDisk, SimStore, StoreKind};
 use crate::coverage::Fault;
-use crate::disk::{Ills, Machine, SimDisk};
+use crate::disk::{DiskFaults, Machine, SimDisk};
 use crate::host::SimHost;
 use crate::log_file::{LOG, LogOnDisk};
 use crate::memory_disk::Crash;
@@ -29,22 +29,22 @@ use crate::oracle::Oracle;
 use crate::process::{Process, sim_nanos};
 use crate::world::World;
 
-/// The time by the wall when a simulation begins, in milliseconds.
-const BEGINNING: i64 = 1_700_000_000_000;
+/// The wall-clock time at the start of a simulation, in Unix milliseconds.
+const START_UNIX_MS: i64 = 1_700_000_000_000;
 
 /// An hour, in milliseconds.
 pub const HOUR_MS: i64 = 3_600_000;
 
-/// Twice what nodes have unless they are told: consensus does something in each fifth of a heartbeat.
+/// Raft timeouts of twice the default length. This speeds up the simulation, because consensus wakes five times per heartbeat.
 pub const TIMING: Timing = Timing { heartbeat_ms: 100, election_min_ms: 200, election_max_ms: 400 };
 
-/// Limits of a member's feed.
+/// The limits of each member's feed.
 pub const FEED: FeedOptions = FeedOptions { max_readers: 100, stall: Duration::from_secs(4) };
 
-/// Sizes that decide how often snapshots are taken and segments change.
+/// The per-seed configuration. Its sizes are small, so that snapshots and log segment rotations are frequent.
 #[derive(Debug, Clone, Copy)]
 pub struct Sizes {
-    /// Members at the beginning.
+    /// The initial number of members.
     pub members: u64,
     /// See [`Options::snapshot_min_log_bytes`].
     pub snapshot_min_log_bytes: u64,
@@ -58,41 +58,41 @@ pub struct Sizes {
     pub read_lease: Duration,
 }
 
-/// A machine and what runs on it.
+/// A machine and the process that runs on it.
 struct Slot {
     id: NodeId,
-    /// It was given its number by the list that founded the cluster.
-    is_founder: bool,
+    /// Whether the member is in the initial membership, rather than having joined later.
+    is_initial_member: bool,
     machine: Machine,
     ledger: BlockDisk,
     archive: BlockDisk,
     index: IndexDisk,
     wall_offset_ms: Arc<AtomicI64>,
     drift_ppm: i64,
-    life: Option<Life>,
-    /// Why the last process did not start, or stopped by itself.
-    said: Option<String>,
+    running: Option<RunningMember>,
+    /// The error with which the last process failed to start or stopped itself.
+    stop_reason: Option<String>,
     role: String,
 }
 
-struct Life {
+struct RunningMember {
     process: Arc<Process>,
     replica: Option<Replica<SimHost>>,
     feed: Option<Feed<SimHost>>,
 }
 
-/// How a machine stands.
+/// Whether a process runs on a machine.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Standing {
-    /// Nothing runs there.
+pub enum ProcessStatus {
+    /// No process is running.
     Down,
-    /// Nothing runs there, since a member said so.
+    /// The member stopped itself or failed to start, with this error.
     Stopped(String),
-    /// A member runs there, or begins to.
+    /// A member is running or starting.
     Up,
 }
 
-/// A cluster. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the simulated cluster.
 #[derive(Clone)]
 pub struct Cluster(Arc<Inner>);
 
@@ -106,12 +106,12 @@ struct Inner {
     ids: AtomicU64,
 }
 
-/// How members are reached.
+/// The simulated addresses of a member.
 fn member(id: NodeId) -> Member {
     Member { id, peer: format!("n{id}:peer"), http: format!("n{id}:http") }
 }
 
-/// The wall clock of a machine, as a process reads it that begins now.
+/// The wall clock for a new process: simulated time plus the machine's offset. It counts the jumps that the process observes.
 fn wall_clock(world: World, offset_ms: Arc<AtomicI64>) -> impl Fn() -> UtcMillis {
     let seen = AtomicI64::new(offset_ms.load(Ordering::Relaxed));
     move || {
@@ -121,24 +121,24 @@ fn wall_clock(world: World, offset_ms: Arc<AtomicI64>) -> impl Fn() -> UtcMillis
             world.fault(if jump > 0 { Fault::ClockJumpedAhead } else { Fault::ClockJumpedBack });
         }
         let millis = i64::try_from(sim_nanos() / 1_000_000).unwrap_or(i64::MAX);
-        UtcMillis(BEGINNING + millis + offset)
+        UtcMillis(START_UNIX_MS + millis + offset)
     }
 }
 
 impl Cluster {
-    /// Machines on which nothing runs yet.
+    /// Creates the machines without starting any process.
     pub fn new(world: World, oracle: Oracle, net: Net, sizes: Sizes) -> Self {
         let slot = |id| Slot {
             id,
-            is_founder: true,
+            is_initial_member: true,
             machine: Machine::default(),
-            ledger: BlockDisk::new(Holds::Ledger),
-            archive: BlockDisk::new(Holds::Archive),
+            ledger: BlockDisk::new(StoreKind::Ledger),
+            archive: BlockDisk::new(StoreKind::Archive),
             index: IndexDisk::default(),
             wall_offset_ms: Arc::default(),
             drift_ppm: 0,
-            life: None,
-            said: None,
+            running: None,
+            stop_reason: None,
             role: "Waiting".to_owned(),
         };
         let slots = Mutex::new((1..=sizes.members).map(slot).collect());
@@ -146,59 +146,59 @@ impl Cluster {
         Self(Arc::new(Inner { world, oracle, net, sizes, slots, processes, ids }))
     }
 
-    /// How many machines there are.
+    /// The number of machines.
     pub fn len(&self) -> usize {
         self.0.slots.lock().len()
     }
 
-    /// The number of the member on a machine.
+    /// The node id of the member on a machine.
     pub fn id(&self, place: usize) -> NodeId {
         self.0.slots.lock()[place].id
     }
 
-    /// The numbers of the members on all machines.
+    /// The node ids of the members on all machines.
     pub fn ids(&self) -> Vec<NodeId> {
         self.0.slots.lock().iter().map(|slot| slot.id).collect()
     }
 
-    /// How a machine stands.
-    pub fn standing(&self, place: usize) -> Standing {
+    /// Whether a process runs on a machine.
+    pub fn process_status(&self, place: usize) -> ProcessStatus {
         let slots = self.0.slots.lock();
         let slot = &slots[place];
-        match (&slot.life, &slot.said) {
-            (Some(life), _) if life.process.is_alive() => Standing::Up,
-            (_, Some(said)) => Standing::Stopped(said.clone()),
-            _ => Standing::Down,
+        match (&slot.running, &slot.stop_reason) {
+            (Some(running), _) if running.process.is_alive() => ProcessStatus::Up,
+            (_, Some(stop_reason)) => ProcessStatus::Stopped(stop_reason.clone()),
+            _ => ProcessStatus::Down,
         }
     }
 
     /// The member that runs on a machine, once it is up.
     pub fn replica(&self, place: usize) -> Option<(Arc<Process>, Replica<SimHost>)> {
         let slots = self.0.slots.lock();
-        let life = slots[place].life.as_ref().filter(|life| life.process.is_alive())?;
-        Some((life.process.clone(), life.replica.clone()?))
+        let running = slots[place].running.as_ref().filter(|running| running.process.is_alive())?;
+        Some((running.process.clone(), running.replica.clone()?))
     }
 
     /// The feed of the member that runs on a machine, once it is up.
     pub fn feed(&self, place: usize) -> Option<(Arc<Process>, Feed<SimHost>)> {
         let slots = self.0.slots.lock();
-        let life = slots[place].life.as_ref().filter(|life| life.process.is_alive())?;
-        Some((life.process.clone(), life.feed.clone()?))
+        let running = slots[place].running.as_ref().filter(|running| running.process.is_alive())?;
+        Some((running.process.clone(), running.feed.clone()?))
     }
 
-    /// The machine of the member that leads, as far as it knows itself.
+    /// The first machine whose member believes that it is the leader.
     pub fn leader(&self) -> Option<usize> {
         (0..self.len()).find(|place| self.leads(*place))
     }
 
-    /// Whether the member on a machine leads, as far as it knows itself.
+    /// Whether the member on a machine is not paused and believes that it is the leader.
     pub fn leads(&self, place: usize) -> bool {
         self.replica(place).is_some_and(|(process, replica)| !process.is_paused() && replica.leads())
     }
 
-    /// Starts a process on a machine where none runs.
+    /// Starts a process on a machine, unless one is running.
     pub fn start(&self, place: usize) {
-        if self.standing(place) == Standing::Up {
+        if self.process_status(place) == ProcessStatus::Up {
             return;
         }
         let number = self.0.processes.fetch_add(1, Ordering::Relaxed);
@@ -207,12 +207,12 @@ impl Cluster {
             let mut slots = self.0.slots.lock();
             let ids: Vec<NodeId> = slots.iter().map(|slot| slot.id).collect();
             let slot = &mut slots[place];
-            slot.said = None;
+            slot.stop_reason = None;
             let process = Process::new(number, slot.drift_ppm);
             if slot.drift_ppm != 0 {
                 world.fault(Fault::ClockDrifts);
             }
-            slot.life = Some(Life { process: process.clone(), replica: None, feed: None });
+            slot.running = Some(RunningMember { process: process.clone(), replica: None, feed: None });
             let parts = self.parts(slot, &process);
             (self.options(slot, &ids), parts, process)
         };
@@ -230,16 +230,19 @@ impl Cluster {
     }
 
     fn options(&self, slot: &Slot, ids: &[NodeId]) -> Options {
-        let founders =
-            if slot.is_founder { (1..=self.0.sizes.members).map(member).collect() } else { Vec::new() };
+        let initial_members = if slot.is_initial_member {
+            (1..=self.0.sizes.members).map(member).collect()
+        } else {
+            Vec::new()
+        };
         let others = ids.iter().filter(|id| **id != slot.id).map(|id| member(*id).peer);
         Options {
-            // The oracle compares every step.
+            // The oracle already compares digests after every entry.
             compare_every: None,
             me: member(slot.id),
             dir: "/nonexistent".into(),
-            cluster: founders,
-            join: if slot.is_founder { Vec::new() } else { others.collect() },
+            cluster: initial_members,
+            join: if slot.is_initial_member { Vec::new() } else { others.collect() },
             timing: TIMING,
             read_lease: self.0.sizes.read_lease,
             max_queue: self.0.sizes.max_queue,
@@ -265,11 +268,11 @@ impl Cluster {
             network: SimNetwork { net: self.0.net.clone(), me: slot.id },
             wall: Arc::new(wall_clock(world.clone(), slot.wall_offset_ms.clone())),
             random: Arc::new(move || world.draw(|rng| rng.u128(1..))),
-            observer: Some(self.0.oracle.eyes(slot.id)),
+            observer: Some(self.0.oracle.observer(slot.id)),
         }
     }
 
-    /// A process has come up, or has said why not. Then it is watched until it ends.
+    /// Connects a started member to the network and waits until it stops. Records the error if it stops or failed to start.
     async fn started(
         &self,
         place: usize,
@@ -277,84 +280,85 @@ impl Cluster {
         started: Result<Replica<SimHost>, StartError>,
     ) {
         let id = self.id(place);
-        let said = match started {
+        let stop_reason = match started {
             Ok(replica) => {
-                if let Some(life) = self.0.slots.lock()[place]
-                    .life
+                if let Some(running) = self.0.slots.lock()[place]
+                    .running
                     .as_mut()
-                    .filter(|life| life.process.number == process.number)
+                    .filter(|running| running.process.number == process.number)
                 {
-                    life.replica = Some(replica.clone());
-                    life.feed = Some(Feed::new(replica.clone(), FEED));
+                    running.replica = Some(replica.clone());
+                    running.feed = Some(Feed::new(replica.clone(), FEED));
                 }
                 self.0.net.open(&member(id).peer, id, process.clone(), replica.clone());
                 let stopped = process.spawn(async move { replica.stopped().await }).await;
                 match stopped {
-                    Ok(Some(said)) => said,
+                    Ok(Some(stop_reason)) => stop_reason,
                     _ => return,
                 }
             }
             Err(error) => error.to_string(),
         };
-        self.0.world.trace(&[id], || format!("n{id} stops: {said}"));
+        self.0.world.trace(&[id], || format!("n{id} stops: {stop_reason}"));
         let mut slots = self.0.slots.lock();
         let slot = &mut slots[place];
-        if slot.life.as_ref().is_some_and(|life| life.process.number == process.number) {
-            slot.said = Some(said);
+        if slot.running.as_ref().is_some_and(|running| running.process.number == process.number) {
+            slot.stop_reason = Some(stop_reason);
             drop(slots);
             self.kill(place);
         }
     }
 
-    /// Ends the process on a machine; what it wrote is still in the machine's cache.
+    /// Kills the process on a machine. Its unsynced file writes survive in the page cache.
     pub fn kill(&self, place: usize) {
         let mut slots = self.0.slots.lock();
         let slot = &mut slots[place];
-        let life = slot.life.take();
+        let running = slot.running.take();
         let (id, kept) = (slot.id, self.0.world.draw(|rng| rng.u8(..)));
-        if let Some(life) = &life {
+        if let Some(running) = &running {
             slot.ledger.crash(kept);
             slot.archive.crash(self.0.world.draw(|rng| rng.u8(..)));
             slot.machine.files.revive();
-            *slot.machine.ills.lock() = Ills::default();
-            life.process.kill();
-            if let Some(panic) = life.process.panic() {
+            *slot.machine.injected.lock() = DiskFaults::default();
+            running.process.kill();
+            if let Some(panic) = running.process.panic() {
                 self.0.world.report("panic", panic);
             }
         }
         drop(slots);
         self.0.net.close(&member(id).peer);
-        drop(life);
+        drop(running);
     }
 
-    /// Lets go of all members when a simulation is over: they and the network hold each other, and memory.
-    pub fn let_go(&self) {
-        let lives: Vec<Life> = self.0.slots.lock().iter_mut().filter_map(|slot| slot.life.take()).collect();
+    /// Drops all members at the end of a simulation. They form a reference cycle with the network, which would leak memory.
+    pub fn shut_down(&self) {
+        let members: Vec<RunningMember> =
+            self.0.slots.lock().iter_mut().filter_map(|slot| slot.running.take()).collect();
         self.0.net.close_all();
-        drop(lives);
+        drop(members);
     }
 
-    /// The power of a machine goes.
+    /// Cuts a machine's power, which can lose unsynced writes.
     pub fn power_loss(&self, place: usize, crash: Crash) {
         self.kill(place);
         let (machine, _) = self.disks(place);
         machine.lose_power(crash, &self.0.world);
     }
 
-    /// Takes note of a process that the power has left by itself, in the middle of a step.
+    /// Cleans up after a process that a scheduled power loss killed during a disk operation.
     pub fn reap(&self, place: usize) {
         let is_dead = {
             let slots = self.0.slots.lock();
-            slots[place].life.as_ref().is_some_and(|life| !life.process.is_alive())
+            slots[place].running.as_ref().is_some_and(|running| !running.process.is_alive())
         };
         if is_dead {
             self.kill(place);
         }
     }
 
-    /// Changes what is wrong with a machine's disk.
-    pub fn ail(&self, place: usize, change: impl FnOnce(&mut Ills)) {
-        change(&mut self.0.slots.lock()[place].machine.ills.lock());
+    /// Changes the faults that are scheduled for a machine's disk.
+    pub fn inject(&self, place: usize, change: impl FnOnce(&mut DiskFaults)) {
+        change(&mut self.0.slots.lock()[place].machine.injected.lock());
     }
 
     /// A machine's disk and ledger.
@@ -380,7 +384,7 @@ impl Cluster {
             && self.replica(place).is_some_and(|(_, replica)| replica.archive_status().gap.is_none())
     }
 
-    /// The log of a machine as it would be if its power went now.
+    /// The durable part of a machine's Raft log: what would survive a power loss now.
     pub fn log(&self, place: usize) -> LogOnDisk {
         let (machine, _) = self.disks(place);
         let files = machine.files.durable(LOG).into_iter();
@@ -388,7 +392,7 @@ impl Cluster {
         LogOnDisk::read(&whole.map(|(_, bytes)| bytes).collect::<Vec<_>>())
     }
 
-    /// Sets how fast a machine's steady clock goes, from the next process on.
+    /// Sets the drift of a machine's monotonic clock. It applies from the next process start.
     pub fn set_drift(&self, place: usize, ppm: i64) {
         self.0.slots.lock()[place].drift_ppm = ppm;
     }
@@ -398,7 +402,7 @@ impl Cluster {
         self.0.slots.lock()[place].wall_offset_ms.fetch_add(by_ms, Ordering::Relaxed);
     }
 
-    /// Empties a machine on which nothing runs; a new member is on it afterwards when `is_renamed`.
+    /// Erases the storage of a stopped machine. With `is_renamed`, its member also gets a new node id.
     pub fn wipe(&self, place: usize, is_renamed: bool) -> NodeId {
         let mut slots = self.0.slots.lock();
         let slot = &mut slots[place];
@@ -406,37 +410,37 @@ impl Cluster {
         slot.ledger.wipe();
         slot.archive.wipe();
         slot.index = IndexDisk::default();
-        slot.said = None;
+        slot.stop_reason = None;
         slot.role = "Waiting".to_owned();
         if is_renamed {
             slot.id = self.0.ids.fetch_add(1, Ordering::Relaxed);
-            slot.is_founder = false;
+            slot.is_initial_member = false;
         }
         slot.id
     }
 
-    /// Has the member on a machine propose requests, as a caller who is beside it.
+    /// Submits requests directly to the member on a machine, without going through the simulated network.
     pub async fn submit(
         &self,
         place: usize,
         mut requests: Vec<Request>,
-        patience: Duration,
+        time_limit: Duration,
     ) -> Result<Submitted, SubmitError> {
         let Some((process, replica)) = self.replica(place) else {
-            return Err(SubmitError::Stopped("nothing runs there".to_owned()));
+            return Err(SubmitError::Stopped("the member is down".to_owned()));
         };
-        let submitted = process.spawn(async move { replica.submit(&mut requests, patience).await });
-        match SimRuntime::timeout(patience + Duration::from_secs(1), submitted).await {
+        let submitted = process.spawn(async move { replica.submit(&mut requests, time_limit).await });
+        match SimRuntime::timeout(time_limit + Duration::from_secs(1), submitted).await {
             Ok(Ok(Some(submitted))) => submitted,
             _ => Err(SubmitError::OutcomeUnknown),
         }
     }
 
-    /// Does something with the member on a machine; none when it does not run, or ends meanwhile, or takes too long.
+    /// Runs `work` in the process on a machine. Returns `None` if the member is down, dies meanwhile, or times out.
     pub async fn with<T, F>(
         &self,
         place: usize,
-        patience: Duration,
+        time_limit: Duration,
         work: impl FnOnce(Replica<SimHost>) -> F,
     ) -> Option<T>
     where
@@ -445,10 +449,10 @@ impl Cluster {
     {
         let (process, replica) = self.replica(place)?;
         let task = process.spawn(work(replica));
-        SimRuntime::timeout(patience, task).await.ok()?.ok()?
+        SimRuntime::timeout(time_limit, task).await.ok()?.ok()?
     }
 
-    /// Looks what every member does, and who is in the cluster, for as long as the simulation runs.
+    /// Polls every member's role and the cluster's membership until the simulation ends, and counts the changes.
     pub async fn watch(self) {
         let mut seen = BTreeSet::new();
         loop {
@@ -478,7 +482,7 @@ impl Cluster {
         }
     }
 
-    /// Takes note of who has a vote, as the leader says: of numbers that are given once, no set comes back.
+    /// Counts a change of the leader's voter set that happens during a partition. Node ids are never reused, so no set recurs.
     fn watch_voters(&self, seen: &mut BTreeSet<Vec<NodeId>>, status: &Status) {
         let voters: Vec<NodeId> =
             status.members.iter().filter(|it| it.voter).map(|it| it.member.id).collect();
@@ -490,7 +494,7 @@ impl Cluster {
         }
     }
 
-    /// Whether a machine has a file whose name begins so.
+    /// Whether a machine has a file whose name starts with `prefix`.
     pub fn has_file(&self, place: usize, prefix: &str) -> bool {
         let (machine, _) = self.disks(place);
         machine.files.list().is_ok_and(|names| names.iter().any(|name| name.starts_with(prefix)))

@@ -1,4 +1,4 @@
-//! How often everything happened that a run is for. What never happened was not tested.
+//! Coverage counters. A run of many seeds fails if a required fault, command or refusal never occurred, because it went untested.
 
 use std::collections::BTreeMap;
 
@@ -9,57 +9,57 @@ use crate::oracle::RETRIES;
 /// A kind of fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Fault {
-    /// A message between members did not arrive.
+    /// A request between members was dropped.
     MessageLost,
     /// A message arrived twice.
     MessageReplayed,
     /// A message was overtaken by later ones.
     MessageReordered,
-    /// Entries were sent while others were on their way.
-    EntriesInARow,
-    /// An answer did not arrive.
-    AnswerLost,
+    /// Log entries were sent while earlier ones were still in flight.
+    EntriesPipelined,
+    /// A response between members was dropped.
+    ResponseLost,
     /// A message went over a slow link.
     LinkSlow,
-    /// Some members could not speak to the others.
+    /// The network was partitioned.
     Partition,
-    /// A member could only send, or only hear.
+    /// A member could only send, or only receive.
     OneWayPartition,
-    /// The power of a machine went.
+    /// A machine lost power.
     PowerLoss,
-    /// The power went in the middle of what is done on disk.
+    /// A machine lost power during a disk operation.
     PowerLossAtDiskStep,
     /// A process was killed.
     ProcessKilled,
-    /// A process stood still, and went on.
+    /// A process was paused and later resumed.
     ProcessPaused,
     /// All members went down at once.
     AllDown,
-    /// A crash took what was not synced.
+    /// A crash lost unsynced writes.
     UnsyncedLost,
-    /// A part of what was not synced got through.
+    /// A crash left a torn write: only part of the unsynced data survived.
     TornTail,
-    /// What was not synced read as zeros.
+    /// After a crash, unsynced data read back as zeros.
     ZeroedTail,
-    /// A bit of the log was flipped, anywhere.
+    /// A bit was flipped at a random position in the log.
     LogMiddleDamaged,
     /// A bit was flipped in the last records of the log.
     LogTailDamaged,
-    /// A file in the middle of the log lost its end.
+    /// A log segment other than the last was truncated.
     LogTruncated,
-    /// A piece of the log, not at its end, reads as zeros.
+    /// A byte range before the end of a log segment was zeroed.
     LogZeroed,
-    /// The last file of the log lost its end, of which enough others had all.
+    /// The last log segment was truncated while a quorum of other members had the lost entries.
     LogEndLost,
-    /// A bit of the vote was flipped.
+    /// A bit was flipped in a vote file.
     VoteDamaged,
-    /// The vote lost its end.
+    /// A vote file was truncated.
     VoteTruncated,
-    /// Both copies of the vote were damaged, or the only one.
+    /// Every copy of a member's vote was corrupted.
     VoteLost,
     /// A bit of a snapshot was flipped.
     SnapshotDamaged,
-    /// A snapshot lost its end.
+    /// A snapshot file was truncated.
     SnapshotTruncated,
     /// The ledger's database would not open.
     LedgerBroken,
@@ -67,11 +67,11 @@ pub enum Fault {
     LedgerShortened,
     /// A block of the ledger could not be read while it was in use.
     LedgerBlockDamaged,
-    /// A write to the ledger found no room.
+    /// A write to the ledger failed because the disk was full.
     LedgerFull,
     /// A write to the ledger failed.
     LedgerWriteFailed,
-    /// What was written to the ledger could not be made durable.
+    /// A flush of the ledger failed.
     LedgerFlushFailed,
     /// The archive would not open.
     ArchiveBroken,
@@ -79,7 +79,7 @@ pub enum Fault {
     ArchiveShortened,
     /// A block of the archive could not be read while it was in use.
     ArchiveBlockDamaged,
-    /// A write to the archive found no room.
+    /// A write to the archive failed because the disk was full.
     ArchiveFull,
     /// A write to the archive failed.
     ArchiveWriteFailed,
@@ -93,52 +93,52 @@ pub enum Fault {
     IndexCorrupt,
     /// A write to the archive index failed.
     IndexWriteFailed,
-    /// Files of two members of five were damaged at the same time.
+    /// Two members of five had corrupt files at the same time.
     MinorityDamaged,
-    /// A write found no room.
+    /// A file write failed because the disk was full.
     DiskFull,
     /// A read or write failed.
     ReadOrWriteError,
-    /// A sync failed.
+    /// An fsync failed.
     SyncFailed,
-    /// A sync took seconds.
+    /// An fsync stalled for up to several seconds.
     SyncStalled,
     /// A member read its wall clock after that had jumped ahead by an hour.
     ClockJumpedAhead,
-    /// The same after it had jumped back.
+    /// A member read its wall clock after that had jumped back by an hour.
     ClockJumpedBack,
-    /// A member began to run by a steady clock that goes too fast or too slow.
+    /// A member started with a monotonic clock that runs fast or slow.
     ClockDrifts,
-    /// A member was lost, and another took its place.
+    /// A member was permanently lost and replaced by a new one.
     MemberReplaced,
-    /// Who has a vote changed while links between members were cut.
+    /// The set of voters changed during a network partition.
     MembershipUnderPartition,
-    /// A leader that was cut off was asked when another one had written already.
-    DeposedLeaderAsked,
+    /// A partitioned leader received a linearizable read after its successor had committed a write.
+    DeposedLeaderRead,
     /// A leader handed over to another member.
     LeadershipTransferred,
-    /// A part of a snapshot did not arrive after others had.
+    /// A snapshot transfer was interrupted after its first part.
     SnapshotCutOff,
-    /// A member took a snapshot from the leader.
+    /// A member installed a snapshot from the leader.
     SnapshotInstalled,
-    /// A member came with an empty directory under its old number.
+    /// A member restarted with an empty data directory and its old node id.
     WipedUnderOldId,
-    /// A consumer forgot what it had done since its last note.
+    /// A feed consumer crashed and resumed from its last checkpoint.
     ConsumerCrashed,
-    /// A consumer went to another member.
+    /// A feed consumer switched to another member.
     ConsumerMoved,
-    /// A caller did not hear the answer.
-    CallerGaveUp,
+    /// A client did not receive the response to a successful write.
+    ClientResponseLost,
 }
 
 impl Fault {
-    /// All of them.
+    /// Every kind of fault.
     pub const ALL: [Self; 60] = [
         Self::MessageLost,
         Self::MessageReplayed,
         Self::MessageReordered,
-        Self::EntriesInARow,
-        Self::AnswerLost,
+        Self::EntriesPipelined,
+        Self::ResponseLost,
         Self::LinkSlow,
         Self::Partition,
         Self::OneWayPartition,
@@ -186,18 +186,18 @@ impl Fault {
         Self::ClockDrifts,
         Self::MemberReplaced,
         Self::MembershipUnderPartition,
-        Self::DeposedLeaderAsked,
+        Self::DeposedLeaderRead,
         Self::LeadershipTransferred,
         Self::SnapshotCutOff,
         Self::SnapshotInstalled,
         Self::WipedUnderOldId,
         Self::ConsumerCrashed,
         Self::ConsumerMoved,
-        Self::CallerGaveUp,
+        Self::ClientResponseLost,
     ];
 }
 
-/// Changes of what a member does that a run must have seen.
+/// The Raft role transitions that a run must cover.
 pub const ROLE_CHANGES: [&str; 8] = [
     "Waiting>Follower",
     "Follower>Candidate",
@@ -209,7 +209,7 @@ pub const ROLE_CHANGES: [&str; 8] = [
     "Leader>Stopped",
 ];
 
-/// Commands that a run must have seen applied: all that there are, besides [`STOREFRONT_COMMANDS`].
+/// The commands that a run must have applied, in addition to [`STOREFRONT_COMMANDS`].
 pub const COMMANDS: [&str; 33] = [
     "Adjust",
     "ApiKey Create",
@@ -268,9 +268,9 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
     "Unblock",
 ];
 
-/// Kinds of clusters that a run must have seen.
+/// The cluster configurations that a run must cover.
 pub const CLUSTERS: [&str; 4] =
-    ["clusters of 3", "clusters of 4", "clusters of 5", "clusters that read by a lease"];
+    ["clusters of 3", "clusters of 4", "clusters of 5", "clusters with read leases"];
 
 /// Counts the archived records that leaders attached to entries.
 pub const ARCHIVE_ATTACHED: &str = "archive: records attached to entries";
@@ -295,9 +295,9 @@ const ARCHIVE: [&str; 6] = [
     RECORD_READS,
 ];
 
-/// Refusals that a run must have seen: all that there are but `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
-/// `TooManyPairs`, whose limits no run reaches, `RefundExceedsPayment`, because the storefront states no amounts, and
-/// `KeyTableFull` and `EventTableFull`, which the current model version never gives.
+/// The refusals that a run must cover. The list omits `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
+/// `TooManyPairs`, whose limits no run reaches; `RefundExceedsPayment`, because the storefront states no amounts; and `KeyTableFull`
+/// and `EventTableFull`, which the current model version never returns.
 pub const REFUSALS: [&str; 59] = [
     "ApiKeyExists",
     "BatchAborted",
@@ -360,41 +360,41 @@ pub const REFUSALS: [&str; 59] = [
     "VersionConflict",
 ];
 
-/// What consumers of the feed must have been given, and refused for.
+/// The kinds of feed items and feed errors that consumers must have received in a run.
 pub const FEED: [&str; 6] =
     ["record", "bookmark", "cursor_compacted", "cursor_ahead", "cursor_other_epoch", "slow_reader"];
 
-/// Counts.
+/// The coverage counters of one seed, or the totals of many.
 #[derive(Debug, Clone, Default)]
 pub struct Coverage {
     /// How often each kind of fault happened.
     pub faults: BTreeMap<Fault, u64>,
     /// How often each kind of command was applied.
     pub commands: BTreeMap<String, u64>,
-    /// How often each refusal was the reply.
+    /// How often each refusal was returned.
     pub refusals: BTreeMap<String, u64>,
     /// How often each storefront command was accepted, replayed and refused.
     pub verdicts: BTreeMap<String, u64>,
-    /// How often a member was seen to do something else than before.
+    /// How often each Raft role transition was observed.
     pub roles: BTreeMap<String, u64>,
-    /// How often a consumer of the feed was given this, or refused for it.
+    /// How often consumers received each kind of feed item or feed error.
     pub feed: BTreeMap<&'static str, u64>,
-    /// How often anything else was counted, such as what was checked.
+    /// All other counters, such as the number of reads checked.
     pub counts: BTreeMap<&'static str, u64>,
 }
 
 impl Coverage {
-    /// A fault happened.
+    /// Counts an injected fault.
     pub fn fault(&mut self, fault: Fault) {
         *self.faults.entry(fault).or_default() += 1;
     }
 
-    /// A consumer of the feed was given this, or refused for it.
+    /// Counts a feed item or feed error that a consumer received.
     pub fn feed(&mut self, what: &'static str) {
         *self.feed.entry(what).or_default() += 1;
     }
 
-    /// Something else happened, so often.
+    /// Adds `times` to a named counter.
     pub fn count(&mut self, what: &'static str, times: u64) {
         *self.counts.entry(what).or_default() += times;
     }
@@ -415,7 +415,7 @@ impl Coverage {
         sum(&mut self.counts, &other.counts);
     }
 
-    /// What never happened.
+    /// The names of the required cases that never occurred.
     pub fn missing(&self) -> Vec<String> {
         let faults = Fault::ALL.iter().filter(|fault| !self.faults.contains_key(fault));
         let roles = ROLE_CHANGES.iter().filter(|change| !self.roles.contains_key(**change));
@@ -432,7 +432,7 @@ impl Coverage {
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(verdicts).collect()
     }
 
-    /// All counts, for people.
+    /// Formats all counters as a table.
     pub fn report(&self) -> String {
         fn list<K>(counts: &BTreeMap<K, u64>, name: impl Fn(&K) -> String) -> String {
             let lines = counts.iter().map(|(key, count)| format!("  {:<48} {count:>12}\n", name(key)));

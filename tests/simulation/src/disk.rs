@@ -1,5 +1,4 @@
-//! A machine's disk as its present process sees it: the disk in memory of the log's own tests, with the time that it
-//! takes, and with the errors that a machine's disk has now and then.
+//! A machine's simulated disk. It wraps the in-memory disk of the log's own tests, and adds latency and injected I/O errors.
 
 use std::collections::VecDeque;
 use std::io;
@@ -16,34 +15,34 @@ use crate::process::Process;
 use crate::runtime::Simulated;
 use crate::world::{World, hash};
 
-/// Everything takes so long at least and at most, in microseconds.
+/// The minimum and maximum latency of a disk operation, in microseconds.
 const USUAL_MICROS: (u64, u64) = (30, 800);
 
-/// A stalled disk takes so long at least and at most, in microseconds.
+/// The minimum and maximum latency of a stalled disk, in microseconds.
 const STALLED_MICROS: (u64, u64) = (300_000, 4_000_000);
 
-/// What is wrong with a machine's disk.
+/// The faults that are scheduled for a machine's disk.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Ills {
-    /// After so many more changes the power goes, and takes this of what was not synced.
+pub struct DiskFaults {
+    /// Number of mutating operations that succeed before a power loss, and how much unsynced data survives it.
     pub die_after: Option<(u64, Crash)>,
-    /// So many more reads or writes go well, then one fails.
+    /// Number of I/O operations that succeed before an injected error.
     pub fail_after: Option<u64>,
-    /// Every sync takes long.
+    /// Whether operations take [`STALLED_MICROS`] instead of the usual latency.
     pub is_stalled: bool,
 }
 
-/// A machine's disk, whoever uses it. Cheap to clone: a handle.
+/// A cheaply cloneable handle to a machine's disk, which outlives the processes that use it.
 #[derive(Clone, Default)]
 pub struct Machine {
-    /// The files.
+    /// The disk's contents.
     pub files: MemoryDisk,
-    /// What is wrong with it.
-    pub ills: Arc<Mutex<Ills>>,
+    /// The faults that are scheduled for it.
+    pub injected: Arc<Mutex<DiskFaults>>,
 }
 
 impl Machine {
-    /// The power of the disk goes, and comes back.
+    /// Simulates a power loss, and counts what it did to unsynced data.
     pub fn lose_power(&self, crash: Crash, world: &World) {
         let lost = self.files.crash(crash);
         let faults = [
@@ -70,17 +69,17 @@ impl SimDisk {
     }
 
     fn check(&self) -> io::Result<()> {
-        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process has gone")) }
+        if self.process.is_alive() { Ok(()) } else { Err(io::Error::other("the process was killed")) }
     }
 
-    /// A read or write that may fail.
+    /// Precedes each read or write, and returns the injected I/O error when it is due.
     fn access(&self) -> io::Result<()> {
         self.check()?;
-        let mut ills = self.machine.ills.lock();
-        match &mut ills.fail_after {
+        let mut injected = self.machine.injected.lock();
+        match &mut injected.fail_after {
             Some(0) => {
-                ills.fail_after = None;
-                drop(ills);
+                injected.fail_after = None;
+                drop(injected);
                 self.world.fault(Fault::ReadOrWriteError);
                 self.world.trace(&[self.process.number], || format!("p{} EIO", self.process.number));
                 Err(io::Error::other("input/output error"))
@@ -93,21 +92,21 @@ impl SimDisk {
         }
     }
 
-    /// A change, with which the power may go.
+    /// Precedes each mutating operation, and cuts the power when a scheduled power loss is due.
     fn change(&self, what: &str, name: &str) -> io::Result<()> {
         self.access()?;
         let number = self.process.number;
         self.world.trace(&[number, hash(what.as_bytes()), hash(name.as_bytes())], || {
             format!("p{number} disk {what} {name}")
         });
-        let mut ills = self.machine.ills.lock();
-        match &mut ills.die_after {
+        let mut injected = self.machine.injected.lock();
+        match &mut injected.die_after {
             Some((0, crash)) => {
                 let crash = *crash;
-                *ills = Ills::default();
-                drop(ills);
+                *injected = DiskFaults::default();
+                drop(injected);
                 self.world.fault(Fault::PowerLossAtDiskStep);
-                self.world.trace(&[number], || format!("p{number} the power goes"));
+                self.world.trace(&[number], || format!("p{number} loses power"));
                 self.process.kill();
                 self.machine.lose_power(crash, &self.world);
                 self.check()
@@ -121,7 +120,7 @@ impl SimDisk {
     }
 
     fn pause(&self) -> std::time::Duration {
-        let is_stalled = self.machine.ills.lock().is_stalled;
+        let is_stalled = self.machine.injected.lock().is_stalled;
         if is_stalled {
             self.world.fault(Fault::SyncStalled);
         }
@@ -225,7 +224,7 @@ impl DiskFile for SimFile {
     }
 }
 
-/// Runs jobs in order, each after the time that the disk takes.
+/// Runs disk jobs in order, each after a simulated latency.
 pub struct SimLane(Arc<Queue>);
 
 #[derive(Default)]

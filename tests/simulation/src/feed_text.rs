@@ -1,19 +1,19 @@
-//! What a stream of the feed says, read as a client reads it.
+//! Parses the feed's wire formats, as a client would.
 
 use holdfast_api::{Cursor, FeedLine};
 use holdfast_node::feed::Format;
 
-/// The lines or events of a piece of a stream.
+/// Parses one chunk of a stream, which holds JSON lines or server-sent events.
 ///
 /// # Errors
-/// When it is not what a client can read, or a record has another cursor than its own.
-pub fn read(format: Format, piece: &[u8]) -> Result<Vec<FeedLine>, String> {
-    let text = std::str::from_utf8(piece).map_err(|error| error.to_string())?;
+/// If the chunk is malformed, or a record's cursor does not match its sequence number.
+pub fn read(format: Format, chunk: &[u8]) -> Result<Vec<FeedLine>, String> {
+    let text = std::str::from_utf8(chunk).map_err(|error| error.to_string())?;
     let read: Result<Vec<FeedLine>, String> = match format {
         Format::Lines => text.lines().map(json).collect(),
         Format::Events => text.split_terminator("\n\n").map(event).collect(),
     };
-    let lines = read.map_err(|error| format!("a stream says {text:?}: {error}"))?;
+    let lines = read.map_err(|error| format!("cannot parse the feed chunk {text:?}: {error}"))?;
     for line in &lines {
         let (cursor, record) = (&line.cursor, &line.record);
         if let Some(record) = record.as_ref().filter(|it| cursor.as_ref().map(|at| at.seq) != Some(it.seq()))

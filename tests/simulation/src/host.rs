@@ -1,4 +1,4 @@
-//! What a simulated member runs on.
+//! The `Host` implementation that simulated members run on.
 
 use holdfast_replica::host::Host;
 
@@ -6,7 +6,7 @@ use crate::disk::SimDisk;
 use crate::network::SimNetwork;
 use crate::runtime::Simulated;
 
-/// Virtual time, a disk in memory, and a network that fails.
+/// A host with virtual time, an in-memory disk and a faulty network.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SimHost;
 

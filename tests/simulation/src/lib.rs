@@ -1,9 +1,8 @@
-//! Whole clusters of Holdfast in one thread, in virtual time, on a network and on disks that fail as a seed says.
+//! Deterministic simulation of a whole Holdfast cluster, in one thread and virtual time, with seeded network and disk faults.
 //!
-//! The members are the real ones: consensus, log, snapshots, ledger, archive, model. Below them is what is simulated:
-//! tasks and clocks (`process`, `runtime`), files (`disk`, `block_store`, `archive_index`) and messages (`network`). `nemesis`
-//! injects faults, `client`, `returning_client` and `consumer` do the work, and `oracle` watches; none of these knows of the
-//! others' plans. The same seed is the same run, step by step.
+//! The members run the production consensus, log, snapshots, ledger, archive and model. The layers below them are simulated: tasks and
+//! clocks (`process`, `runtime`), storage (`disk`, `block_store`, `archive_index`) and messages (`network`). `nemesis` injects faults,
+//! `client`, `returning_client` and `consumer` generate load, and `oracle` checks the results. A seed determines every step of a run.
 
 mod archive_index;
 mod block_store;
@@ -35,6 +34,6 @@ pub use many::{Plan, Summary, run_many};
 pub use run::{Outcome, run};
 pub use world::Finding;
 
-/// Of all that links this crate: a sixth of the time would be the C library's allocator's.
+/// With the system allocator, a simulation spends a sixth of its time allocating. This applies to every binary that links the crate.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -1,17 +1,17 @@
-//! The log as it lies on a disk, read by code of the simulator's own: what there is, how far it makes sense, and where it
-//! begins. So what a member is held to does not come from what the member itself makes of its files.
+//! The simulator's own parser for Raft log files. It is independent of the replica's recovery code, so that the checks do not rely on
+//! a member's own reading of its files.
 
 use holdfast_model::codec;
 use holdfast_replica::types::{LogIdRecord, PayloadRecord};
 use serde::de::DeserializeOwned;
 
-/// Files of the log begin so.
+/// The prefix of the names of log segment files.
 pub const LOG: &str = "log-";
 
-/// Bytes of a record before what it carries: format, kind, length (4), checksum of that (4), checksum of the header (4).
+/// The size of a record's header: format, kind, payload length (4), payload checksum (4) and header checksum (4).
 const HEADER: usize = 14;
 
-/// Where the length of what a record carries, the checksum of that, and the checksum of what is before it stand.
+/// The offsets in the header of the payload length, the payload checksum and the header checksum.
 const LENGTH_AT: usize = 2;
 const CRC_AT: usize = 6;
 const HEADER_CRC_AT: usize = 10;
@@ -19,63 +19,63 @@ const HEADER_CRC_AT: usize = 10;
 /// The last byte of every record.
 const END_MARK: u8 = 0xA5;
 
-/// What the first record of a file says: its number, what was purged before it, what was committed, and the last entry.
+/// The first record of a segment: its number, the last purged entry, the last committed entry and the last entry before it.
 type Head = (u64, Option<LogIdRecord>, Option<LogIdRecord>, Option<LogIdRecord>);
 
-/// What a record says, as far as it matters here.
+/// A log record, reduced to the fields that the simulator needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Says {
-    /// A file begins: what was purged, and the last entry before it.
+pub enum LogRecord {
+    /// The start of a segment, with the last purged entry and the last entry before the segment.
     Head { purged: Option<LogIdRecord>, last: Option<LogIdRecord> },
-    /// An entry.
+    /// A Raft log entry.
     Entry(LogIdRecord),
-    /// Entries after this one are gone.
+    /// The entries after this one were truncated.
     Truncated(Option<LogIdRecord>),
-    /// Entries up to this one are gone.
+    /// The entries up to this one were removed by log compaction.
     Purged(Option<LogIdRecord>),
-    /// Something else.
+    /// A kind of record that the simulator ignores.
     Other,
 }
 
-/// The records of a file and where each ends, up to the first that is not whole.
-pub fn records(bytes: &[u8]) -> Vec<(Says, usize)> {
+/// The records of a segment with their end offsets, up to the first torn or corrupt one.
+pub fn records(bytes: &[u8]) -> Vec<(LogRecord, usize)> {
     let (mut found, mut at) = (Vec::new(), 0);
-    while let Some((says, length)) = bytes.get(at..).and_then(record) {
+    while let Some((parsed, length)) = bytes.get(at..).and_then(record) {
         at += length;
-        found.push((says, at));
+        found.push((parsed, at));
     }
     found
 }
 
-/// How many bytes of a file are whole records.
-pub fn whole_bytes(bytes: &[u8]) -> usize {
+/// The length of the prefix of a segment that consists of intact records.
+pub fn intact_bytes(bytes: &[u8]) -> usize {
     records(bytes).last().map_or(0, |(_, end)| *end)
 }
 
-fn record(bytes: &[u8]) -> Option<(Says, usize)> {
+fn record(bytes: &[u8]) -> Option<(LogRecord, usize)> {
     let header = bytes.get(..HEADER)?;
     let number = |at: usize| u32::from_le_bytes([header[at], header[at + 1], header[at + 2], header[at + 3]]);
     let end = HEADER.checked_add(usize::try_from(number(LENGTH_AT)).ok()?)?;
-    let carried = bytes.get(HEADER..end)?;
+    let payload = bytes.get(HEADER..end)?;
     let is_whole = crc32fast::hash(&header[..HEADER_CRC_AT]) == number(HEADER_CRC_AT)
-        && crc32fast::hash(carried) == number(CRC_AT)
+        && crc32fast::hash(payload) == number(CRC_AT)
         && bytes.get(end) == Some(&END_MARK);
     if !is_whole {
         return None;
     }
-    let says = match bytes[1] {
-        1 => value::<Head>(carried).map(|(_, purged, _, last)| Says::Head { purged, last })?,
-        2 => Says::Entry(entry_id(carried)?),
-        4 => Says::Truncated(value(carried)?),
-        5 => Says::Purged(value(carried)?),
-        _ => Says::Other,
+    let parsed = match bytes[1] {
+        1 => value::<Head>(payload).map(|(_, purged, _, last)| LogRecord::Head { purged, last })?,
+        2 => LogRecord::Entry(entry_id(payload)?),
+        4 => LogRecord::Truncated(value(payload)?),
+        5 => LogRecord::Purged(value(payload)?),
+        _ => LogRecord::Other,
     };
-    Some((says, end + 1))
+    Some((parsed, end + 1))
 }
 
-/// An entry begins with the length of what says where it is in the log.
-fn entry_id(carried: &[u8]) -> Option<LogIdRecord> {
-    let (length, rest) = carried.split_first_chunk()?;
+/// Decodes an entry's log id. The payload starts with a length-prefixed header that contains it.
+fn entry_id(payload: &[u8]) -> Option<LogIdRecord> {
+    let (length, rest) = payload.split_first_chunk()?;
     let place = rest.get(..usize::try_from(u32::from_le_bytes(*length)).ok()?)?;
     value::<(LogIdRecord, PayloadRecord)>(place).map(|(id, _)| id)
 }
@@ -84,42 +84,42 @@ fn value<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     codec::decode(bytes).ok()
 }
 
-/// What the files of a log come to, the oldest first.
+/// The log that results from replaying a member's segment files.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LogOnDisk {
-    /// The last entry before the first.
+    /// The last entry that log compaction removed.
     pub purged: Option<LogIdRecord>,
-    /// The entries.
+    /// The ids of the remaining entries, in order.
     pub entries: Vec<LogIdRecord>,
 }
 
 impl LogOnDisk {
-    /// Reads files up to the first thing in them that is not whole.
+    /// Replays segments, oldest first, up to the first torn or corrupt record.
     pub fn read(files: &[Vec<u8>]) -> Self {
         let mut log = Self::default();
         for (place, bytes) in files.iter().enumerate() {
             let found = records(bytes);
-            for (says, _) in &found {
-                if !log.take(*says, place == 0) {
+            for (parsed, _) in &found {
+                if !log.take(*parsed, place == 0) {
                     return log;
                 }
             }
-            if whole_bytes(bytes) < bytes.len() {
+            if intact_bytes(bytes) < bytes.len() {
                 break;
             }
         }
         log
     }
 
-    /// The last entry, or the last before the first.
+    /// The last entry, or the last purged one if the log is empty.
     pub fn last(&self) -> Option<LogIdRecord> {
         self.entries.last().copied().or(self.purged)
     }
 
-    /// Takes a record; false when it does not follow those before it.
-    fn take(&mut self, says: Says, is_first: bool) -> bool {
-        match says {
-            Says::Head { purged, last } => {
+    /// Replays one record. Returns false if it starts a segment that does not continue the previous one.
+    fn take(&mut self, parsed: LogRecord, is_first: bool) -> bool {
+        match parsed {
+            LogRecord::Head { purged, last } => {
                 if is_first {
                     self.purged = last;
                 } else if self.last() != last {
@@ -127,16 +127,16 @@ impl LogOnDisk {
                 }
                 self.purge(purged);
             }
-            Says::Entry(id) => self.entries.push(id),
-            Says::Truncated(last) => {
+            LogRecord::Entry(id) => self.entries.push(id),
+            LogRecord::Truncated(last) => {
                 let upto = last.map(|last| last.index);
                 self.entries.retain(|entry| Some(entry.index) <= upto);
                 if self.entries.is_empty() && self.purged.map(|purged| purged.index) > upto {
                     self.purged = last;
                 }
             }
-            Says::Purged(upto) => self.purge(upto),
-            Says::Other => {}
+            LogRecord::Purged(upto) => self.purge(upto),
+            LogRecord::Other => {}
         }
         true
     }

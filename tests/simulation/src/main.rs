@@ -1,35 +1,35 @@
-//! Runs seeds, and says what was found, how often everything happened, and how to see a failure again.
+//! The simulator's command line. It runs seeds and prints failed checks, coverage, and the command that reproduces each failure.
 
 use std::process::ExitCode;
 
 use clap::Parser;
 use holdfast_simulation::{Plan, run, run_many};
 
-/// So many seeds reach everything; of fewer it is not asked.
+/// A run of at least this many seeds must reach full coverage. Shorter runs are exempt.
 const COVERING_SEEDS: u64 = 150;
 
 /// Simulates whole clusters of Holdfast, with faults that are drawn from a seed.
 #[derive(Parser)]
 struct Args {
-    /// Seeds to run.
+    /// The number of seeds to run.
     #[arg(long, default_value_t = 200)]
     seeds: u64,
-    /// The first of them.
+    /// The first seed.
     #[arg(long, default_value_t = 1)]
     from: u64,
-    /// Seeds that run at the same time.
+    /// The number of seeds to run in parallel.
     #[arg(long, default_value_t = 2)]
     jobs: usize,
-    /// Run this seed alone, and print everything that happens in it.
+    /// Run only this seed, and print its full trace.
     #[arg(long)]
     trace: Option<u64>,
-    /// Plant this bug, and run one seed after the other until it is found.
+    /// Plant this bug, and run seeds in order until a check fails.
     #[cfg(feature = "planted-bugs")]
     #[arg(long)]
     planted: Option<String>,
 }
 
-/// Runs one seed after the other until the bug with this name is found, or with no name finds nothing.
+/// Plants the named bug and runs seeds in order until a check fails. An unknown name plants nothing.
 #[cfg(feature = "planted-bugs")]
 fn find(name: &str, args: &Args) -> ExitCode {
     use holdfast_model::planted::{Bug, plant};
@@ -41,7 +41,7 @@ fn find(name: &str, args: &Args) -> ExitCode {
             return ExitCode::SUCCESS;
         }
     }
-    println!("nothing was found");
+    println!("no check failed");
     ExitCode::FAILURE
 }
 
@@ -60,5 +60,5 @@ fn main() -> ExitCode {
     let Args { from, seeds, jobs, .. } = args;
     let summary = run_many(&Plan { from, seeds, jobs, must_cover: seeds >= COVERING_SEEDS });
     println!("{}", summary.report());
-    if summary.is_good() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if summary.has_passed() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

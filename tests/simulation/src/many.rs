@@ -1,4 +1,4 @@
-//! Many seeds, several at the same time, and what they came to together.
+//! Runs many seeds in parallel and aggregates their results.
 
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,22 +9,22 @@ use parking_lot::Mutex;
 use crate::coverage::Coverage;
 use crate::run::{Outcome, run};
 
-/// Every so many seeds one is run twice, and must be the same run.
+/// One seed in this many is run twice, to check that the simulation is deterministic.
 const RERUN_EVERY: u64 = 20;
 
-/// Every so many seeds it is said how far a run is.
-const SAID_EVERY: u64 = 1000;
+/// The number of seeds between progress messages.
+const PROGRESS_EVERY: u64 = 1000;
 
 /// Which seeds to run, and how.
 #[derive(Debug, Clone)]
 pub struct Plan {
     /// The first seed.
     pub from: u64,
-    /// How many.
+    /// The number of seeds.
     pub seeds: u64,
-    /// How many at the same time.
+    /// The number of seeds to run in parallel.
     pub jobs: usize,
-    /// Whether a kind of fault that never happened is a failure.
+    /// Whether the run fails if a required fault, command or refusal never occurred.
     pub must_cover: bool,
 }
 
@@ -34,24 +34,24 @@ impl Default for Plan {
     }
 }
 
-/// What many seeds came to.
+/// The aggregated results of many seeds.
 #[derive(Debug, Default)]
 pub struct Summary {
-    /// Those in which something was found.
+    /// The seeds in which a check failed.
     pub failures: Vec<Outcome>,
-    /// All counts together.
+    /// The coverage counters, summed over all seeds.
     pub coverage: Coverage,
-    /// How long they took together by their own clocks.
+    /// The total virtual time of all seeds.
     pub virtual_time: Duration,
-    /// How long the run took.
+    /// The real time that the run took.
     pub took: Duration,
-    /// How many there were.
+    /// The number of seeds that were run.
     pub seeds: u64,
-    /// Seeds that were run twice, with the same trace.
+    /// The number of seeds that were run twice and gave the same trace.
     pub reruns: u64,
-    /// Seeds whose second run was another than the first.
-    pub unlike: Vec<u64>,
-    /// What never happened, though it had to.
+    /// The seeds whose second run gave a different trace.
+    pub nondeterministic: Vec<u64>,
+    /// The required cases that never occurred.
     pub missing: Vec<String>,
 }
 
@@ -72,14 +72,9 @@ pub fn run_many(plan: &Plan) -> Summary {
         }
         let mut summary = summary.lock();
         summary.add(outcome, again);
-        // Whoever ends a long run knows how far it came.
-        if summary.seeds.is_multiple_of(SAID_EVERY) && summary.seeds < plan.seeds {
-            println!(
-                "{} of {} seeds, {} of them with a finding",
-                summary.seeds,
-                plan.seeds,
-                summary.failures.len()
-            );
+        // Someone who interrupts a long run can see how far it got.
+        if summary.seeds.is_multiple_of(PROGRESS_EVERY) && summary.seeds < plan.seeds {
+            println!("{} of {} seeds, {} failed", summary.seeds, plan.seeds, summary.failures.len());
         }
     };
     std::thread::scope(|scope| {
@@ -101,7 +96,7 @@ impl Summary {
         self.virtual_time += outcome.virtual_time;
         self.coverage.add(&outcome.coverage);
         match again {
-            Some(again) if again.trace != outcome.trace => self.unlike.push(outcome.seed),
+            Some(again) if again.trace != outcome.trace => self.nondeterministic.push(outcome.seed),
             Some(_) => self.reruns += 1,
             None => {}
         }
@@ -110,13 +105,13 @@ impl Summary {
         }
     }
 
-    /// Whether nothing was found, everything happened, and the same seed was the same run.
+    /// Whether every check passed, coverage was complete, and every rerun was deterministic.
     #[must_use]
-    pub fn is_good(&self) -> bool {
-        self.failures.is_empty() && self.unlike.is_empty() && self.missing.is_empty()
+    pub fn has_passed(&self) -> bool {
+        self.failures.is_empty() && self.nondeterministic.is_empty() && self.missing.is_empty()
     }
 
-    /// All of it, for people.
+    /// Formats the coverage, the totals and each failure.
     #[must_use]
     pub fn report(&self) -> String {
         let mut text = self.coverage.report();
@@ -125,15 +120,15 @@ impl Summary {
         let hours = self.virtual_time.as_secs_f64() / 3600.0;
         let failed = self.failures.len();
         let lines = [
-            format!("{} seeds, {failed} of them with a finding", self.seeds),
+            format!("{} seeds, {failed} failed", self.seeds),
             format!("{hours:.2} virtual hours in {seconds:.1} s: {rate:.2} seeds a second"),
             format!(
-                "{} seeds were run twice and were the same, {} were not: {:?}",
+                "{} seeds were rerun with the same trace, {} with a different one: {:?}",
                 self.reruns,
-                self.unlike.len(),
-                self.unlike
+                self.nondeterministic.len(),
+                self.nondeterministic
             ),
-            format!("never happened: {:?}", self.missing),
+            format!("not covered: {:?}", self.missing),
         ];
         for line in lines {
             let _ = writeln!(text, "{line}");

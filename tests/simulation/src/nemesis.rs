@@ -1,5 +1,5 @@
-//! What goes wrong: one thing after another and often several at once, as the seed says. It keeps to what a cluster must
-//! survive: no more members than a minority have lost something at the same time.
+//! The nemesis injects random faults, which often overlap. It injects only what a cluster must survive: at most a minority of the
+//! members has lost data at any time.
 
 mod damage;
 mod depose;
@@ -12,50 +12,50 @@ use holdfast_replica::{NodeId, Replica};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 
-use crate::block_store::{BlockDisk, Holds, StoreIlls};
-use crate::cluster::{Cluster, HOUR_MS, Standing};
+use crate::block_store::{BlockDisk, StoreFaults, StoreKind};
+use crate::cluster::{Cluster, HOUR_MS, ProcessStatus};
 use crate::coverage::Fault;
-use crate::disk::Ills;
+use crate::disk::DiskFaults;
 use crate::host::SimHost;
 use crate::memory_disk::Crash;
-use crate::network::{Net, Weather};
+use crate::network::{LinkQuality, Net};
 use crate::oracle::Oracle;
 use crate::oracle::time::MAX_DRIFT_PPM;
 use crate::world::World;
 use kind::{KINDS, Kind};
 
-/// How long a change of the cluster may take before it is left.
-const CHANGE: Duration = Duration::from_secs(10);
+/// The timeout of a membership change or a leadership transfer.
+const ADMIN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// What may go wrong in one simulation.
+/// The fault injector of one simulation.
 pub struct Nemesis {
     world: World,
     cluster: Cluster,
     net: Net,
     oracle: Oracle,
-    /// Machines that have lost something.
-    hurt: BTreeMap<usize, Loss>,
-    /// Machines whose member must be replaced by another.
+    /// Machines that have lost data and have not recovered it yet.
+    degraded: BTreeMap<usize, Loss>,
+    /// Machines whose member cannot restart, and must be replaced.
     lost: BTreeSet<usize>,
-    /// Machines whose damage costs nothing: their members must come up by themselves.
+    /// Machines whose corruption is recoverable, so their members must restart without an operator.
     must_start: BTreeSet<usize>,
-    /// Machines whose log may begin only after this entry, though they had an older snapshot: damage before, or a crash, took
-    /// what was between.
+    /// For each machine, the index up to which its log may be missing despite an older snapshot, because earlier corruption or a crash
+    /// removed the entries in between.
     begins_after: BTreeMap<usize, u64>,
-    /// Kinds of faults of this seed.
+    /// The kinds of faults that this seed injects.
     kinds: Vec<Kind>,
 }
 
-/// What a machine has lost.
+/// The data loss of one machine.
 struct Loss {
-    /// The entry that makes it good once it is applied there.
+    /// The machine has recovered once it has applied the entry with this index.
     floor: u64,
-    /// Files of it are damaged; otherwise it is new and has none.
+    /// Whether its files were corrupted. Otherwise it is a new member that started empty.
     is_damage: bool,
 }
 
 impl Nemesis {
-    /// The trouble of a simulation: a few kinds of it, or any.
+    /// Creates a nemesis that injects either a random subset of the kinds of faults, or all of them.
     pub fn new(world: World, cluster: Cluster, net: Net, oracle: Oracle) -> Self {
         let mut kinds = KINDS.to_vec();
         if world.chance(60) {
@@ -70,7 +70,7 @@ impl Nemesis {
             cluster,
             net,
             oracle,
-            hurt: BTreeMap::new(),
+            degraded: BTreeMap::new(),
             lost: BTreeSet::new(),
             must_start: BTreeSet::new(),
             begins_after: BTreeMap::new(),
@@ -78,7 +78,7 @@ impl Nemesis {
         }
     }
 
-    /// Makes trouble until it is stopped.
+    /// Injects faults until the virtual time `until_nanos`.
     pub async fn run(&mut self, until_nanos: u64) {
         for place in 0..self.cluster.len() {
             if self.world.chance(40) {
@@ -87,18 +87,18 @@ impl Nemesis {
         }
         while crate::process::sim_nanos() < until_nanos {
             World::sleep(self.world.micros(100_000, 2_500_000)).await;
-            self.look_after();
+            self.supervise();
             let Some(kind) = self.world.pick(&self.kinds) else { return };
-            self.world.trace(&[kind as u64], || format!("trouble: {kind:?}"));
-            self.make(kind).await;
+            self.world.trace(&[kind as u64], || format!("fault: {kind:?}"));
+            self.inject_fault(kind).await;
             if kind.is_damage() && self.world.chance(50) {
-                // To another member as well, where a minority is more than one.
-                self.make(kind).await;
+                // In a cluster of five, this can corrupt a second member.
+                self.inject_fault(kind).await;
             }
         }
     }
 
-    async fn make(&mut self, kind: Kind) {
+    async fn inject_fault(&mut self, kind: Kind) {
         match kind {
             Kind::Storm => self.storm(),
             Kind::Partition => self.partition(),
@@ -113,8 +113,8 @@ impl Nemesis {
             Kind::CutLogEnd => self.cut_log_end(),
             Kind::DamageVote => self.damage_vote(),
             Kind::DamageSnapshot => self.damage_snapshot(),
-            Kind::DamageLedger => self.damage_store(Holds::Ledger),
-            Kind::DamageArchive => self.damage_store(Holds::Archive),
+            Kind::DamageLedger => self.damage_store(StoreKind::Ledger),
+            Kind::DamageArchive => self.damage_store(StoreKind::Archive),
             Kind::DamageIndex => self.damage_index(),
             Kind::FullDisk => self.full_disk(),
             Kind::Errors => self.errors(),
@@ -129,45 +129,45 @@ impl Nemesis {
         }
     }
 
-    /// A machine, the leader's in a third of the cases.
-    fn any(&self) -> usize {
+    /// Picks the leader's machine a third of the time, and otherwise a random one.
+    fn pick_machine(&self) -> usize {
         match self.cluster.leader().filter(|_| self.world.chance(33)) {
             Some(leader) => leader,
             None => self.world.draw(|rng| rng.usize(0..self.cluster.len())),
         }
     }
 
-    /// Starts what is down, most times, and takes note of who is whole again and of who never will be.
-    fn look_after(&mut self) {
+    /// Restarts most stopped members, and notes which members have recovered and which are permanently lost.
+    fn supervise(&mut self) {
         for place in 0..self.cluster.len() {
             self.cluster.reap(place);
             if self.world.chance(60) {
-                self.restart_if_told(place);
+                self.restart_if_ledger_broken(place);
             }
             if self.world.chance(30) {
                 self.cluster.archive(place).0.scrub();
             }
-            match self.cluster.standing(place) {
-                Standing::Up if self.cluster.replica(place).is_some() => {
+            match self.cluster.process_status(place) {
+                ProcessStatus::Up if self.cluster.replica(place).is_some() => {
                     self.must_start.remove(&place);
                 }
-                Standing::Up => {}
-                Standing::Down if self.world.chance(60) => self.cluster.start(place),
-                Standing::Stopped(said) if is_final(&said) => {
-                    self.check_may_stop(place, &said);
+                ProcessStatus::Up => {}
+                ProcessStatus::Down if self.world.chance(60) => self.cluster.start(place),
+                ProcessStatus::Stopped(stop_reason) if is_final(&stop_reason) => {
+                    self.check_may_stop(place, &stop_reason);
                     self.lost.insert(place);
-                    self.hurt.remove(&place);
+                    self.degraded.remove(&place);
                 }
-                Standing::Stopped(_) if self.world.chance(60) => self.cluster.start(place),
-                Standing::Down | Standing::Stopped(_) => {}
+                ProcessStatus::Stopped(_) if self.world.chance(60) => self.cluster.start(place),
+                ProcessStatus::Down | ProcessStatus::Stopped(_) => {}
             }
         }
         let cluster = &self.cluster;
-        self.hurt.retain(|place, loss| !is_whole(cluster, *place, loss.floor));
+        self.degraded.retain(|place, loss| !has_recovered(cluster, *place, loss.floor));
     }
 
-    /// A member that has found its ledger damaged says so, and goes on without it until it is started again.
-    fn restart_if_told(&mut self, place: usize) {
+    /// Restarts a member whose ledger store is broken, as an operator would. Until then the member runs without its ledger.
+    fn restart_if_ledger_broken(&mut self, place: usize) {
         let (_, ledger) = self.cluster.disks(place);
         if self.cluster.replica(place).is_some() && ledger.is_broken() {
             self.must_start.insert(place);
@@ -176,30 +176,30 @@ impl Nemesis {
         }
     }
 
-    /// A damage that must cost nothing has cost a member.
-    fn check_may_stop(&self, place: usize, said: &str) {
+    /// Fails the `recovery` check if a member was permanently lost to corruption that it should have recovered from.
+    fn check_may_stop(&self, place: usize, stop_reason: &str) {
         if self.must_start.contains(&place) {
             self.world.report(
                 "recovery",
-                format!("what was damaged is there a second time, and the member is lost: {said}"),
+                format!("a member was lost to corruption that it should have recovered from: {stop_reason}"),
             );
         }
     }
 
-    /// Whether a machine may lose something now.
-    fn may_hurt(&self, place: usize) -> bool {
-        let mut hurt: BTreeSet<usize> = self.hurt.keys().copied().collect();
-        if hurt.contains(&place) {
+    /// Whether this machine can lose data while a majority of the members stays intact.
+    fn may_lose_data(&self, place: usize) -> bool {
+        let mut degraded: BTreeSet<usize> = self.degraded.keys().copied().collect();
+        if degraded.contains(&place) {
             return false;
         }
-        hurt.extend(&self.lost);
-        hurt.insert(place);
-        hurt.len() * 2 < self.cluster.len()
+        degraded.extend(&self.lost);
+        degraded.insert(place);
+        degraded.len() * 2 < self.cluster.len()
     }
 
-    fn hurt(&mut self, place: usize, is_damage: bool) {
-        self.hurt.insert(place, Loss { floor: self.oracle.last().0, is_damage });
-        let damaged = self.hurt.values().filter(|loss| loss.is_damage).count() + self.lost.len();
+    fn mark_degraded(&mut self, place: usize, is_damage: bool) {
+        self.degraded.insert(place, Loss { floor: self.oracle.last().0, is_damage });
+        let damaged = self.degraded.values().filter(|loss| loss.is_damage).count() + self.lost.len();
         if is_damage && damaged > 1 {
             self.world.fault(Fault::MinorityDamaged);
         }
@@ -208,18 +208,18 @@ impl Nemesis {
     fn storm(&self) {
         let world = &self.world;
         let percent = |most: u8| world.draw(|rng| rng.u8(0..=most));
-        let weather = Weather {
+        let quality = LinkQuality {
             loss: percent(30),
             replay: percent(15),
             late: percent(30),
             delay_micros: (50, world.draw(|rng| rng.u64(500..20_000))),
         };
-        self.net.set_weather(weather);
+        self.net.set_quality(quality);
         let net = self.net.clone();
-        self.later(world.micros(500_000, 8_000_000), move || net.set_weather(Weather::CALM));
+        self.later(world.micros(500_000, 8_000_000), move || net.set_quality(LinkQuality::HEALTHY));
     }
 
-    /// Does something after a while.
+    /// Runs `what` after a delay.
     fn later(&self, after: Duration, what: impl FnOnce() + Send + 'static) {
         drop(SimRuntime::spawn(async move {
             World::sleep(after).await;
@@ -227,14 +227,14 @@ impl Nemesis {
         }));
     }
 
-    fn mend_later(&self) {
+    fn restore_links_later(&self) {
         let net = self.net.clone();
-        self.later(self.world.micros(300_000, 6_000_000), move || net.mend());
+        self.later(self.world.micros(300_000, 6_000_000), move || net.restore_links());
     }
 
     fn partition(&self) {
         let ids = self.cluster.ids();
-        let one = self.cluster.id(self.any());
+        let one = self.cluster.id(self.pick_machine());
         let with: Vec<NodeId> =
             ids.iter().copied().filter(|id| *id == one || (ids.len() > 3 && self.world.chance(30))).collect();
         for a in &ids {
@@ -245,11 +245,11 @@ impl Nemesis {
         if with.len() < ids.len() {
             self.world.fault(Fault::Partition);
         }
-        self.mend_later();
+        self.restore_links_later();
     }
 
     fn one_way(&self) {
-        let one = self.cluster.id(self.any());
+        let one = self.cluster.id(self.pick_machine());
         let is_deaf = self.world.chance(50);
         for other in self.cluster.ids().into_iter().filter(|other| *other != one) {
             if self.world.chance(80) {
@@ -258,23 +258,23 @@ impl Nemesis {
                 self.world.fault(Fault::OneWayPartition);
             }
         }
-        self.mend_later();
+        self.restore_links_later();
     }
 
     fn slow_link(&self) {
-        let one = self.cluster.id(self.any());
+        let one = self.cluster.id(self.pick_machine());
         for other in self.cluster.ids().into_iter().filter(|other| *other != one) {
             self.net.slow(one, other);
             if self.world.chance(50) {
                 self.net.slow(other, one);
             }
         }
-        self.mend_later();
+        self.restore_links_later();
     }
 
     fn kill(&self) {
-        let place = self.any();
-        if self.cluster.standing(place) == Standing::Up {
+        let place = self.pick_machine();
+        if self.cluster.process_status(place) == ProcessStatus::Up {
             self.world.fault(Fault::ProcessKilled);
         }
         self.cluster.kill(place);
@@ -287,12 +287,12 @@ impl Nemesis {
 
     fn power_loss(&self) {
         self.world.fault(Fault::PowerLoss);
-        self.cluster.power_loss(self.any(), self.crash());
+        self.cluster.power_loss(self.pick_machine(), self.crash());
     }
 
     fn power_loss_at_step(&self) {
         let (steps, crash) = (self.world.draw(|rng| rng.u64(0..60)), self.crash());
-        self.cluster.ail(self.any(), |ills| ills.die_after = Some((steps, crash)));
+        self.cluster.inject(self.pick_machine(), |injected| injected.die_after = Some((steps, crash)));
     }
 
     async fn all_down(&self) {
@@ -307,31 +307,31 @@ impl Nemesis {
         }
         World::sleep(self.world.micros(10_000, 2_000_000)).await;
         for place in 0..self.cluster.len() {
-            if self.cluster.standing(place) == Standing::Down {
+            if self.cluster.process_status(place) == ProcessStatus::Down {
                 self.cluster.start(place);
             }
         }
     }
 
     fn pause(&self) {
-        let Some((process, _)) = self.cluster.replica(self.any()) else { return };
+        let Some((process, _)) = self.cluster.replica(self.pick_machine()) else { return };
         self.world.fault(Fault::ProcessPaused);
         process.pause(true);
         self.later(self.world.micros(100_000, 5_000_000), move || process.pause(false));
     }
 
     fn full_disk(&self) {
-        let place = self.any();
+        let place = self.pick_machine();
         let ((machine, _), stores) = (self.cluster.disks(place), self.cluster.stores(place));
         machine.files.limit_room(Some(self.world.draw(|rng| rng.usize(0..20_000))));
         for store in &stores {
-            let room = self.world.draw(|rng| rng.usize(0..10_000));
-            store.ail(|ills| ills.room = Some(room));
+            let free_bytes = self.world.draw(|rng| rng.usize(0..10_000));
+            store.inject(|injected| injected.free_bytes = Some(free_bytes));
         }
         self.later(self.world.micros(500_000, 6_000_000), move || {
             machine.files.limit_room(None);
             for store in &stores {
-                store.ail(|ills| ills.room = None);
+                store.inject(|injected| injected.free_bytes = None);
             }
         });
     }
@@ -343,42 +343,42 @@ impl Nemesis {
     }
 
     fn errors(&self) {
-        let place = self.any();
+        let place = self.pick_machine();
         if self.world.chance(40) {
             let writes = self.world.draw(|rng| rng.u64(0..10));
-            return self.any_store(place).ail(|ills| ills.fail_write_after = Some(writes));
+            return self.any_store(place).inject(|injected| injected.fail_write_after = Some(writes));
         }
         let accesses = self.world.draw(|rng| rng.u64(0..80));
-        self.cluster.ail(place, |ills| ills.fail_after = Some(accesses));
+        self.cluster.inject(place, |injected| injected.fail_after = Some(accesses));
     }
 
     fn failed_sync(&self) {
-        let place = self.any();
+        let place = self.pick_machine();
         let (machine, _) = self.cluster.disks(place);
         if self.world.chance(50) {
             let flushes = self.world.draw(|rng| rng.u64(0..3));
-            return self.any_store(place).ail(|ills| ills.fail_flush_after = Some(flushes));
+            return self.any_store(place).inject(|injected| injected.fail_flush_after = Some(flushes));
         }
         machine.files.fail_sync_after(self.world.draw(|rng| rng.u64(0..10)));
     }
 
     fn stalled_sync(&self) {
-        let place = self.any();
-        self.cluster.ail(place, |ills| ills.is_stalled = true);
+        let place = self.pick_machine();
+        self.cluster.inject(place, |injected| injected.is_stalled = true);
         let cluster = self.cluster.clone();
         let after = self.world.micros(300_000, 5_000_000);
-        self.later(after, move || cluster.ail(place, |ills| ills.is_stalled = false));
+        self.later(after, move || cluster.inject(place, |injected| injected.is_stalled = false));
     }
 
     fn clocks(&self) {
         let some = self.world.draw(|rng| rng.i64(-HOUR_MS..=HOUR_MS));
         let jump = self.world.pick(&[HOUR_MS, -HOUR_MS, some]).unwrap_or(some);
-        let place = self.any();
+        let place = self.pick_machine();
         self.cluster.move_wall_clock(place, jump);
         self.world.trace(&[jump.cast_unsigned()], || {
             format!("the wall clock of machine {place} jumps by {jump} ms")
         });
-        self.drift(self.any());
+        self.drift(self.pick_machine());
     }
 
     fn drift(&self, place: usize) {
@@ -391,17 +391,18 @@ impl Nemesis {
         let others: Vec<NodeId> = self.cluster.ids().into_iter().filter(|id| *id != me).collect();
         let (to, cluster, world) = (self.world.pick(&others), self.cluster.clone(), self.world.clone());
         drop(SimRuntime::spawn(async move {
-            let transfer =
-                move |replica: Replica<SimHost>| async move { replica.transfer_leadership(to, CHANGE).await };
-            if let Some(Ok(())) = cluster.with(leader, CHANGE, transfer).await {
+            let transfer = move |replica: Replica<SimHost>| async move {
+                replica.transfer_leadership(to, ADMIN_TIMEOUT).await
+            };
+            if let Some(Ok(())) = cluster.with(leader, ADMIN_TIMEOUT, transfer).await {
                 world.fault(Fault::LeadershipTransferred);
             }
         }));
     }
 
-    /// Makes a member fall behind, so that it gets a snapshot, which is cut off half-way.
+    /// Keeps a member down until it needs a snapshot, and then interrupts the snapshot's transfer.
     async fn lag(&self) {
-        let place = self.any();
+        let place = self.pick_machine();
         self.cluster.kill(place);
         World::sleep(self.world.micros(2_000_000, 8_000_000)).await;
         self.net.cut_snapshots(true);
@@ -410,11 +411,11 @@ impl Nemesis {
         self.later(self.world.micros(500_000, 4_000_000), move || net.cut_snapshots(false));
     }
 
-    /// A member is lost with its machine; another takes its place under a new number, in a first attempt under the old one
-    /// when `is_old_tried`.
+    /// Replaces a member with an empty one that has a new node id. With `is_old_tried`, the wiped machine first tries to rejoin under
+    /// the old id.
     async fn replace(&mut self, is_old_tried: bool) {
-        let place = self.lost.first().copied().unwrap_or_else(|| self.any());
-        if !self.may_hurt(place) {
+        let place = self.lost.first().copied().unwrap_or_else(|| self.pick_machine());
+        if !self.may_lose_data(place) {
             return;
         }
         if self.world.chance(40) {
@@ -429,48 +430,48 @@ impl Nemesis {
             World::sleep(self.world.micros(1_000_000, 4_000_000)).await;
             self.cluster.kill(place);
         }
-        self.take_in(place).await;
+        self.start_replacement(place).await;
         if self.world.chance(50) {
             self.cut_one_link(place);
         }
     }
 
-    /// Cuts a member off from one other, without which it can get into the cluster all the same.
+    /// Cuts the link between a member and one random peer. The member must still be able to join the cluster.
     fn cut_one_link(&self, place: usize) {
         let one = self.cluster.id(place);
         let others: Vec<NodeId> = self.cluster.ids().into_iter().filter(|id| *id != one).collect();
         if let Some(other) = self.world.pick(&others) {
             self.net.cut(one, other);
             self.net.cut(other, one);
-            self.mend_later();
+            self.restore_links_later();
         }
     }
 
-    /// Puts another member on a machine, and takes the one before it out of the cluster.
-    pub async fn take_in(&mut self, place: usize) {
+    /// Wipes a machine and starts a member with a new node id on it. [`operate`] later removes the old member.
+    pub async fn start_replacement(&mut self, place: usize) {
         self.world.fault(Fault::MemberReplaced);
         let old = self.cluster.id(place);
         let new = self.cluster.wipe(place, true);
         self.lost.remove(&place);
         self.must_start.remove(&place);
         self.begins_after.remove(&place);
-        self.hurt(place, false);
-        self.world.trace(&[old, new], || format!("member {new} takes the place of {old}"));
+        self.mark_degraded(place, false);
+        self.world.trace(&[old, new], || format!("member {new} replaces {old}"));
         self.cluster.start(place);
     }
 
-    /// Ends all trouble: everything works from now on, and whoever cannot come back is replaced.
+    /// Clears all network, disk and clock drift faults, and resumes paused processes.
     pub async fn heal(&mut self) {
-        self.net.mend();
-        self.net.set_weather(Weather::CALM);
+        self.net.restore_links();
+        self.net.set_quality(LinkQuality::HEALTHY);
         for place in 0..self.cluster.len() {
             let (machine, _) = self.cluster.disks(place);
             machine.files.revive();
             for store in self.cluster.stores(place) {
-                store.ail(|ills| *ills = StoreIlls::default());
+                store.inject(|injected| *injected = StoreFaults::default());
             }
             self.cluster.archive(place).1.set_unwritable(false);
-            *machine.ills.lock() = Ills::default();
+            *machine.injected.lock() = DiskFaults::default();
             self.cluster.set_drift(place, 0);
             if let Some((process, _)) = self.cluster.replica(place) {
                 process.pause(false);
@@ -478,32 +479,34 @@ impl Nemesis {
         }
     }
 
-    /// Starts whoever is down after everything was healed, and replaces whoever said that it cannot come back.
-    pub async fn raise(&mut self) {
+    /// Restarts stopped members after healing, and replaces those that are permanently lost.
+    pub async fn restart_stopped(&mut self) {
         for place in 0..self.cluster.len() {
             self.cluster.reap(place);
-            self.restart_if_told(place);
+            self.restart_if_ledger_broken(place);
             self.cluster.archive(place).0.scrub();
-            match self.cluster.standing(place) {
-                Standing::Up => {}
-                Standing::Stopped(said) if is_final(&said) => {
-                    self.check_may_stop(place, &said);
+            match self.cluster.process_status(place) {
+                ProcessStatus::Up => {}
+                ProcessStatus::Stopped(stop_reason) if is_final(&stop_reason) => {
+                    self.check_may_stop(place, &stop_reason);
                     self.oracle.must_not_vote(self.cluster.id(place));
-                    self.take_in(place).await;
+                    self.start_replacement(place).await;
                 }
-                Standing::Down | Standing::Stopped(_) => self.cluster.start(place),
+                ProcessStatus::Down | ProcessStatus::Stopped(_) => self.cluster.start(place),
             }
         }
     }
 }
 
-/// Whether what a member said means that it never comes back under its number.
-fn is_final(said: &str) -> bool {
-    said.contains("new id") || said.contains("another release") || said.contains("format")
+/// Whether a member's error means that it can never restart under its node id.
+fn is_final(stop_reason: &str) -> bool {
+    stop_reason.contains("new id")
+        || stop_reason.contains("another release")
+        || stop_reason.contains("format")
 }
 
-/// Whether a machine's member has made good what it lost.
-fn is_whole(cluster: &Cluster, place: usize, floor: u64) -> bool {
+/// Whether a machine's member has recovered all the data that it lost.
+fn has_recovered(cluster: &Cluster, place: usize, floor: u64) -> bool {
     let Some((_, replica)) = cluster.replica(place) else { return false };
     if cluster.disks(place).1.is_damaged() || !cluster.has_whole_archive(place) {
         return false;
@@ -518,7 +521,7 @@ fn is_whole(cluster: &Cluster, place: usize, floor: u64) -> bool {
         && replica.movements(holdfast_model::Seq(start.0.saturating_sub(1)), usize::MAX).is_ok()
 }
 
-/// Takes members out of the cluster whose machines are others' now, once those are in.
+/// Acts as the operator: removes each replaced member from the cluster once its replacement is a voter.
 pub async fn operate(cluster: Cluster) {
     loop {
         World::sleep(Duration::from_millis(300)).await;
@@ -528,10 +531,11 @@ pub async fn operate(cluster: Cluster) {
         let are_in = ids.iter().all(|id| members.iter().any(|it| it.member.id == *id && it.voter));
         let gone = members.iter().map(|it| it.member.id).find(|id| !ids.contains(id));
         if let Some(gone) = gone.filter(|_| are_in) {
-            let remove =
-                move |replica: Replica<SimHost>| async move { replica.remove_member(gone, CHANGE).await };
-            // What did not come about is tried again.
-            drop(cluster.with(leader, CHANGE, remove).await);
+            let remove = move |replica: Replica<SimHost>| async move {
+                replica.remove_member(gone, ADMIN_TIMEOUT).await
+            };
+            // A failed removal is retried in the next round.
+            drop(cluster.with(leader, ADMIN_TIMEOUT, remove).await);
         }
     }
 }

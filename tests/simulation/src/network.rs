@@ -1,5 +1,5 @@
-//! The network between members: messages are late, lost, repeated and overtaken, and links are cut in one direction or
-//! both.
+//! The simulated network between members. It delays, drops, duplicates and reorders messages, and cuts links in one or both
+//! directions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -23,28 +23,28 @@ use crate::process::{Process, sim_nanos};
 use crate::runtime::Simulated;
 use crate::world::{World, hash};
 
-/// A lost message is noticed after this at the latest: the connection breaks.
+/// The longest time after which the sender of a lost message gets a connection error.
 const NOTICED_AFTER: Duration = Duration::from_secs(4);
 
-/// How messages travel.
+/// The current quality of the network.
 #[derive(Debug, Clone, Copy)]
-pub struct Weather {
-    /// Messages lost, in percent.
+pub struct LinkQuality {
+    /// The percentage of messages that are dropped.
     pub loss: u8,
-    /// Messages that come twice, in percent.
+    /// The percentage of messages that are delivered twice.
     pub replay: u8,
-    /// Messages that take much longer than others, in percent.
+    /// The percentage of messages that are delayed enough to be reordered.
     pub late: u8,
-    /// The usual delay, in microseconds, from and to.
+    /// The minimum and maximum of the usual delay, in microseconds.
     pub delay_micros: (u64, u64),
 }
 
-impl Weather {
-    /// A good network.
-    pub const CALM: Self = Self { loss: 0, replay: 0, late: 0, delay_micros: (50, 800) };
+impl LinkQuality {
+    /// A network without faults.
+    pub const HEALTHY: Self = Self { loss: 0, replay: 0, late: 0, delay_micros: (50, 800) };
 }
 
-/// The network. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the simulated network.
 #[derive(Clone)]
 pub struct Net(Arc<Inner>);
 
@@ -55,43 +55,43 @@ struct Inner {
 }
 
 struct State {
-    weather: Weather,
-    doors: BTreeMap<String, Door>,
+    quality: LinkQuality,
+    listeners: BTreeMap<String, Listener>,
     cut: BTreeSet<(NodeId, NodeId)>,
     slow: BTreeSet<(NodeId, NodeId)>,
-    /// Parts of snapshots, and pieces of ledgers, are lost more often than other messages.
+    /// Whether bulk messages, which carry snapshot parts and ledger blocks, are dropped more often than others.
     are_snapshots_cut: bool,
-    /// When the last entries arrive that are on their way from a member to another, in nanoseconds.
+    /// For each link, the arrival time of the last log entries in flight, in nanoseconds.
     entries_arrive: BTreeMap<(NodeId, NodeId), u64>,
     /// Names of the snapshots that each member was told to install.
     sent_snapshots: BTreeMap<NodeId, BTreeSet<String>>,
 }
 
-/// What is on its way.
+/// The kind of a message, which decides how it is ordered and how its loss is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Message {
     /// Log entries, which arrive in order.
     Entries,
-    /// Something else that is asked.
-    Question,
-    /// What is answered.
-    Answer,
+    /// Any other request.
+    Request,
+    /// The response to a request.
+    Response,
 }
 
-/// A member that listens.
+/// A member that accepts connections at an address.
 #[derive(Clone)]
-struct Door {
+struct Listener {
     id: NodeId,
     process: Arc<Process>,
     replica: Replica<SimHost>,
 }
 
 impl Net {
-    /// A good network with nobody in it.
+    /// A network without faults or members.
     pub fn new(world: World, oracle: Oracle) -> Self {
         let state = State {
-            weather: Weather::CALM,
-            doors: BTreeMap::new(),
+            quality: LinkQuality::HEALTHY,
+            listeners: BTreeMap::new(),
             cut: BTreeSet::new(),
             slow: BTreeSet::new(),
             are_snapshots_cut: false,
@@ -101,26 +101,26 @@ impl Net {
         Self(Arc::new(Inner { world, oracle, state: Mutex::new(state) }))
     }
 
-    /// A member listens at `address` from now on.
+    /// Routes the messages for `address` to this member.
     pub fn open(&self, address: &str, id: NodeId, process: Arc<Process>, replica: Replica<SimHost>) {
-        self.0.state.lock().doors.insert(address.to_owned(), Door { id, process, replica });
+        self.0.state.lock().listeners.insert(address.to_owned(), Listener { id, process, replica });
     }
 
-    /// Nobody listens there any more.
+    /// Stops delivering messages to `address`.
     pub fn close(&self, address: &str) {
-        let door = self.0.state.lock().doors.remove(address);
-        drop(door);
+        let listener = self.0.state.lock().listeners.remove(address);
+        drop(listener);
     }
 
-    /// Nobody listens any more.
+    /// Disconnects all members.
     pub fn close_all(&self) {
-        let doors = std::mem::take(&mut self.0.state.lock().doors);
-        drop(doors);
+        let listeners = std::mem::take(&mut self.0.state.lock().listeners);
+        drop(listeners);
     }
 
-    /// Changes how messages travel.
-    pub fn set_weather(&self, weather: Weather) {
-        self.0.state.lock().weather = weather;
+    /// Sets the rates of loss, duplication and delay.
+    pub fn set_quality(&self, quality: LinkQuality) {
+        self.0.state.lock().quality = quality;
     }
 
     /// Cuts a link in one direction.
@@ -133,44 +133,44 @@ impl Net {
         self.0.state.lock().slow.insert((from, to));
     }
 
-    /// Loses parts of snapshots, or not any more.
+    /// Starts or stops interrupting snapshot transfers.
     pub fn cut_snapshots(&self, are_cut: bool) {
         self.0.state.lock().are_snapshots_cut = are_cut;
     }
 
-    /// Whether a member was told to install a snapshot, whatever came of it.
+    /// Whether a member was asked to install this snapshot, whether or not it succeeded.
     pub fn has_sent_snapshot(&self, to: NodeId, name: &str) -> bool {
         self.0.state.lock().sent_snapshots.get(&to).is_some_and(|names| names.contains(name))
     }
 
-    /// Whether any link between two of these is cut.
+    /// Whether any link between two of these members is cut.
     pub fn is_cut_among(&self, ids: &[NodeId]) -> bool {
         self.0.state.lock().cut.iter().any(|(from, to)| ids.contains(from) && ids.contains(to))
     }
 
-    /// All links are whole and fast.
-    pub fn mend(&self) {
+    /// Restores all cut and slow links, and stops interrupting snapshot transfers.
+    pub fn restore_links(&self) {
         let mut state = self.0.state.lock();
         state.cut.clear();
         state.slow.clear();
         state.are_snapshots_cut = false;
     }
 
-    fn door(&self, address: &str) -> Option<Door> {
-        let door = self.0.state.lock().doors.get(address).cloned();
-        door.filter(|door| door.process.is_alive())
+    fn listener(&self, address: &str) -> Option<Listener> {
+        let listener = self.0.state.lock().listeners.get(address).cloned();
+        listener.filter(|listener| listener.process.is_alive())
     }
 
-    /// Carries a message one way; false when it is lost.
+    /// Simulates the transit of one message. Returns false if it is lost.
     async fn carry(&self, from: NodeId, to: NodeId, what: Message) -> bool {
         let world = &self.0.world;
-        let (weather, is_slow, is_cut) = {
+        let (quality, is_slow, is_cut) = {
             let state = self.0.state.lock();
-            (state.weather, state.slow.contains(&(from, to)), state.cut.contains(&(from, to)))
+            (state.quality, state.slow.contains(&(from, to)), state.cut.contains(&(from, to)))
         };
-        let (least, most) = weather.delay_micros;
+        let (least, most) = quality.delay_micros;
         let mut delay = world.micros(least, most);
-        if world.chance(weather.late) {
+        if world.chance(quality.late) {
             world.fault(Fault::MessageReordered);
             delay += world.micros(2_000, 150_000);
         }
@@ -181,8 +181,8 @@ impl Net {
         if is_cut {
             return false;
         }
-        if world.chance(weather.loss) {
-            world.fault(if what == Message::Answer { Fault::AnswerLost } else { Fault::MessageLost });
+        if world.chance(quality.loss) {
+            world.fault(if what == Message::Response { Fault::ResponseLost } else { Fault::MessageLost });
             return false;
         }
         if what == Message::Entries {
@@ -192,51 +192,51 @@ impl Net {
         !self.0.state.lock().cut.contains(&(from, to))
     }
 
-    /// How long entries take that may not overtake those before them.
+    /// Extends `delay` so that log entries do not overtake earlier ones on the same link.
     fn behind_others(&self, from: NodeId, to: NodeId, delay: Duration) -> Duration {
         let (now, mut state) = (sim_nanos(), self.0.state.lock());
         let last = state.entries_arrive.entry((from, to)).or_default();
         if *last > now {
-            self.0.world.fault(Fault::EntriesInARow);
+            self.0.world.fault(Fault::EntriesPipelined);
         }
         *last = (now + u64::try_from(delay.as_nanos()).unwrap_or(u64::MAX)).max(*last + 1);
         Duration::from_nanos(*last - now)
     }
 
-    /// Gives a message to a member; what it answers comes back.
-    fn deliver(&self, from: NodeId, door: Door, request: Bytes) -> oneshot::Receiver<Bytes> {
+    /// Delivers a request to a member, and returns a receiver for its response.
+    fn deliver(&self, from: NodeId, listener: Listener, request: Bytes) -> oneshot::Receiver<Bytes> {
         let (sender, receiver) = oneshot::channel();
         let net = self.clone();
-        let process = door.process.clone();
+        let process = listener.process.clone();
         let task = async move {
-            let promised = net.0.oracle.promised(door.id);
-            let answer = door.replica.handle_peer_message(request.clone()).await;
-            net.note(from, door.id, promised, &request, &answer);
-            // Who asked may have gone.
-            let _ = sender.send(answer);
+            let promised = net.0.oracle.promised(listener.id);
+            let response = listener.replica.handle_peer_message(request.clone()).await;
+            net.note(from, listener.id, promised, &request, &response);
+            // The sender of the request may have crashed or timed out.
+            let _ = sender.send(response);
         };
         drop(process.spawn(task));
         receiver
     }
 
-    fn note(&self, from: NodeId, to: NodeId, promised: u64, request: &[u8], answer: &[u8]) {
-        let numbers = [from, to, hash(request), hash(answer)];
-        let asked = codec::decode::<Envelope>(request).ok();
-        let answered = codec::decode::<PeerResponse>(answer).ok();
-        let (Some(envelope), Some(answer)) = (asked, answered) else {
+    fn note(&self, from: NodeId, to: NodeId, promised: u64, request: &[u8], response: &[u8]) {
+        let numbers = [from, to, hash(request), hash(response)];
+        let decoded_request = codec::decode::<Envelope>(request).ok();
+        let decoded_response = codec::decode::<PeerResponse>(response).ok();
+        let (Some(envelope), Some(response)) = (decoded_request, decoded_response) else {
             self.0.world.report("network", "a message could not be read");
             return;
         };
         self.0.world.trace(&numbers, || {
-            format!("{from}->{to} {} : {}", asked_in_words(&envelope.ask), answered_in_words(&answer))
+            format!("{from}->{to} {} : {}", describe_request(&envelope.ask), describe_response(&response))
         });
-        if matches!(answer, PeerResponse::Installed(_)) {
+        if matches!(response, PeerResponse::Installed(_)) {
             self.0.world.fault(Fault::SnapshotInstalled);
         }
-        self.0.oracle.heard(to, promised, &envelope, &answer);
+        self.0.oracle.response_sent(to, promised, &envelope, &response);
     }
 
-    /// Noted before it is delivered: whoever installs it may go down before it can answer.
+    /// Records a request to install a snapshot before its delivery, because the receiver may crash before it responds.
     fn note_snapshot(&self, to: NodeId, request: &[u8]) {
         if let Ok(Envelope { ask: PeerRequest::SnapshotPart { name, install: Some(_), .. }, .. }) =
             codec::decode(request)
@@ -245,21 +245,21 @@ impl Net {
         }
     }
 
-    /// The connection breaks at some time.
-    async fn broken(&self, patience: Duration) -> io::Error {
+    /// Waits for a random time, and returns the error of a broken connection.
+    async fn broken(&self, time_limit: Duration) -> io::Error {
         let after = self.0.world.micros(1_000, 1_000_000).min(NOTICED_AFTER);
-        let wait = if self.0.world.chance(50) { after } else { patience.min(NOTICED_AFTER) };
+        let wait = if self.0.world.chance(50) { after } else { time_limit.min(NOTICED_AFTER) };
         World::sleep(wait).await;
         io::ErrorKind::TimedOut.into()
     }
 }
 
-/// The network as one member uses it.
+/// One member's endpoint on the simulated network.
 #[derive(Clone)]
 pub struct SimNetwork {
-    /// The network.
+    /// The shared network.
     pub net: Net,
-    /// Who uses it.
+    /// The member that sends through this endpoint.
     pub me: NodeId,
 }
 
@@ -269,47 +269,49 @@ impl SimNetwork {
         address: &str,
         channel: Channel,
         request: Bytes,
-        patience: Duration,
+        time_limit: Duration,
     ) -> io::Result<Bytes> {
         let (net, world) = (&self.net, &self.net.0.world);
-        let to = net.0.state.lock().doors.get(address).map(|door| door.id);
+        let to = net.0.state.lock().listeners.get(address).map(|listener| listener.id);
         let to = to.unwrap_or_default();
         if channel == Channel::Bulk && net.0.state.lock().are_snapshots_cut && world.chance(20) {
-            if is_on_the_way(&request) {
+            if is_later_snapshot_part(&request) {
                 world.fault(Fault::SnapshotCutOff);
             }
-            return Err(net.broken(patience).await);
+            return Err(net.broken(time_limit).await);
         }
         if channel == Channel::Control {
-            net.0.oracle.asks(self.me, &request);
+            net.0.oracle.request_sent(self.me, &request);
         }
-        let what = if channel == Channel::Entries { Message::Entries } else { Message::Question };
+        let what = if channel == Channel::Entries { Message::Entries } else { Message::Request };
         if !net.carry(self.me, to, what).await {
-            return Err(net.broken(patience).await);
+            return Err(net.broken(time_limit).await);
         }
-        let Some(door) = net.door(address) else { return Err(io::ErrorKind::ConnectionRefused.into()) };
+        let Some(listener) = net.listener(address) else {
+            return Err(io::ErrorKind::ConnectionRefused.into());
+        };
         if channel == Channel::Bulk {
-            net.note_snapshot(door.id, &request);
+            net.note_snapshot(listener.id, &request);
         }
-        let answer = net.deliver(self.me, door.clone(), request.clone());
-        let replay = net.0.state.lock().weather.replay;
+        let response = net.deliver(self.me, listener.clone(), request.clone());
+        let replay = net.0.state.lock().quality.replay;
         if world.chance(replay) {
             world.fault(Fault::MessageReplayed);
             let (net, me, delay) = (net.clone(), self.me, world.micros(100, 400_000));
             let again = async move {
                 World::sleep(delay).await;
-                if door.process.is_alive() {
-                    // Nobody waits for the second answer.
-                    drop(net.deliver(me, door, request));
+                if listener.process.is_alive() {
+                    // The response to the duplicate is discarded.
+                    drop(net.deliver(me, listener, request));
                 }
             };
             drop(SimRuntime::spawn(again));
         }
-        let answer = answer.await.map_err(|_| io::Error::from(io::ErrorKind::ConnectionReset))?;
-        if net.carry(to, self.me, Message::Answer).await {
-            Ok(answer)
+        let response = response.await.map_err(|_| io::Error::from(io::ErrorKind::ConnectionReset))?;
+        if net.carry(to, self.me, Message::Response).await {
+            Ok(response)
         } else {
-            Err(net.broken(patience).await)
+            Err(net.broken(time_limit).await)
         }
     }
 }
@@ -320,20 +322,20 @@ impl Network for SimNetwork {
         address: &str,
         channel: Channel,
         request: Bytes,
-        patience: Duration,
+        time_limit: Duration,
     ) -> io::Result<Bytes> {
-        let exchange = self.exchange(address, channel, request, patience);
-        Simulated::timeout(patience, exchange).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
+        let exchange = self.exchange(address, channel, request, time_limit);
+        Simulated::timeout(time_limit, exchange).await.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()))
     }
 }
 
-/// Whether a message has a part of a snapshot of which the peer has taken others.
-fn is_on_the_way(request: &[u8]) -> bool {
+/// Whether a request carries a snapshot part other than the first.
+fn is_later_snapshot_part(request: &[u8]) -> bool {
     let envelope = codec::decode::<Envelope>(request);
     envelope.is_ok_and(|it| matches!(it.ask, PeerRequest::SnapshotPart { offset: 1.., .. }))
 }
 
-fn asked_in_words(ask: &PeerRequest) -> String {
+fn describe_request(ask: &PeerRequest) -> String {
     match ask {
         PeerRequest::Append(append) => {
             let upto = append.entries.last().map(|entry| entry.log_id);
@@ -352,8 +354,8 @@ fn asked_in_words(ask: &PeerRequest) -> String {
     }
 }
 
-fn answered_in_words(answer: &PeerResponse) -> String {
-    match answer {
+fn describe_response(response: &PeerResponse) -> String {
+    match response {
         PeerResponse::LedgerBlocks(blocks) => format!("{} blocks", blocks.len()),
         PeerResponse::Probe(probe) => format!("member {} of {:?}", probe.me.member.id, probe.cluster),
         other => format!("{other:?}"),

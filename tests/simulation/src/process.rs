@@ -1,7 +1,6 @@
-//! A process of a simulated machine: the tasks that run in it, which end, pause and go on together, and the clock that
-//! they see.
+//! A simulated process: a group of tasks that are killed, paused and resumed together, and share a monotonic clock.
 //!
-//! A task that is polled sets the process that it belongs to, so that whatever it spawns belongs there too.
+//! Polling a task sets the current process, so the tasks that it spawns belong to the same process.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -16,19 +15,19 @@ use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::{SimInstant, SimRuntime};
 use parking_lot::Mutex;
 
-/// Where the clocks of processes start, in nanoseconds: a day in, so that nothing is taken from too little.
+/// The initial reading of every process clock, in nanoseconds. It is one day, so that subtracting a duration cannot underflow.
 const EPOCH_NANOS: u64 = 86_400 * 1_000_000_000;
 
-/// A million, of which the drift of a clock is counted in parts.
+/// The denominator of clock drift, which is in parts per million.
 const MILLION: i128 = 1_000_000;
 
 thread_local! {
     static CURRENT: RefCell<Option<Arc<Process>>> = const { RefCell::new(None) };
 }
 
-/// A process.
+/// One run of a member, from its start until it is killed or stops.
 pub struct Process {
-    /// Which, over the whole run.
+    /// An id that is unique within the simulation.
     pub number: u64,
     drift_ppm: i64,
     inner: Mutex<Inner>,
@@ -44,7 +43,7 @@ struct Inner {
 }
 
 impl Process {
-    /// A process whose steady clock gains `drift_ppm` parts of a million.
+    /// Creates a process whose monotonic clock gains `drift_ppm` parts per million.
     pub fn new(number: u64, drift_ppm: i64) -> Arc<Self> {
         Arc::new(Self { number, drift_ppm, inner: Mutex::default() })
     }
@@ -54,17 +53,16 @@ impl Process {
         CURRENT.with_borrow(Clone::clone)
     }
 
-    /// Whether it still is.
+    /// Whether the process has not been killed.
     pub fn is_alive(&self) -> bool {
         !self.inner.lock().is_dead
     }
 
-    /// Whether it stands still.
     pub fn is_paused(&self) -> bool {
         self.inner.lock().is_paused
     }
 
-    /// Ends it where it stands: no task takes another step.
+    /// Kills the process. None of its tasks is polled again.
     pub fn kill(&self) {
         let mut inner = self.inner.lock();
         inner.is_dead = true;
@@ -73,7 +71,7 @@ impl Process {
         tasks.into_values().for_each(Waker::wake);
     }
 
-    /// Lets it stand still, or go on.
+    /// Pauses or resumes all tasks of the process.
     pub fn pause(&self, is_paused: bool) {
         let mut inner = self.inner.lock();
         inner.is_paused = is_paused;
@@ -84,7 +82,7 @@ impl Process {
         }
     }
 
-    /// Starts a task in it.
+    /// Spawns a task in this process. Its result is `None` if the process is killed first.
     pub fn spawn<T: Send + 'static>(
         self: &Arc<Self>,
         future: impl Future<Output = T> + Send + 'static,
@@ -97,53 +95,53 @@ impl Process {
         SimRuntime::spawn(task)
     }
 
-    /// What a task of it said when it panicked.
+    /// The panic message, if one of its tasks has panicked.
     pub fn panic(&self) -> Option<String> {
         self.inner.lock().panic.clone()
     }
 
-    /// Does something as this process; a panic is noted.
+    /// Runs `work` with this as the current process, and records a panic before propagating it.
     fn within<R>(self: &Arc<Self>, work: impl FnOnce() -> R) -> R {
         let before = CURRENT.replace(Some(self.clone()));
         let done = catch_unwind(AssertUnwindSafe(work));
         CURRENT.set(before);
         done.unwrap_or_else(|panic| {
-            self.inner.lock().panic = Some(said(panic.as_ref()));
+            self.inner.lock().panic = Some(panic_message(panic.as_ref()));
             resume_unwind(panic)
         })
     }
 
-    /// What its steady clock shows after `nanos` of the simulation's.
+    /// The reading of its monotonic clock after `nanos` of virtual time.
     fn local(&self, nanos: u64) -> u64 {
         let gained = i128::from(nanos) * i128::from(self.drift_ppm) / MILLION;
-        EPOCH_NANOS + u64::try_from(i128::from(nanos) + gained).expect("a clock drifts slower than it goes")
+        EPOCH_NANOS + u64::try_from(i128::from(nanos) + gained).expect("drift is below 100%")
     }
 
-    /// How many of the simulation's nanoseconds pass at least while its clock goes on by `nanos`.
+    /// The virtual time that must pass for its clock to advance by at least `nanos`.
     fn global(&self, nanos: u64) -> u64 {
         let whole = i128::from(nanos) * MILLION;
         u64::try_from(whole / (MILLION + i128::from(self.drift_ppm)) + 2).unwrap_or(u64::MAX)
     }
 }
 
-/// What a panic said.
-pub fn said(panic: &(dyn Any + Send)) -> String {
+/// Extracts the message from a panic payload.
+pub fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(ToString::to_string);
     text.or_else(|| panic.downcast_ref::<String>().cloned()).unwrap_or_else(|| "a panic".to_owned())
 }
 
-/// Nanoseconds of the simulation's own clock since it began.
+/// The virtual time since the start of the simulation, in nanoseconds.
 pub fn sim_nanos() -> u64 {
     SimInstant::try_now().map_or(0, |now| u64::try_from(now.elapsed_since_start().as_nanos()).unwrap_or(0))
 }
 
-/// What the clock of the current process shows, in nanoseconds.
+/// The reading of the current process's monotonic clock, in nanoseconds.
 pub fn local_nanos() -> u64 {
     let nanos = sim_nanos();
     CURRENT.with_borrow(|current| current.as_ref().map_or(EPOCH_NANOS + nanos, |it| it.local(nanos)))
 }
 
-/// The simulation's nanoseconds that must pass for so many of the current process.
+/// Converts a duration on the current process's clock to virtual time, in nanoseconds.
 pub fn global_nanos(nanos: u64) -> u64 {
     CURRENT.with_borrow(|current| match current {
         Some(process) if process.drift_ppm != 0 => process.global(nanos),
@@ -151,7 +149,7 @@ pub fn global_nanos(nanos: u64) -> u64 {
     })
 }
 
-/// A task of a process.
+/// Wraps a future so that it is suspended while its process is paused, and dropped when the process is killed.
 struct Task<T> {
     process: Arc<Process>,
     key: u64,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_model::{Command, ConfigChange, Request, Seq, Setting};
 
-use crate::client::{Shop, write};
+use crate::client::{ClientContext, write};
 use crate::process::sim_nanos;
 use crate::world::World;
 
@@ -17,8 +17,8 @@ pub const fn trims_archive(seed: u64) -> bool {
 }
 
 /// Makes most seeds archive almost everything at once, and has the leader trim the ledger in some.
-pub async fn configure(shop: &Shop) {
-    let (recent, ledger) = shop.world.draw(|rng| {
+pub async fn configure(context: &ClientContext) {
+    let (recent, ledger) = context.world.draw(|rng| {
         let recent = match rng.u8(0..10) {
             0..2 => Some(0),
             2..7 => Some(rng.u64(200..3_000)),
@@ -31,20 +31,20 @@ pub async fn configure(shop: &Shop) {
         };
         (recent.map(|bytes| (Setting::RecentHistoryBytes, bytes)), ledger)
     });
-    set(shop, "settings", &Vec::from_iter(recent.into_iter().chain(ledger))).await;
+    set(context, "settings", &Vec::from_iter(recent.into_iter().chain(ledger))).await;
 }
 
 /// Shortens every retention to its minimum while the clients are stopped, and waits until the leader has trimmed the archive. One
 /// member is down meanwhile. Returns false if no trim is applied by `until_nanos`.
-pub async fn await_archive_trim(shop: &Shop, until_nanos: u64) -> bool {
+pub async fn await_archive_trim(context: &ClientContext, until_nanos: u64) -> bool {
     let windows = [Setting::KeyWindowMs, Setting::EventWindowMs, Setting::EndedWindowMs];
     let mut settings = vec![(Setting::RecentHistoryBytes, 0), (Setting::LedgerRetentionMs, 1_000)];
     settings.extend(windows.map(|setting| (setting, setting.range().0)));
-    shop.cluster.kill(shop.world.draw(|rng| rng.usize(0..shop.cluster.len())));
-    while sim_nanos() < until_nanos && shop.world.finding().is_none() {
-        set(shop, &format!("trim-{}", sim_nanos()), &settings).await;
+    context.cluster.kill(context.world.draw(|rng| rng.usize(0..context.cluster.len())));
+    while sim_nanos() < until_nanos && context.world.finding().is_none() {
+        set(context, &format!("trim-{}", sim_nanos()), &settings).await;
         World::sleep(Duration::from_secs(1)).await;
-        if shop.oracle.look(|inventory, _| inventory.archive_bounds().start > Seq(1)) {
+        if context.oracle.look(|inventory, _| inventory.archive_bounds().start > Seq(1)) {
             return true;
         }
     }
@@ -52,11 +52,11 @@ pub async fn await_archive_trim(shop: &Shop, until_nanos: u64) -> bool {
 }
 
 /// Submits the settings, unless all of them are in force.
-async fn set(shop: &Shop, name: &str, settings: &[(Setting, u64)]) {
-    let config = shop.oracle.look(|inventory, _| inventory.config().clone());
+async fn set(context: &ClientContext, name: &str, settings: &[(Setting, u64)]) {
+    let config = context.oracle.look(|inventory, _| inventory.config().clone());
     if settings.iter().any(|&(setting, value)| config.get(setting) != value) {
         let changes = settings.iter().map(|&(setting, value)| ConfigChange { setting, value }).collect();
         let request = Request { command: Command::Configure { changes }, key: None, actor: None };
-        write(shop, name, &[request], shop.cluster.leader().unwrap_or(0)).await;
+        write(context, name, &[request], context.cluster.leader().unwrap_or(0)).await;
     }
 }

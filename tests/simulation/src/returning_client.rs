@@ -11,7 +11,7 @@ use holdfast_model::{
 use holdfast_oracles::sequence::rows;
 use uuid::{Builder, Uuid};
 
-use crate::client::{Shop, write};
+use crate::client::{ClientContext, write};
 use crate::oracle::RecordView;
 use crate::world::World;
 
@@ -19,33 +19,33 @@ use crate::world::World;
 const READ_TIMEOUT: Duration = Duration::from_millis(1000);
 
 /// Runs until the clients stop. Without `creates_records` it moves no goods, which the shelves of a storefront rely on.
-pub async fn run(shop: Shop, creates_records: bool) {
+pub async fn run(context: ClientContext, creates_records: bool) {
     let mut place = 0;
     for operation in 0_u64.. {
-        World::sleep(shop.world.micros(20_000, 400_000)).await;
-        if shop.is_closing.load(Ordering::Relaxed) {
+        World::sleep(context.world.micros(20_000, 400_000)).await;
+        if context.is_closing.load(Ordering::Relaxed) {
             return;
         }
         let name = format!("returning-{operation}");
-        let requests = match shop.world.draw(|rng| rng.u8(0..100)) {
+        let requests = match context.world.draw(|rng| rng.u8(0..100)) {
             0..30 => {
-                read_record(&shop).await;
+                read_record(&context).await;
                 continue;
             }
-            30..45 if creates_records => short_lived(&shop, &name),
-            _ => Vec::from_iter(shop.oracle.old_request()),
+            30..45 if creates_records => short_lived(&context, &name),
+            _ => Vec::from_iter(context.oracle.old_request()),
         };
         if !requests.is_empty() {
-            place = write(&shop, &name, &requests, shop.cluster.leader().unwrap_or(place)).await;
+            place = write(&context, &name, &requests, context.cluster.leader().unwrap_or(place)).await;
         }
     }
 }
 
 /// A linearizable read of an acknowledged hold, order or transfer, on any member.
-async fn read_record(shop: &Shop) {
-    let Some(read) = shop.oracle.begin_record_read() else { return };
-    let (id, place) = (read.id, shop.world.draw(|rng| rng.usize(0..shop.cluster.len())));
-    let result = shop.cluster.with(place, 2 * READ_TIMEOUT, |replica| async move {
+async fn read_record(context: &ClientContext) {
+    let Some(read) = context.oracle.begin_record_read() else { return };
+    let (id, place) = (read.id, context.world.draw(|rng| rng.usize(0..context.cluster.len())));
+    let result = context.cluster.with(place, 2 * READ_TIMEOUT, |replica| async move {
         replica.read_barrier(READ_TIMEOUT).await.ok()?;
         Some(
             replica
@@ -54,17 +54,18 @@ async fn read_record(shop: &Shop) {
         )
     });
     match result.await.flatten() {
-        Some(Ok((digest, view))) => shop.oracle.record_read(&read, digest, view.as_ref()),
-        Some(Err(error)) => shop.oracle.archive_unavailable(&error),
+        Some(Ok((digest, view))) => context.oracle.record_read(&read, digest, view.as_ref()),
+        Some(Err(error)) => context.oracle.archive_unavailable(&error),
         None => {}
     }
 }
 
 /// A delivery of one unit, and a hold, order or transfer that takes it and ends in the same entry.
-fn short_lived(shop: &Shop, name: &str) -> Vec<Request> {
-    let (world, rows) = (&shop.world, rows());
+fn short_lived(context: &ClientContext, name: &str) -> Vec<Request> {
+    let (world, rows) = (&context.world, rows());
     let Some(RowKey { store, item }) = world.pick(&rows) else { return Vec::new() };
-    let now = shop.oracle.look(|inventory, _| inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0)));
+    let now =
+        context.oracle.look(|inventory, _| inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or(0)));
     let qty = Quantity::new(1).expect("a valid quantity");
     let lines = vec![Line { store: store.clone(), item: item.clone(), qty }];
     let delivery = Command::Receive {

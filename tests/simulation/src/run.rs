@@ -1,4 +1,4 @@
-//! One simulation from its seed: trouble first, then a healed cluster that must do its work within a bound.
+//! Runs one seed: a phase of fault injection, after which the healed cluster must converge and accept writes within a time limit.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -10,7 +10,7 @@ use holdfast_replica::storage::log::Limits;
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 
-use crate::client::{self, Shop};
+use crate::client::{self, ClientContext};
 use crate::cluster::{Cluster, Sizes, TIMING};
 use crate::consumer;
 use crate::coverage::{CLUSTERS, Coverage};
@@ -24,37 +24,37 @@ use crate::storefront;
 use crate::workload::Workload;
 use crate::world::{Finding, World};
 
-/// A cluster must be founded, and a healed one must be whole and at work, within this.
+/// The time limit for a new cluster to bootstrap, and for a healed one to converge and accept writes.
 const LIVENESS: Duration = Duration::from_secs(120);
 
-/// What a simulation came to.
+/// The result of one seed.
 #[derive(Debug, Clone)]
 pub struct Outcome {
-    /// The seed.
+    /// The seed that was run.
     pub seed: u64,
-    /// What was wrong first.
+    /// The first check that failed, if any.
     pub finding: Option<Finding>,
-    /// A hash of everything that happened.
+    /// A hash of the whole trace, which two runs of the same seed must share.
     pub trace: u64,
-    /// How long it took by its own clock.
+    /// The virtual time that the simulation covered.
     pub virtual_time: Duration,
-    /// How long it took.
+    /// The real time that it took.
     pub took: Duration,
-    /// What happened how often.
+    /// The seed's coverage counters.
     pub coverage: Coverage,
 }
 
 impl Outcome {
-    /// What was found and how to see it again, in a few lines.
+    /// A short report of the result. For a failure it includes the command that reproduces it.
     #[must_use]
     pub fn summary(&self) -> String {
         let Self { seed, finding, trace, virtual_time, took, .. } = self;
         let times =
             format!("{:.1} virtual seconds in {:.2} s", virtual_time.as_secs_f64(), took.as_secs_f64());
         match finding {
-            None => format!("seed {seed}: nothing was found; trace {trace:016x}, {times}"),
+            None => format!("seed {seed}: passed; trace {trace:016x}, {times}"),
             Some(Finding { check, what }) => format!(
-                "seed {seed}: {check}: {what}\n  trace {trace:016x}, {times}; to see it again: ./scripts/soak simulation --trace {seed}"
+                "seed {seed}: {check}: {what}\n  trace {trace:016x}, {times}; to reproduce: ./scripts/soak simulation --trace {seed}"
             ),
         }
     }
@@ -85,12 +85,12 @@ fn sizes(world: &World) -> Sizes {
         log: Limits { segment_bytes: rng.u64(1_500..12_000), cache_bytes: rng.usize(500..20_000) },
         snapshot_part_bytes: rng.usize(200..2_000),
         max_queue: rng.usize(3..20),
-        // As long as it can be where clocks drift as they do here.
+        // Nine tenths of the lease is the longest read lease that is safe with the simulated clock drift.
         read_lease: if rng.bool() { TIMING.lease() * 9 / 10 } else { Duration::ZERO },
     })
 }
 
-fn size_in_words(members: u64) -> &'static str {
+fn size_label(members: u64) -> &'static str {
     match members {
         3 => CLUSTERS[0],
         4 => CLUSTERS[1],
@@ -105,7 +105,7 @@ async fn simulate(seed: u64, world: World) -> Duration {
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {
-        coverage.count(size_in_words(sizes.members), 1);
+        coverage.count(size_label(sizes.members), 1);
         if !sizes.read_lease.is_zero() {
             coverage.count(CLUSTERS[3], 1);
         }
@@ -116,57 +116,57 @@ async fn simulate(seed: u64, world: World) -> Duration {
     }
     drop(SimRuntime::spawn(cluster.clone().watch()));
     drop(SimRuntime::spawn(operate(cluster.clone())));
-    let shop = Shop {
+    let context = ClientContext {
         world: world.clone(),
         cluster: cluster.clone(),
         oracle: oracle.clone(),
         workload: Arc::new(Workload::new(seed)),
-        answers_lost: world.draw(|rng| rng.u8(0..10)),
+        response_loss_percent: world.draw(|rng| rng.u8(0..10)),
         is_closing: Arc::default(),
     };
-    if await_work(&shop, "founded").await {
-        retention::configure(&shop).await;
-        drop(SimRuntime::spawn(returning_client::run(shop.clone(), !has_storefront)));
+    if await_write(&context, "founded").await {
+        retention::configure(&context).await;
+        drop(SimRuntime::spawn(returning_client::run(context.clone(), !has_storefront)));
         let (callers, think_micros) = world.draw(|rng| (rng.u64(2..6), rng.u64(60_000..600_000)));
         for number in 0..callers {
-            drop(SimRuntime::spawn(client::run(shop.clone(), number, think_micros)));
+            drop(SimRuntime::spawn(client::run(context.clone(), number, think_micros)));
         }
         for store in [None, Some("S1"), Some("S3")] {
-            drop(SimRuntime::spawn(consumer::run(shop.clone(), store)));
+            drop(SimRuntime::spawn(consumer::run(context.clone(), store)));
         }
         let mut nemesis = Nemesis::new(world.clone(), cluster, net, oracle);
-        let trouble = world.draw(|rng| rng.u64(8..30)) * 1_000_000_000;
-        let until = sim_nanos() + trouble;
+        let fault_phase_nanos = world.draw(|rng| rng.u64(8..30)) * 1_000_000_000;
+        let until = sim_nanos() + fault_phase_nanos;
         nemesis.run(until).await;
         if world.finding().is_none() {
             nemesis.heal().await;
-            end(&shop, &mut nemesis).await;
+            end(&context, &mut nemesis).await;
         }
         if world.finding().is_none() && retention::trims_archive(seed) {
-            if retention::await_archive_trim(&shop, liveness_bound()).await {
-                end(&shop, &mut nemesis).await;
+            if retention::await_archive_trim(&context, liveness_bound()).await {
+                end(&context, &mut nemesis).await;
             } else {
                 world.report("liveness", "the archive is not trimmed");
             }
         }
     }
-    shop.cluster.let_go();
+    context.cluster.shut_down();
     Duration::from_nanos(sim_nanos())
 }
 
-/// How long a healed cluster, or one that is being founded, may take.
+/// The virtual time by which a cluster that bootstraps or heals now must be working.
 fn liveness_bound() -> u64 {
     sim_nanos() + u64::try_from(LIVENESS.as_nanos()).unwrap_or(u64::MAX)
 }
 
 /// Waits until a write succeeds.
-async fn await_work(shop: &Shop, what: &str) -> bool {
+async fn await_write(context: &ClientContext, what: &str) -> bool {
     let until = liveness_bound();
     for attempt in 0.. {
-        if shop.world.finding().is_some() {
+        if context.world.finding().is_some() {
             return false;
         }
-        if works(shop, &format!("{what}-{attempt}")).await {
+        if write_succeeds(context, &format!("{what}-{attempt}")).await {
             return true;
         }
         if sim_nanos() > until {
@@ -174,50 +174,50 @@ async fn await_work(shop: &Shop, what: &str) -> bool {
         }
         World::sleep(Duration::from_millis(50)).await;
     }
-    shop.world.report("liveness", format!("no write succeeds: {what}"));
+    context.world.report("liveness", format!("no write succeeds: {what}"));
     false
 }
 
 /// Whether a write succeeds.
-async fn works(shop: &Shop, actor: &str) -> bool {
-    let place = shop.cluster.leader().unwrap_or(0);
-    client::tick(&shop.cluster, &shop.oracle, place, actor).await
+async fn write_succeeds(context: &ClientContext, actor: &str) -> bool {
+    let place = context.cluster.leader().unwrap_or(0);
+    client::tick(&context.cluster, &context.oracle, place, actor).await
 }
 
-/// Everything works again: all members must come to the same, and the cluster must take writes.
-async fn end(shop: &Shop, nemesis: &mut Nemesis) {
-    shop.world.trace(&[0], || "everything is healed".to_owned());
+/// Waits for the healed cluster to converge and accept writes, and reports a failure if it does not in time.
+async fn end(context: &ClientContext, nemesis: &mut Nemesis) {
+    context.world.trace(&[0], || "everything is healed".to_owned());
     let until = liveness_bound();
     let mut rounds = 0;
     loop {
-        nemesis.raise().await;
+        nemesis.restart_stopped().await;
         World::sleep(Duration::from_millis(500)).await;
-        if shop.world.finding().is_some() {
+        if context.world.finding().is_some() {
             return;
         }
         rounds += 1;
-        // Callers go on for a while, and what they began before they stop comes to an end.
-        shop.is_closing.fetch_or(rounds >= 4, Ordering::Relaxed);
-        if rounds >= 6 && works(shop, &format!("healed-{rounds}")).await {
+        // Clients keep running for a few rounds, and their last requests then get time to complete.
+        context.is_closing.fetch_or(rounds >= 4, Ordering::Relaxed);
+        if rounds >= 6 && write_succeeds(context, &format!("healed-{rounds}")).await {
             World::sleep(Duration::from_millis(300)).await;
-            if are_all_alike(shop) {
+            if has_converged(context) {
                 return;
             }
         }
         if sim_nanos() > until {
-            let check = if are_alike_but_for_logs(shop) { "durable" } else { "liveness" };
-            shop.world.report(check, standing(shop));
+            let check = if has_converged_except_logs(context) { "durable" } else { "liveness" };
+            context.world.report(check, describe_members(context));
             return;
         }
     }
 }
 
-fn standing(shop: &Shop) -> String {
-    let of = |place: usize| match shop.cluster.replica(place) {
+fn describe_members(context: &ClientContext) -> String {
+    let of = |place: usize| match context.cluster.replica(place) {
         Some((_, replica)) => {
             let status = replica.status();
             let lacks = replica.movements(Seq(replica.ledger_start().0.saturating_sub(1)), 1).err();
-            let logged = shop.cluster.log(place).last().map_or(0, |last| last.index);
+            let logged = context.cluster.log(place).last().map_or(0, |last| last.index);
             let members: Vec<String> = status
                 .members
                 .iter()
@@ -232,54 +232,54 @@ fn standing(shop: &Shop) -> String {
                 replica.archive_status()
             )
         }
-        None => format!("machine {place} {:?}", shop.cluster.standing(place)),
+        None => format!("machine {place} {:?}", context.cluster.process_status(place)),
     };
-    let all: Vec<String> = (0..shop.cluster.len()).map(of).collect();
+    let all: Vec<String> = (0..context.cluster.len()).map(of).collect();
     format!(
-        "the healed cluster does not come together: {}; the last entry is {}",
+        "the healed cluster did not converge: {}; the last entry is {}",
         all.join("; "),
-        shop.oracle.last().0
+        context.oracle.last().0
     )
 }
 
-/// Whether every member has applied everything, and has it in its log, and has the whole ledger and archive.
-fn are_all_alike(shop: &Shop) -> bool {
-    let (index, _) = shop.oracle.last();
-    // Damage is judged by what the simulator reads of a log itself: so it must be able to.
-    let is_logged = |place: usize| shop.cluster.log(place).last().is_some_and(|last| last.index >= index);
-    let Some(found) = all_alike(shop).filter(|_| (0..shop.cluster.len()).all(is_logged)) else {
+/// Whether every member has converged and has all applied entries in its durable log. If so, also runs the final checks.
+fn has_converged(context: &ClientContext) -> bool {
+    let (index, _) = context.oracle.last();
+    // The nemesis relies on the simulator's own log parser, so this also checks that the parser can read every log.
+    let is_logged = |place: usize| context.cluster.log(place).last().is_some_and(|last| last.index >= index);
+    let Some(found) = converged_members(context).filter(|_| (0..context.cluster.len()).all(is_logged)) else {
         return false;
     };
     for (id, digest, records) in found {
-        shop.oracle.at_end(id, digest, &records);
+        context.oracle.at_end(id, digest, &records);
     }
-    let start = shop.oracle.look(|inventory, _| inventory.archive_bounds().start);
-    let blocks = |place| (shop.cluster.id(place), shop.cluster.archive(place).0.blocks_from(start));
-    shop.oracle.archives_at_end(&Vec::from_iter((0..shop.cluster.len()).map(blocks)));
+    let start = context.oracle.look(|inventory, _| inventory.archive_bounds().start);
+    let blocks = |place| (context.cluster.id(place), context.cluster.archive(place).0.blocks_from(start));
+    context.oracle.archives_at_end(&Vec::from_iter((0..context.cluster.len()).map(blocks)));
     true
 }
 
-/// Whether all is well, and only some log lacks what was applied: it was acknowledged and is not on a disk.
-fn are_alike_but_for_logs(shop: &Shop) -> bool {
-    all_alike(shop).is_some()
+/// Whether the members have converged, ignoring their logs. If only the logs lag, an applied entry is not durable.
+fn has_converged_except_logs(context: &ClientContext) -> bool {
+    converged_members(context).is_some()
 }
 
-/// Number, digest and ledger of each member, once every one has applied everything and has the whole ledger and archive.
-fn all_alike(shop: &Shop) -> Option<Vec<(NodeId, Digest, Vec<Record>)>> {
-    let (index, _) = shop.oracle.last();
+/// The id, digest and ledger of each member. `None` until all have applied everything and have the whole ledger and archive.
+fn converged_members(context: &ClientContext) -> Option<Vec<(NodeId, Digest, Vec<Record>)>> {
+    let (index, _) = context.oracle.last();
     let mut found = Vec::new();
-    for place in 0..shop.cluster.len() {
-        let (_, replica) = shop.cluster.replica(place)?;
+    for place in 0..context.cluster.len() {
+        let (_, replica) = context.cluster.replica(place)?;
         let status = replica.status();
         let is_voter = status.members.iter().any(|it| it.member.id == status.me.id && it.voter);
-        let is_alone = status.members.len() == shop.cluster.len();
+        let is_alone = status.members.len() == context.cluster.len();
         let after = Seq(replica.ledger_start().0.saturating_sub(1));
         let records = replica.movements(after, usize::MAX).ok()?;
         if !is_voter || !is_alone || status.applied_index < index || status.stopped.is_some() {
             return None;
         }
         let archive = replica.archive_status();
-        if !shop.cluster.has_whole_archive(place) || archive.indexed < archive.bounds.covered {
+        if !context.cluster.has_whole_archive(place) || archive.indexed < archive.bounds.covered {
             return None;
         }
         found.push((status.me.id, status.digest, records));

@@ -1,5 +1,5 @@
-//! The runtime that members run on: the simulated one of the consensus library, with tasks that belong to a process and
-//! see its clock.
+//! The async runtime of simulated members. It wraps openraft's simulated runtime, so that each task belongs to a process and uses that
+//! process's clock.
 
 use std::future::Future;
 use std::io;
@@ -13,11 +13,11 @@ use openraft_rt_sim::{Elapsed, SimJoinError, SimJoinHandle, SimRuntime, SimSleep
 
 use crate::process::{Process, global_nanos, local_nanos};
 
-/// The runtime.
+/// The `AsyncRuntime` implementation for simulated processes.
 #[derive(Debug)]
 pub struct Simulated(SimRuntime);
 
-/// A point on the steady clock of a process, in nanoseconds.
+/// A reading of a process's monotonic clock, in nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Instant(u64);
 
@@ -43,7 +43,7 @@ impl Sub<Duration> for Instant {
     type Output = Self;
 
     fn sub(self, duration: Duration) -> Self {
-        Self(self.0.checked_sub(nanos(duration)).expect("clocks start late enough"))
+        Self(self.0.checked_sub(nanos(duration)).expect("process clocks start at one day"))
     }
 }
 
@@ -67,7 +67,7 @@ impl openraft_rt::Instant for Instant {
     }
 }
 
-/// Waits for a task.
+/// A join handle that reports cancellation if the task's process was killed.
 pub struct Joined<T>(SimJoinHandle<Option<T>>);
 
 impl<T> Future for Joined<T> {

@@ -1,5 +1,5 @@
-//! What callers ask: every command of the model, drawn as the model's own tests draw them, with the state at hand.
-//! A seed with a storefront draws from `storefront` instead.
+//! Generates client requests from the committed state, with the command generator of the model's property tests. A seed with a
+//! storefront uses `storefront` instead.
 
 use std::collections::VecDeque;
 
@@ -15,22 +15,22 @@ use uuid::Uuid;
 use crate::oracle::Oracle;
 use crate::storefront::Trade;
 
-/// A hold that was drawn to last no longer than this, in milliseconds,
+/// The longest TTL that [`shorten_ttl`] shortens, in milliseconds.
 const LONGEST_HOLD_MS: u64 = 30_000;
-/// lasts so many times less.
-const HURRY: u64 = 8;
+/// The factor by which it shortens them.
+const TTL_DIVISOR: u64 = 8;
 
-/// Steps of one draw.
+/// The maximum number of steps that are generated at a time.
 const STEPS: usize = 100;
 
 /// One seed in this many has flash sales. Random commands alone rarely leave overdue holds on a row that is short of stock.
 const FLASH_SALE_SEEDS: u64 = 16;
-/// In such a seed, every this many calls a flash sale begins.
+/// In a seed with flash sales, the number of calls to the workload between two sales.
 const FLASH_SALE_CALLS: u128 = 10;
 /// The holds of one flash sale. They fall due together, so expiring them takes several entries.
 const FLASH_SALE_HOLDS: u128 = 6;
 
-/// What is asked, one step after the other.
+/// The source of requests that all clients share.
 pub struct Workload(Mutex<Inner>);
 
 struct Inner {
@@ -91,7 +91,7 @@ impl Workload {
         Self(Mutex::new(inner))
     }
 
-    /// The next requests of a caller who has seen the committed state.
+    /// Generates a client's next requests from the committed state.
     pub fn next(&self, oracle: &Oracle) -> Vec<Request> {
         oracle
             .with_shelves(|shelves, inventory, ledger| self.0.lock().trade.next(shelves, inventory, ledger))
@@ -106,7 +106,7 @@ impl Workload {
         loop {
             if let Some(step) = inner.steps.pop_front() {
                 let mut requests = inner.writer.entry(&step, inventory, ledger).requests;
-                requests.iter_mut().for_each(hurry);
+                requests.iter_mut().for_each(shorten_ttl);
                 if !requests.is_empty() {
                     return requests;
                 }
@@ -114,10 +114,10 @@ impl Workload {
             }
             let mut drawn = steps(Scale::Small, STEPS)
                 .new_tree(&mut inner.runner)
-                .expect("nothing is filtered out")
+                .expect("the strategy has no filter")
                 .current();
             if inventory.last_seq().0 > 0 {
-                // The beginning sets limits and makes rows: once is enough.
+                // The first step sets limits and creates the rows, which is needed only once.
                 drawn.remove(0);
             }
             inner.steps.extend(drawn);
@@ -125,8 +125,8 @@ impl Workload {
     }
 }
 
-/// Holds are drawn to last up to half a minute. Here they run out sooner, many of them while nobody leads.
-fn hurry(request: &mut Request) {
+/// Shortens generated TTLs of up to half a minute, so that many holds expire during a run, some while there is no leader.
+fn shorten_ttl(request: &mut Request) {
     let (Command::Reserve { ttl_ms: Some(ttl_ms), .. }
     | Command::Extend { ttl_ms, .. }
     | Command::Order { action: OrderAction::Place { ttl_ms: Some(ttl_ms), .. }, .. }) = &mut request.command
@@ -134,18 +134,18 @@ fn hurry(request: &mut Request) {
         return;
     };
     if *ttl_ms <= LONGEST_HOLD_MS {
-        *ttl_ms /= HURRY;
+        *ttl_ms /= TTL_DIVISOR;
     }
 }
 
-/// The same requests, said to be asked by `actor`.
-pub fn asked_by(requests: &[Request], actor: &str) -> Vec<Request> {
+/// Copies the requests with `actor` set, which lets the oracle find them in the log.
+pub fn with_actor(requests: &[Request], actor: &str) -> Vec<Request> {
     let actor = Actor::new(actor).expect("a short name");
     requests.iter().cloned().map(|request| Request { actor: Some(actor.clone()), ..request }).collect()
 }
 
-/// Whether asking again is safe.
-pub fn is_repeatable(request: &Request) -> bool {
+/// Whether a request is safe to retry, because it has an idempotency key or an id of its own.
+pub fn is_idempotent(request: &Request) -> bool {
     request.key.is_some()
         || match &request.command {
             Command::Reserve { .. }

@@ -1,5 +1,5 @@
-//! What all parts of one simulation share: the seed's randomness, the trace, the counts, and the first thing that was
-//! found wrong.
+//! The state that all parts of one simulation share: the seeded random source, the trace, the coverage counters and the first failed
+//! check.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::sync::Arc;
@@ -16,13 +16,13 @@ use crate::process::sim_nanos;
 /// A check that failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// The check, as its file is called.
+    /// The name of the check, such as `agreement`.
     pub check: &'static str,
-    /// What it saw.
+    /// A description of the violation.
     pub what: String,
 }
 
-/// One simulation. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the shared state of one simulation.
 #[derive(Clone)]
 pub struct World(Arc<Inner>);
 
@@ -33,7 +33,7 @@ struct Inner {
     finding: Mutex<Option<Finding>>,
 }
 
-/// What happened, as a hash, and line by line when somebody wants to read it.
+/// A running hash of all traced events, which are also printed if `is_shown`.
 struct Trace {
     hasher: DefaultHasher,
     is_shown: bool,
@@ -51,33 +51,33 @@ impl World {
         }))
     }
 
-    /// Something random.
+    /// Draws a value from the seeded random source.
     pub fn draw<T>(&self, draw: impl FnOnce(&mut Rng) -> T) -> T {
         draw(&mut self.0.rng.lock())
     }
 
-    /// True in `percent` of all cases.
+    /// Returns true with a probability of `percent`.
     pub fn chance(&self, percent: u8) -> bool {
         self.draw(|rng| rng.u8(0..100)) < percent
     }
 
-    /// One of some.
+    /// A random element, or `None` if the slice is empty.
     pub fn pick<T: Clone>(&self, of: &[T]) -> Option<T> {
         if of.is_empty() { None } else { Some(of[self.draw(|rng| rng.usize(0..of.len()))].clone()) }
     }
 
-    /// A time between two, in microseconds.
+    /// A random duration between `from` and `to` microseconds.
     pub fn micros(&self, from: u64, to: u64) -> Duration {
         Duration::from_micros(self.draw(|rng| rng.u64(from..=to)))
     }
 
-    /// Waits by the simulation's own clock.
+    /// Sleeps in virtual time, without any process's clock drift.
     pub fn sleep(duration: Duration) -> SimSleep {
         SimRuntime::sleep(duration)
     }
 
-    /// Takes note of something that happened: `what` it was, in words that are made only for readers, and numbers that
-    /// tell it from others.
+    /// Adds an event to the trace. `numbers` identify it and go into the hash. `what` describes it, and is evaluated only if the trace
+    /// is printed.
     pub fn trace(&self, numbers: &[u64], what: impl FnOnce() -> String) {
         let mut trace = self.0.trace.lock();
         trace.hasher.write_u64(sim_nanos());
@@ -90,27 +90,27 @@ impl World {
         }
     }
 
-    /// The hash of everything so far.
+    /// The hash of the trace so far.
     pub fn trace_hash(&self) -> u64 {
         self.0.trace.lock().hasher.finish()
     }
 
-    /// A fault happened.
+    /// Counts an injected fault.
     pub fn fault(&self, fault: Fault) {
         self.0.coverage.lock().fault(fault);
     }
 
-    /// Counts something.
+    /// Updates the coverage counters.
     pub fn cover(&self, count: impl FnOnce(&mut Coverage)) {
         count(&mut self.0.coverage.lock());
     }
 
-    /// All counts.
+    /// A copy of the coverage counters.
     pub fn coverage(&self) -> Coverage {
         self.0.coverage.lock().clone()
     }
 
-    /// A check failed; the first one stays.
+    /// Reports a failed check. Only the first failure is kept.
     pub fn report(&self, check: &'static str, what: impl Into<String>) {
         let mut finding = self.0.finding.lock();
         if finding.is_none() {
@@ -128,7 +128,7 @@ impl World {
     }
 }
 
-/// A number for some bytes.
+/// A deterministic hash, for identifying messages and file contents in the trace.
 pub fn hash(bytes: &[u8]) -> u64 {
     let mut hasher = DefaultHasher::new();
     hasher.write(bytes);

@@ -1,4 +1,4 @@
-//! The simulator is proven: each planted bug is found, by a check that is meant for it, within so many seeds.
+//! Validates the simulator: each planted bug must be caught by one of the checks meant for it, within a bounded number of seeds.
 #![cfg(feature = "planted-bugs")]
 
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -7,19 +7,19 @@ use holdfast_model::planted::{Bug, plant};
 use holdfast_simulation::{Finding, run};
 use parking_lot::Mutex;
 
-/// A bug that is not found within so many seeds counts as not found.
+/// The number of seeds within which each bug must be caught.
 const SEEDS: u64 = 150;
 
-/// What is said of a bug that none of its checks has found.
+/// The marker in the report line of a bug that was not caught.
 const MISSED: &str = "not found";
 
-/// Bugs that are looked for at the same time.
+/// The number of bugs that are searched for in parallel.
 const JOBS: usize = 2;
 
-/// The checks that may find a bug.
+/// The checks that are expected to catch a bug.
 fn expected(bug: Bug) -> &'static [&'static str] {
     match bug {
-        // At the end each member's log must have what it has applied.
+        // `durable` requires each member's log to contain everything that it has applied.
         Bug::AcknowledgedBeforeSync => {
             &["agreement", "acknowledged", "votes", "real_time", "feed", "durable"]
         }
@@ -49,8 +49,8 @@ fn expected(bug: Bug) -> &'static [&'static str] {
     }
 }
 
-/// The first seed by which a check finds a bug that is meant for it. Others may have seen something before: the consensus
-/// library has checks of its own, which make a member panic.
+/// The first seed in which an expected check catches the bug. Other failures are skipped: openraft's internal assertions, for example,
+/// can make a member panic first.
 fn find(bug: Bug) -> Option<(u64, Finding)> {
     plant(Some(bug));
     let mut findings = (1..=SEEDS).filter_map(|seed| Some((seed, run(seed, false).finding?)));
@@ -60,7 +60,7 @@ fn find(bug: Bug) -> Option<(u64, Finding)> {
 }
 
 #[test]
-fn every_planted_bug_is_found_by_a_check_that_is_meant_for_it() {
+fn every_planted_bug_is_caught_by_its_expected_check() {
     let (next, lines) = (AtomicUsize::new(0), Mutex::new(Vec::new()));
     let work = || {
         while let Some(&bug) = Bug::ALL.get(next.fetch_add(1, Ordering::Relaxed)) {

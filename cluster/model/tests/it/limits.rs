@@ -1,4 +1,4 @@
-//! What random sequences are too short for: sums beyond 64 bits, states of many pages, snapshots of many chunks.
+//! Cases that are too large for random sequences: sums beyond 64 bits, states of many pages, and snapshots of many chunks.
 
 use holdfast_model::{
     Actor, ApiKeyAction, Applied, ClusterTime, Command, ConfigChange, DeadLetterId, Direction, Entry, HoldId,
@@ -8,10 +8,10 @@ use holdfast_model::{
 };
 use uuid::Uuid;
 
-/// Full rows whose sum is 2,048 less than 2^64.
+/// This many rows of `MAX_TOTAL` units sum to 2^64 - 2,048.
 const FULL_ROWS: u64 = 2048;
 
-/// The longest chunk of a snapshot that is accepted here, in bytes.
+/// The largest snapshot chunk that these tests accept, in bytes.
 const MAX_CHUNK_BYTES: usize = 256 << 10;
 
 fn store(number: u64) -> StoreId {
@@ -47,7 +47,7 @@ fn configure(setting: Setting, value: u64) -> Command {
     Command::Configure { changes: vec![ConfigChange { setting, value }] }
 }
 
-/// Applies commands as one entry, each under a key of its own.
+/// Applies commands as one entry, each with its own idempotency key, and audits the state.
 fn apply(inventory: &mut Inventory, stamp: u64, commands: impl IntoIterator<Item = Command>) -> Applied {
     let requests = commands.into_iter().zip(1_u64..).map(|(command, number)| {
         let key = Key::new("limits", None, &format!("{stamp}-{number}"), fingerprint(&command));
@@ -62,7 +62,7 @@ fn apply(inventory: &mut Inventory, stamp: u64, commands: impl IntoIterator<Item
 fn only(applied: &Applied) -> &Reply {
     match &applied.replies[..] {
         [reply] => reply,
-        other => panic!("one reply, got {other:?}"),
+        other => panic!("expected one reply, got {other:?}"),
     }
 }
 
@@ -71,19 +71,19 @@ fn status_of(inventory: &Inventory, id: u64) -> HoldStatus {
 }
 
 #[test]
-fn a_hold_ends_when_nothing_is_reserved_whatever_its_units_add_up_to() {
+fn a_hold_stays_open_when_its_reserved_units_sum_to_2_pow_64() {
     let mut inventory = Inventory::new();
     let rows = FULL_ROWS + 1;
     let last = FULL_ROWS;
     let limit = configure(Setting::MaxHoldLines, 10_000);
     let rows = [limit].into_iter().chain((0..rows).map(|number| create(1, number, MAX_TOTAL)));
     apply(&mut inventory, 1, rows);
-    // One unit more than a multiple of 2^64.
+    // The lines sum to 2^64 + 1 units.
     let full = (0..FULL_ROWS).map(|number| line(1, number, MAX_TOTAL));
     let lines: Vec<Line> = full.chain([line(1, last, FULL_ROWS + 1)]).collect();
     assert!(only(&apply(&mut inventory, 2, [reserve(1, lines, None)])).result.is_ok());
 
-    // What stays reserved comes to exactly 2^64.
+    // Confirming one unit leaves exactly 2^64 reserved, which a 64-bit sum would wrap to zero.
     let one = Some(vec![line(1, last, 1)]);
     apply(&mut inventory, 3, [Command::Confirm { hold: hold(1), lines: one, reacquire: false }]);
     assert_eq!(status_of(&inventory, 1), HoldStatus::Held);
@@ -92,7 +92,7 @@ fn a_hold_ends_when_nothing_is_reserved_whatever_its_units_add_up_to() {
 }
 
 #[test]
-fn there_are_so_many_api_keys_and_room_for_another_when_one_is_revoked() {
+fn api_keys_are_limited_and_revoking_one_frees_a_slot() {
     let name = |number: u64| Actor::new(format!("key-{number}")).expect("an actor");
     let create = |number: u64| {
         let mut secret = [0; 32];
@@ -107,13 +107,16 @@ fn there_are_so_many_api_keys_and_room_for_another_when_one_is_revoked() {
 
     let full = only(&apply(&mut inventory, 2, [create(MAX_API_KEYS)])).result.clone();
     assert_eq!(full, Err(Refusal::ApiKeysFull { limit: MAX_API_KEYS }));
-    assert!(only(&apply(&mut inventory, 3, [create(0)])).replayed, "one that is there is no other");
+    assert!(
+        only(&apply(&mut inventory, 3, [create(0)])).replayed,
+        "a retry is replayed although the limit is reached"
+    );
     apply(&mut inventory, 4, [Command::ApiKey { name: name(0), action: ApiKeyAction::Revoke }]);
     assert!(only(&apply(&mut inventory, 5, [create(MAX_API_KEYS)])).result.is_ok());
 }
 
 #[test]
-fn a_row_may_be_sent_more_than_any_number_can_say() {
+fn units_in_transit_to_a_row_may_exceed_64_bits() {
     let mut inventory = Inventory::new();
     apply(&mut inventory, 1, (0..=FULL_ROWS).map(|number| create(number, 7, MAX_TOTAL)));
     apply(&mut inventory, 2, [create(9999, 7, 0)]);
@@ -136,11 +139,11 @@ fn a_row_may_be_sent_more_than_any_number_can_say() {
         let reply = only(&applied);
         assert_eq!(reply.replayed, again);
         let Err(Refusal::NotEmpty { in_transit, .. }) = reply.result else {
-            panic!("refused, got {reply:?}")
+            panic!("expected a refusal, got {reply:?}")
         };
-        assert!(in_transit >= MAX_TOTAL, "as much as a number can say, got {in_transit}");
+        assert!(in_transit >= MAX_TOTAL, "expected at least MAX_TOTAL in transit, got {in_transit}");
     }
-    // The first arrival fills the row, and the second finds no room.
+    // The first arrival brings the row to `MAX_TOTAL`, so the second would overflow it.
     let arrive = |number| Command::ReceiveTransfer { transfer: transfer(number), qty: None };
     let replies = apply(&mut inventory, 5, [arrive(0), arrive(1)]).replies;
     assert!(replies[0].result.is_ok());
@@ -148,7 +151,7 @@ fn a_row_may_be_sent_more_than_any_number_can_say() {
 }
 
 #[test]
-fn an_item_may_lose_no_more_than_the_largest_total() {
+fn the_transfer_shortfall_of_an_item_cannot_exceed_max_total() {
     let mut inventory = Inventory::new();
     apply(&mut inventory, 1, [create(1, 7, MAX_TOTAL), create(2, 7, 0), create(3, 7, 1)]);
     let send = |number, from, units| Command::Transfer {
@@ -211,7 +214,7 @@ fn large() -> Inventory {
     inventory
 }
 
-/// An order, and what becomes of every third of them: paid twice.
+/// The commands that place an order. Every third order is also paid twice, which leaves a refund due.
 fn order_commands(number: u64) -> Vec<Command> {
     let order = OrderId::from_uuid(Uuid::from_u128(u128::from(number)));
     let (lines, ttl_ms) = (vec![line(number % 3, number, 1)], Some(60_000));
@@ -228,18 +231,19 @@ fn order_commands(number: u64) -> Vec<Command> {
 }
 
 #[test]
-fn a_large_state_comes_back_from_chunks_of_bounded_size() {
+fn a_large_state_is_restored_from_snapshot_chunks_of_bounded_size() {
     let mut live = large();
     let frozen = live.freeze();
     let chunks: Vec<Vec<u8>> = frozen.chunks().collect();
-    assert!(chunks.len() > 10, "enough for several chunks, got {}", chunks.len());
+    assert!(chunks.len() > 10, "expected more than 10 chunks, got {}", chunks.len());
     let longest = chunks.iter().map(Vec::len).max().unwrap_or_default();
     assert!(longest <= MAX_CHUNK_BYTES, "the longest chunk has {longest} bytes");
     assert_eq!((live.stats().orders_placed, live.stats().refunds_due), (600, 300));
-    let mut restored = Inventory::restore(chunks.iter().cloned()).expect("a whole snapshot is read");
+    let mut restored =
+        Inventory::restore(chunks.iter().cloned()).expect("a complete snapshot can be restored");
     assert_eq!(restored.digest(), live.digest());
 
-    // Every hold that is due ends, page after page, in both alike; the frozen state stays as it was.
+    // Overdue holds on many pages expire identically in both states, and the frozen snapshot does not change.
     let settings = [configure(Setting::ExpiriesPerEntry, 5000)];
     assert_eq!(apply(&mut live, 8, settings.clone()), apply(&mut restored, 8, settings));
     assert_eq!(apply(&mut live, 70_000, []), apply(&mut restored, 70_000, []));
@@ -249,7 +253,7 @@ fn a_large_state_comes_back_from_chunks_of_bounded_size() {
 }
 
 #[test]
-fn a_ledger_of_a_large_state_replays() {
+fn replaying_a_large_ledger_reproduces_the_stock_digest() {
     let mut inventory = Inventory::new();
     let mut replay = holdfast_model::Replay::default();
     let mut ledger = Vec::new();
@@ -272,14 +276,14 @@ fn a_ledger_of_a_large_state_replays() {
 }
 
 #[test]
-fn the_end_of_time_is_a_time() {
+fn hold_deadlines_saturate_at_the_maximum_cluster_time() {
     let mut inventory = Inventory::new();
     apply(&mut inventory, 1, [create(1, 1, 5)]);
     let entry = Entry { stamp: ClusterTime(u64::MAX), utc_offset_ms: Some(i64::MAX), requests: Vec::new() };
     inventory.apply(&entry);
-    // A hold that is made then is over at once: nothing comes after.
+    // A hold created at the maximum cluster time is overdue at once, because its deadline saturates.
     let replies = apply(&mut inventory, 5, [reserve(1, vec![line(1, 1, 5)], Some(1000))]).replies;
-    let Ok(Outcome::Hold(made)) = &replies[0].result else { panic!("a hold, got {replies:?}") };
+    let Ok(Outcome::Hold(made)) = &replies[0].result else { panic!("expected a hold, got {replies:?}") };
     assert_eq!(made.expires_at, Some(ClusterTime(u64::MAX)));
     let confirm = Command::Confirm { hold: hold(1), lines: None, reacquire: false };
     let refusal = only(&apply(&mut inventory, 6, [confirm])).result.clone();

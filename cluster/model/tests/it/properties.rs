@@ -1,6 +1,6 @@
-//! Long random sequences of commands, held against a naive model and the six invariants after every entry.
+//! Property tests that run long random command sequences, and check the naive model and the six invariants after every entry.
 //!
-//! How long a property takes is set by its number of cases: `PROPTEST_CASES` raises all of them together.
+//! `PROPTEST_CASES` scales the number of cases, and so the run time, of all properties together.
 
 use std::collections::BTreeSet;
 
@@ -16,16 +16,16 @@ use holdfast_oracles::invariants::Witness;
 use holdfast_oracles::naive::{self, Naive};
 use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 
-/// Steps of the longest sequences.
-const LONG: usize = 100;
+/// The maximum number of steps in a long sequence.
+const MAX_STEPS: usize = 100;
 
-/// More replies than an entry has here.
-const MANY: usize = 1000;
+/// An upper bound on the number of replies to one entry in these tests.
+const MAX_REPLIES: usize = 1000;
 
-/// Sequences of each scale that are looked through for what they reach.
+/// The number of sequences per scale that the coverage test generates.
 const SEQUENCES: usize = 400;
 
-/// Cases of a property: so many times the usual number, or what `PROPTEST_CASES` says.
+/// A proptest configuration that multiplies the default number of cases, or `PROPTEST_CASES`, by `times`.
 fn cases(times: u32) -> Config {
     let usual = Config::default();
     Config {
@@ -35,7 +35,7 @@ fn cases(times: u32) -> Config {
     }
 }
 
-/// The entries of steps, written against a state that applies them, with what they did.
+/// Applies the steps to a new inventory, and returns each entry with its outcome.
 fn play(steps: &[Step]) -> Vec<(Entry, Applied)> {
     let (mut inventory, mut writer, mut ledger) = (Inventory::new(), Writer::default(), Vec::new());
     let mut played = Vec::new();
@@ -48,9 +48,9 @@ fn play(steps: &[Step]) -> Vec<(Entry, Applied)> {
     played
 }
 
-/// Plays steps on the model and on the naive one; all that can be seen of them must be the same after every entry.
+/// Applies the steps to the real model and the naive one. All outcomes and reads must be equal after every entry.
 fn compare(steps: &[Step]) {
-    let (mut real, mut unasked, mut naive) = (Inventory::new(), Inventory::new(), Naive::new());
+    let (mut real, mut follower, mut naive) = (Inventory::new(), Inventory::new(), Naive::new());
     let (mut writer, mut witness) = (Writer::default(), Witness::default());
     for step in steps {
         let entry = writer.entry(step, &real, witness.ledger());
@@ -58,20 +58,24 @@ fn compare(steps: &[Step]) {
         let expected = naive.apply(&entry);
         assert_eq!(applied.replies, expected.replies, "replies to {entry:#?}");
         assert_eq!(applied.records, expected.records, "records of {entry:#?}");
-        assert_eq!(applied.trim_before, expected.trim_before, "what is dropped by {entry:#?}");
-        same_bytes(&entry, &applied);
-        let quietly = unasked.apply_unasked(&entry);
+        assert_eq!(applied.trim_before, expected.trim_before, "ledger trim of {entry:#?}");
+        check_codecs_agree(&entry, &applied);
+        let on_follower = follower.apply_unasked(&entry);
         let refusals = applied.replies.iter().filter(|reply| reply.result.is_err()).cloned().collect();
-        assert_eq!(quietly, Applied { replies: refusals, ..applied.clone() }, "unasked, of {entry:#?}");
-        assert_eq!(unasked.digest(), real.digest(), "unasked, after {entry:#?}");
+        assert_eq!(
+            on_follower,
+            Applied { replies: refusals, ..applied.clone() },
+            "follower's outcome of {entry:#?}"
+        );
+        assert_eq!(follower.digest(), real.digest(), "follower's digest after {entry:#?}");
         compare_views(&real, &naive, &writer);
         compare_pages(&real, &naive);
         witness.look(&real, &entry, &applied);
     }
 }
 
-/// What has two encoders is the same bytes to both, and the same value to both decoders.
-fn same_bytes(entry: &Entry, applied: &Applied) {
+/// Checks that the serde codec and the fast codec produce the same bytes, and that those decode to the original values.
+fn check_codecs_agree(entry: &Entry, applied: &Applied) {
     let bytes = codec::encode(entry);
     assert_eq!(codec::encode_fast(entry), bytes);
     assert_eq!(codec::decode_fast::<Entry>(&bytes).unwrap(), *entry);
@@ -80,14 +84,14 @@ fn same_bytes(entry: &Entry, applied: &Applied) {
     assert_eq!(codec::decode_fast::<Vec<Record>>(&bytes).unwrap(), applied.records);
     let bytes = codec::encode(&applied.replies);
     assert_eq!(codec::encode_fast(&applied.replies), bytes);
-    let codec::AtMost::<MANY, Reply>(replies) = codec::decode_fast(&bytes).unwrap();
+    let codec::AtMost::<MAX_REPLIES, Reply>(replies) = codec::decode_fast(&bytes).unwrap();
     assert_eq!(codec::encode(&replies), bytes);
     assert_eq!(encode_released_replies(applied.replies.clone()), bytes);
-    assert_eq!(decode_replies::<MANY>(&encode_replies(&applied.replies)).unwrap(), applied.replies);
+    assert_eq!(decode_replies::<MAX_REPLIES>(&encode_replies(&applied.replies)).unwrap(), applied.replies);
 }
 
-/// The entry that bytes are, when they are one: members of an older release read it by serde, and must not read another.
-fn read_alike(bytes: &[u8]) -> Option<Entry> {
+/// Decodes an entry with both codecs and checks that they agree, because members of an older release decode with serde.
+fn decode_with_both_codecs(bytes: &[u8]) -> Option<Entry> {
     let entry = codec::decode_fast::<Entry>(bytes).ok();
     assert_eq!(entry, codec::decode::<Entry>(bytes).ok(), "{bytes:?}");
     entry
@@ -122,7 +126,7 @@ fn compare_views(real: &Inventory, naive: &Naive, writer: &Writer) {
     assert_eq!(real.model_version(), naive.model_version());
 }
 
-/// Lists read two at a time hold rows and orders in the order in which they came.
+/// Checks that lists read in pages of two match those of the naive model, which are in creation order.
 fn compare_pages(real: &Inventory, naive: &Naive) {
     let names = rows();
     for RowKey { store, .. } in &names {
@@ -167,14 +171,14 @@ fn in_pages<T>(page: impl Fn(Option<u64>) -> Page<T>) -> Vec<T> {
 
 /// The state after a snapshot was written and read.
 fn through_snapshot(inventory: &Inventory) -> Inventory {
-    Inventory::restore(inventory.freeze().chunks()).expect("a whole snapshot is read")
+    Inventory::restore(inventory.freeze().chunks()).expect("a complete snapshot can be restored")
 }
 
 proptest! {
     #![proptest_config(cases(2))]
 
     #[test]
-    fn the_naive_model_and_the_invariants_agree(steps in steps(Scale::Small, LONG)) {
+    fn the_model_matches_the_naive_model_and_keeps_its_invariants(steps in steps(Scale::Small, MAX_STEPS)) {
         compare(&steps);
     }
 }
@@ -183,7 +187,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn the_naive_model_and_the_invariants_agree_at_the_largest_numbers(steps in steps(Scale::Extreme, LONG)) {
+    fn the_model_matches_the_naive_model_with_extreme_values(steps in steps(Scale::Extreme, MAX_STEPS)) {
         compare(&steps);
     }
 }
@@ -192,7 +196,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn two_runs_of_a_sequence_are_alike(steps in steps(Scale::Small, 60)) {
+    fn applying_a_sequence_is_deterministic(steps in steps(Scale::Small, 60)) {
         let (mut one, mut other) = (Inventory::new(), Inventory::new());
         for (entry, applied) in play(&steps) {
             let sent: Entry = codec::decode(&codec::encode(&entry)).expect("an entry is read back");
@@ -204,7 +208,7 @@ proptest! {
     }
 
     #[test]
-    fn a_state_that_went_through_a_snapshot_goes_on_alike(
+    fn a_restored_state_behaves_like_the_original(
         steps in steps(Scale::Small, 60),
         cuts in proptest::collection::vec(prop::bool::weighted(0.2), 61),
     ) {
@@ -221,7 +225,7 @@ proptest! {
     }
 
     #[test]
-    fn a_frozen_state_does_not_see_what_comes_after(
+    fn a_snapshot_is_isolated_from_later_entries(
         steps in steps(Scale::Small, 60),
         at in any::<prop::sample::Index>(),
     ) {
@@ -239,7 +243,7 @@ proptest! {
         prop_assert_eq!(frozen.digest(), digest);
         prop_assert!(frozen.chunks().eq(chunks.iter().cloned()));
         prop_assert_eq!(frozen.audit().violations, vec![]);
-        let mut restored = Inventory::restore(chunks.into_iter()).expect("a whole snapshot is read");
+        let mut restored = Inventory::restore(chunks.into_iter()).expect("a complete snapshot can be restored");
         for (entry, applied) in after {
             prop_assert_eq!(&restored.apply(entry), applied);
         }
@@ -248,7 +252,7 @@ proptest! {
     }
 
     #[test]
-    fn a_damaged_snapshot_is_never_taken_for_another_state(
+    fn a_corrupt_snapshot_never_restores_a_different_state(
         steps in steps(Scale::Small, 30),
         chunk in any::<prop::sample::Index>(),
         byte in any::<prop::sample::Index>(),
@@ -270,7 +274,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_entries_are_refused_or_applied_but_never_panic(
+    fn corrupt_entries_are_rejected_or_applied_without_a_panic(
         steps in steps(Scale::Extreme, 20),
         flips in proptest::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
     ) {
@@ -281,7 +285,7 @@ proptest! {
                 let place = place.index(bytes.len());
                 bytes[place] ^= flip;
             }
-            let entry = read_alike(&bytes).unwrap_or(entry);
+            let entry = decode_with_both_codecs(&bytes).unwrap_or(entry);
             let applied = inventory.apply(&entry);
             prop_assert_eq!(applied.replies.len(), entry.requests.len());
             prop_assert_eq!(inventory.freeze().audit().violations, vec![]);
@@ -289,21 +293,21 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_the_codec_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_never_make_the_codec_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
         let mut record = vec![codec::FORMAT];
         record.extend(bytes);
-        if let Some(entry) = read_alike(&record) {
+        if let Some(entry) = decode_with_both_codecs(&record) {
             Inventory::new().apply(&entry);
         }
     }
 }
 
-/// The first word of how a value is written: the name of its kind.
+/// The variant name from a value's `Debug` output.
 fn kind_of(value: &impl std::fmt::Debug) -> String {
     format!("{value:?}").split([' ', '(', '{']).next().unwrap_or_default().to_owned()
 }
 
-/// What a record tells, in a word or two.
+/// The coverage label of a record.
 fn kind_of_record(record: &Record) -> String {
     match record {
         Record::Movement(movement) => kind_of(&movement.kind),
@@ -311,7 +315,7 @@ fn kind_of_record(record: &Record) -> String {
     }
 }
 
-/// What a reply is, in two words.
+/// The coverage label of a reply, such as `refused NoLines`. That of a replay starts with `again`.
 fn name_of(reply: &Reply) -> String {
     let (is, kind) = match &reply.result {
         Ok(outcome) => ("ok", kind_of(outcome)),
@@ -320,7 +324,7 @@ fn name_of(reply: &Reply) -> String {
     if reply.replayed { format!("again {is} {kind}") } else { format!("{is} {kind}") }
 }
 
-/// What a key can remember.
+/// The replies that are stored under an idempotency key, and so must also occur as replays.
 const REMEMBERED: &str = "
     ok Ticked, ok Row, ok Removed, ok Hold, ok Transfer, ok Order, ok Subscribed, ok Unsubscribed, ok DeadLetter,
     ok DeadLetterRemoved, ok Configured, ok Trimmed, ok ModelVersion, ok ApiKeyCreated, ok ApiKeyRevoked,
@@ -335,7 +339,7 @@ const REMEMBERED: &str = "
     refused DeadLetterTooLarge, refused EventExists, refused EventTooOld, refused SettingOutOfRange, refused ModelVersion,
     refused UnknownApiKey, refused ApiKeyExists, refused TooManyStores";
 
-/// What only tells that nothing is remembered.
+/// The refusals that are never stored under an idempotency key.
 const NOT_REMEMBERED: &str =
     "refused KeyRequired, refused KeyReused, refused KeyTableFull, refused EventTableFull, refused SubscriptionsFull,
     refused DeadLettersFull";
@@ -348,13 +352,13 @@ const ORDER_EVENTS: &str =
     "order Placed, order LinesReplaced, order Paid, order PaymentFailed, order Cancelled, order Expired,
     order RefundDue, order Refunded";
 
-/// Sequences that never reach a refusal, a repeat or a movement would prove nothing about it.
+/// Checks the generator's coverage: the properties prove nothing about a refusal, replay or movement that never occurs.
 #[test]
 fn sequences_reach_every_outcome_refusal_and_movement() {
     let mut runner = TestRunner::deterministic();
     let mut reached = BTreeSet::new();
     for scale in [Scale::Small, Scale::Extreme] {
-        let strategy = steps(scale, LONG);
+        let strategy = steps(scale, MAX_STEPS);
         for _ in 0..SEQUENCES {
             let steps = strategy.new_tree(&mut runner).expect("a sequence").current();
             for (_, applied) in play(&steps) {

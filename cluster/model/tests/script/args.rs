@@ -1,4 +1,4 @@
-//! The words of a script's command.
+//! Parses the arguments of a script command.
 
 use std::collections::VecDeque;
 use std::error::Error;
@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 pub type Failure = Box<dyn Error>;
 
-/// Arguments that are taken one by one; any that is left over is a mistake in the script.
+/// A command's arguments, which the parser consumes one by one. Any that is left over is an error in the script.
 pub struct Args {
     words: VecDeque<String>,
     pairs: Vec<(String, String)>,
@@ -34,11 +34,11 @@ impl Args {
         args
     }
 
-    /// Refuses what no one took.
+    /// Fails if any argument was not consumed.
     pub fn finish(self) -> Result<(), Failure> {
         let pairs = self.pairs.into_iter().map(|(key, value)| format!("{key}={value}"));
         match self.words.into_iter().chain(pairs).next() {
-            Some(word) => Err(format!("{word} means nothing here").into()),
+            Some(word) => Err(format!("{word} is not an argument of this command").into()),
             None => Ok(()),
         }
     }
@@ -47,24 +47,24 @@ impl Args {
         self.words.pop_front().ok_or_else(|| format!("{what} is missing").into())
     }
 
-    /// The next word, when it is there.
+    /// Consumes the next positional argument, if there is one.
     pub fn more(&mut self) -> Option<String> {
         self.words.pop_front()
     }
 
-    /// Whether `word` is among the words.
+    /// Consumes the positional argument `word`, and returns whether it was present.
     pub fn flag(&mut self, word: &str) -> bool {
         let place = self.words.iter().position(|other| other == word);
         place.is_some_and(|place| self.words.remove(place).is_some())
     }
 
-    /// The value of `key=`, when it is there.
+    /// Consumes the value of `key=`, if it is present.
     pub fn take(&mut self, key: &str) -> Option<String> {
         let place = self.pairs.iter().position(|(other, _)| other == key)?;
         Some(self.pairs.remove(place).1)
     }
 
-    /// The value of `key=` as what is wanted.
+    /// Consumes and parses the value of `key=`, if it is present.
     pub fn parse<T: FromStr<Err: Error + 'static>>(&mut self, key: &str) -> Result<Option<T>, Failure> {
         Ok(self.take(key).map(|value| value.parse()).transpose()?)
     }
@@ -97,7 +97,7 @@ impl Args {
         Ok(order(self.number("an order")?))
     }
 
-    /// The hold of `hold=`, or the usual one of an order.
+    /// The hold given by `hold=`, or the hold numbered `usual` by default.
     pub fn hold_or(&mut self, usual: u64) -> Result<HoldId, Failure> {
         Ok(hold(self.parse("hold")?.unwrap_or(usual)))
     }
@@ -110,7 +110,7 @@ impl Args {
         Ok(DeadLetterId::from_uuid(Uuid::from_u128(self.number("a dead letter")?.into())))
     }
 
-    /// A secret that is called by a letter, which it consists of.
+    /// Builds a webhook secret by repeating the letter given by `secret=`.
     pub fn secret(&mut self) -> Result<Secret, Failure> {
         let name = self.take("secret").ok_or("secret= is missing")?;
         Ok(format!("whsec_{}", name.repeat(32)).parse()?)
@@ -131,7 +131,7 @@ impl Args {
         row(&self.word("a row")?)
     }
 
-    /// Every `store/item=quantity`.
+    /// Consumes every `store/item=quantity` argument.
     pub fn lines(&mut self) -> Result<Vec<Line>, Failure> {
         let (lines, pairs) = self.pairs.drain(..).partition(|(key, _)| key.contains('/'));
         self.pairs = pairs;
@@ -190,17 +190,17 @@ pub fn row(text: &str) -> Result<RowKey, Failure> {
     Ok(RowKey { store: StoreId::new(store)?, item: ItemId::new(item)? })
 }
 
-/// A quantity; `max` is the largest.
+/// Parses a quantity. `max` stands for `MAX_TOTAL`.
 fn quantity(text: &str) -> Result<Quantity, Failure> {
     Ok(Quantity::new(number(text)?)?)
 }
 
-/// A number; `max` is the largest total.
+/// Parses a number. `max` stands for `MAX_TOTAL`.
 pub fn number(text: &str) -> Result<u64, Failure> {
     if text == "max" { Ok(holdfast_model::MAX_TOTAL) } else { Ok(text.parse()?) }
 }
 
-/// A time as a number of days, hours, minutes, seconds or milliseconds: `30d`, `24h`, `5m`, `60s`, `1500ms`.
+/// Parses a duration such as `30d`, `24h`, `5m`, `60s` or `1500ms` into milliseconds.
 pub fn millis(text: &str) -> Result<u64, Failure> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let unit = match &text[digits.len()..] {
@@ -209,7 +209,7 @@ pub fn millis(text: &str) -> Result<u64, Failure> {
         "m" => 60_000,
         "h" => 3_600_000,
         "d" => 86_400_000,
-        other => return Err(format!("{other:?} is no unit of time").into()),
+        other => return Err(format!("{other:?} is not a unit of time").into()),
     };
     Ok(digits.parse::<u64>()? * unit)
 }

@@ -1,8 +1,7 @@
 //! Runs a script against the model.
 //!
-//! Behind each script's back, every entry is also applied to a second state, which goes through a snapshot before each
-//! one: both must answer alike and have the same digest. The state is audited after every entry, and at the end the
-//! ledger is replayed.
+//! Every entry is also applied to a second state, which is restored from a snapshot before each entry. Both must give the same outcome
+//! and digest. The state is audited after every entry, and the ledger is replayed at the end of the script.
 
 mod args;
 mod fulfillment;
@@ -23,18 +22,18 @@ use holdfast_model::{
 use args::{Args, Failure};
 use show::Show;
 
-/// Of many records or replies of one entry, those at each end are shown; those between are counted.
+/// Long lists of records or replies are abbreviated to this many lines at each end.
 const SHOWN_AT_EACH_END: usize = 3;
 
-/// The state that a script plays with, and all that it did.
+/// The script runner, with the state under test and its ledger.
 pub struct Shop {
     live: Inventory,
-    /// The same, but written and read again before every entry.
+    /// A copy of `live` that is restored from a snapshot before every entry.
     restored: Inventory,
     ledger: Vec<Record>,
     stamp: ClusterTime,
     utc_offset_ms: Option<i64>,
-    /// The requests of an entry that was begun and not yet ended.
+    /// The requests collected since a `begin` that has no `end` yet.
     begun: Option<Vec<Request>>,
 }
 
@@ -53,10 +52,10 @@ impl Runner for Shop {
 
     fn end_script(&mut self) -> Result<(), Failure> {
         if self.begun.is_some() {
-            return Err("an entry was begun and not ended".into());
+            return Err("`begin` has no matching `end`".into());
         }
         if self.replay(Seq(1))?.stock_digest() != self.live.digest().stock {
-            return Err("the ledger does not give the stock part of the state".into());
+            return Err("replaying the ledger does not reproduce the stock digest".into());
         }
         let kept = self.replay(self.live.ledger_start())?;
         clean(&self.live.freeze().audit_with(&kept).violations)
@@ -75,7 +74,7 @@ impl Shop {
         }
     }
 
-    /// What the ledger tells from `first` on.
+    /// Replays the ledger from `first` on.
     fn replay(&self, first: Seq) -> Result<Replay, Failure> {
         let mut replay = Replay::starting_at(first);
         for record in self.ledger.iter().filter(|record| record.seq() >= first) {
@@ -84,7 +83,7 @@ impl Shop {
         Ok(replay)
     }
 
-    /// Applies requests as one entry, or keeps them for the entry that was begun.
+    /// Applies requests as one entry, or collects them if a `begin` is open.
     fn take(&mut self, requests: Vec<Request>) -> Result<String, Failure> {
         if let Some(begun) = &mut self.begun {
             begun.extend(requests);
@@ -99,27 +98,27 @@ impl Shop {
         self.restored = through_snapshot(&self.restored.freeze())?;
         let applied = self.live.apply(entry);
         if self.restored.apply(entry) != applied {
-            return Err("a state that went through a snapshot answers otherwise".into());
+            return Err("the state restored from a snapshot gives a different outcome".into());
         }
         if self.restored.digest() != self.live.digest() {
-            return Err("a state that went through a snapshot has another digest".into());
+            return Err("the state restored from a snapshot has a different digest".into());
         }
         if codec::decode::<Entry>(&codec::encode(entry))? != *entry {
-            return Err("the entry is not what its bytes say".into());
+            return Err("the entry does not survive a round trip through the codec".into());
         }
         clean(&self.live.freeze().audit().violations)?;
         self.ledger.extend(applied.records.iter().cloned());
         Ok(applied)
     }
 
-    /// What changes no stock by itself: time, the bounds of an entry, and reading.
+    /// Runs a script command that is not a request to the model: setting the time, `begin` and `end`, a restart, or a read.
     fn direct(&mut self, name: &str, args: &mut Args) -> Result<String, Failure> {
         match name {
             "at" => self.stamp = ClusterTime(args.millis("a time")?),
             "utc" => self.utc_offset_ms = Some(args.signed("an offset in milliseconds")?),
             "begin" => self.begun = Some(Vec::new()),
             "end" => {
-                let mut requests = self.begun.take().ok_or("no entry was begun")?;
+                let mut requests = self.begun.take().ok_or("`end` has no matching `begin`")?;
                 if args.flag("atomic") {
                     let key = args.take("key").map(|text| key(&text, requests.len() as u64));
                     let command = holdfast_model::Command::Atomic { commands: requests.len().try_into()? };
@@ -172,7 +171,7 @@ impl Shop {
         Ok(lines.join("\n"))
     }
 
-    /// What is kept for all stores, or for that of `store=`, in pages.
+    /// Lists one page of subscriptions or dead letters, optionally filtered by `store=`.
     fn registry(&self, name: &str, args: &mut Args) -> Result<String, Failure> {
         let store = args.parse("store")?;
         let after = args.take("after").map(|after| after.parse()).transpose()?;
@@ -188,7 +187,7 @@ impl Shop {
         Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
     }
 
-    /// Orders in pages; those of a status, or those for which money is owed, when it is named.
+    /// Lists one page of orders, optionally filtered by a status or by `refund_due`.
     fn orders(&self, args: &mut Args) -> Result<String, Failure> {
         let after = args.take("after").map(|after| after.parse()).transpose()?;
         let limit = args.take("limit").map_or(Ok(100), |limit| limit.parse())?;
@@ -221,7 +220,7 @@ impl Shop {
         self.ledger.iter().filter_map(Record::movement)
     }
 
-    /// On hand of a row right after a movement, as a leader looks it up in the ledger.
+    /// A row's on-hand quantity as of `seq`, as the leader would look it up in the ledger.
     fn on_hand_at(&self, row: &RowKey, seq: Seq) -> Option<i64> {
         let of_row = |movement: &&Movement| movement.store == row.store && movement.item == row.item;
         let then = self.movements().filter(of_row).take_while(|movement| movement.seq <= seq);
@@ -252,7 +251,7 @@ fn show_applied(applied: &Applied) -> String {
     lines.join("\n")
 }
 
-/// The first and last lines of many, and how many there are between.
+/// Abbreviates a long list to its first and last lines, with the number of lines omitted.
 fn ends_of(lines: impl Iterator<Item = String>) -> Vec<String> {
     let mut lines: Vec<String> = lines.collect();
     let hidden = lines.len().saturating_sub(2 * SHOWN_AT_EACH_END);
@@ -263,7 +262,7 @@ fn ends_of(lines: impl Iterator<Item = String>) -> Vec<String> {
     lines
 }
 
-/// The key that a script calls `text`.
+/// The idempotency key for a script's `key=` value.
 fn key(text: &str, fingerprint: u64) -> Key {
     Key::new("script", None, text, fingerprint)
 }

@@ -1,4 +1,4 @@
-//! The words of a script as commands of the model.
+//! Parses script commands into requests to the model.
 
 use holdfast_model::{
     Command, ConfigChange, CountBasis, Direction, Event, Fact, FactKind, Fetched, HoldId, LetterAction,
@@ -10,17 +10,17 @@ use uuid::Uuid;
 use super::args::{self, Args, Failure, millis, number};
 use super::{Shop, fulfillment, key, shop_floor};
 
-/// What a script does not name: the hold of order 1 is 101, and the next one 201.
+/// The offsets of default hold ids: order 1 gets hold 101, and hold 201 when its lines are replaced.
 const ORDER_HOLDS: u64 = 100;
 const REPLACED_HOLDS: u64 = 200;
 
 impl Shop {
-    /// The requests that a word of the script stands for; none when it is no command of the model.
+    /// The requests for the script command `name`, or `None` if it is not a command of the model.
     pub(super) fn request(&self, name: &str, args: &mut Args) -> Result<Option<Vec<Request>>, Failure> {
         if name == "crowd" {
             return crowd(args).map(Some);
         }
-        // An id that the leader would generate does not count for the fingerprint.
+        // An id that the leader would generate is not part of the fingerprint.
         let generated = args.take("generated").map(|id| number(&id)).transpose()?;
         let Some(mut command) = self.command(name, generated.is_some(), args)? else { return Ok(None) };
         if matches!(command, Command::RecordSale { .. } | Command::Receive { .. } | Command::Count { .. })
@@ -29,7 +29,7 @@ impl Shop {
             command = with_time(command, UtcMillis(at))?;
         }
         command = command.with_options(shop_floor::options(args)?);
-        let seen = fingerprint(&as_asked(&command));
+        let seen = fingerprint(&as_sent(&command));
         shop_floor::add_guards(&mut command, args)?;
         self.look_up(&mut command)?;
         match (&mut command, generated) {
@@ -149,7 +149,7 @@ impl Shop {
         Ok(())
     }
 
-    /// `as_of=` a sequence, with what the ledger says that was on hand then; `said=` tells something else.
+    /// The basis of a count: the sequence number `as_of=` and the on-hand quantity at that point, which `said=` overrides.
     fn basis(&self, row: &RowKey, args: &mut Args) -> Result<Option<CountBasis>, Failure> {
         let Some(seq) = args.parse("as_of")?.map(Seq) else { return Ok(None) };
         let on_hand = match args.parse("said")? {
@@ -160,7 +160,7 @@ impl Shop {
     }
 }
 
-/// A fact with `occurred=` and no `event=`.
+/// Converts a sale, receipt or count that has `occurred=` but no `event=` into a dated fact.
 fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
     let (store, item, kind) = match command {
         Command::RecordSale { store, item, qty, .. } => (store, item, FactKind::Sale(qty)),
@@ -173,13 +173,13 @@ fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
     Ok(Fact::new(store, item, kind, Occurred::At(at)).into_command())
 }
 
-/// The command before the leader looked anything up for it.
-fn as_asked(command: &Command) -> Command {
-    let mut asked = command.clone();
-    if let Command::Count { as_of: Some(basis), .. } = &mut asked {
+/// The command as the client sent it, without the leader's look-up.
+fn as_sent(command: &Command) -> Command {
+    let mut original = command.clone();
+    if let Command::Count { as_of: Some(basis), .. } = &mut original {
         basis.on_hand = None;
     }
-    asked
+    original
 }
 
 fn place(generated: bool, args: &mut Args) -> Result<Command, Failure> {
@@ -246,7 +246,7 @@ fn subscription_command(name: &str, args: &mut Args) -> Result<Command, Failure>
     Ok(Command::Subscription { subscription, action })
 }
 
-/// A letter `to=` or `from=` a store, with a text as its body or one of `bytes=` bytes.
+/// Parses `keep`, `requeue` or `drop`. `keep` takes `to=` or `from=` a store, and as its body a text or a length in `bytes=`.
 fn letter_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
     let letter = args.letter()?;
     let action = match name {
@@ -286,7 +286,7 @@ fn reserve(generated: bool, args: &mut Args) -> Result<Command, Failure> {
     Ok(Command::Reserve { hold, lines: args.lines()?, ttl_ms, allow_partial, owner })
 }
 
-/// The same reserve for many holds, in one entry: `crowd FIRST LAST STORE/ITEM=QTY ttl=…`.
+/// Parses `crowd FIRST LAST STORE/ITEM=QTY ttl=…`, which makes the same reservation for a range of hold ids in one entry.
 fn crowd(args: &mut Args) -> Result<Vec<Request>, Failure> {
     let (first, last) = (args.number("the first hold")?, args.number("the last hold")?);
     let ttl_ms = args.ttl()?;
@@ -299,7 +299,7 @@ fn crowd(args: &mut Args) -> Result<Vec<Request>, Failure> {
     Ok((first..=last).map(reserve).collect())
 }
 
-/// The lines of a part; `nothing` is a part with none, and no lines mean the whole.
+/// The lines of a partial operation. No lines mean the whole hold or order, and the flag `nothing` means an empty list.
 pub(super) fn part(args: &mut Args) -> Result<Option<Vec<Line>>, Failure> {
     let is_empty_part = args.flag("nothing");
     let lines = args.lines()?;
@@ -360,7 +360,7 @@ fn transfer_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
     })
 }
 
-/// `NAME=VALUE` for each setting: a number, or a time.
+/// Parses `NAME=VALUE` settings, where each value is a number or a duration.
 fn changes(args: &mut Args) -> Result<Vec<ConfigChange>, Failure> {
     let mut changes = Vec::new();
     for setting in Setting::all() {

@@ -1,5 +1,5 @@
-//! Compares the centre's refusals, balances and signals with the goods. A shelf with news is not judged on its units, because the
-//! centre cannot know them.
+//! Compares the refusals, balances and signals of the centre (the system under test) with the physical goods. The units of a shelf
+//! with unreported changes are not compared, because the centre cannot know them.
 
 use super::operation::{Action, Alert, Books, Supply, Wanted};
 use super::storefront::{Alerts, Stage, Storefront, covers, has_totals};
@@ -16,7 +16,7 @@ impl Storefront {
             blocked: shelf.quarantined,
             incoming: shelf.incoming,
         };
-        if shelf.has_news {
+        if shelf.has_unreported_changes {
             physical.sellable += books.on_hand - physical.on_hand;
             physical.on_hand = books.on_hand;
         }
@@ -44,7 +44,7 @@ impl Storefront {
         let free = self.unpromised(shelves, index);
         let is_low = self.levels.get(&index).is_some_and(|level| free <= level.cast_signed());
         let (signalled, physical) = (self.alerts[index], Alerts { is_out: free <= 0, is_low });
-        if shelves[index].has_news || signalled == physical {
+        if shelves[index].has_unreported_changes || signalled == physical {
             return Ok(());
         }
         Err(format!("shelf {index} has {free} free units, and its signals say {signalled:?}"))
@@ -56,7 +56,7 @@ impl Storefront {
 
     /// Whether the centre has no reason to refuse an action.
     pub(super) fn must_accept(&self, shelves: &[Shelf], action: &Action) -> bool {
-        // A hold with a deadline may be overdue without anybody having been told.
+        // A hold with a deadline may be overdue before its expiry appears in the feed.
         let customer = |id: &u64, stages: &[Stage]| {
             self.customers.get(id).filter(|it| !it.may_expire && stages.contains(&it.stage))
         };
@@ -97,7 +97,9 @@ impl Storefront {
                 self.customers.get(order).is_some_and(|it| covers(&it.at_home, &[*units]))
             }
             // Without the shelf's undelivered receipts, the centre may have fewer units on hand than the write-off takes.
-            Action::Unblock { units, write_off: true, .. } if shelves[units.shelf].has_news => false,
+            Action::Unblock { units, write_off: true, .. } if shelves[units.shelf].has_unreported_changes => {
+                false
+            }
             Action::Unblock { block, units, .. } => {
                 self.blocks.get(block).is_some_and(|bin| bin.qty >= units.qty)
             }
@@ -108,10 +110,11 @@ impl Storefront {
         }
     }
 
-    /// Whether the shelves without news have the lines, in units that are promised to nobody but `customer`.
+    /// Whether the shelves without unreported changes can supply the lines from units that are not promised to other customers.
     fn can_supply(&self, shelves: &[Shelf], lines: &[Wanted], customer: Option<u64>) -> bool {
         lines.iter().all(|line| {
-            let known = self.shelves_of(line).into_iter().filter(|&shelf| !shelves[shelf].has_news);
+            let known =
+                self.shelves_of(line).into_iter().filter(|&shelf| !shelves[shelf].has_unreported_changes);
             let mut free = known.map(|shelf| {
                 shelves[shelf].intact().saturating_sub(self.promised(shelf, |id, _| Some(id) != customer))
             });

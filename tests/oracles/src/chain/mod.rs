@@ -2,8 +2,8 @@
 //!
 //! It imports nothing from Holdfast and has no rule about time or counts. Goods move on its shelves, and a count reports what is
 //! there. A driver passes each [`Step`] to the system under test, and compares balances with [`Chain::shelves`] at the end.
-//! On a day with online trade, a [`Storefront`] also judges every response. The model's property test and the end-to-end test use
-//! the chain, and the cluster simulation uses the storefront alone.
+//! "The centre" is the system under test. On a day with online trade, a [`Storefront`] also checks every response. The model's
+//! property test and the end-to-end test use the chain, and the cluster simulation uses the storefront alone.
 
 mod checks;
 pub mod operation;
@@ -32,8 +32,8 @@ pub struct Shelf {
     quarantined: u64,
     /// The units on lorries that are bound for the shelf.
     incoming: u64,
-    /// Something has happened on the shelf that the centre may not have heard of.
-    has_news: bool,
+    /// Whether the shelf has changes that may not have been reported to the centre yet.
+    has_unreported_changes: bool,
     /// Units have disappeared since the last count, so nobody can know the balance.
     shrunk: bool,
     /// The sequence of the last operation that the centre committed on this shelf.
@@ -50,9 +50,9 @@ impl Shelf {
         self.units - self.quarantined
     }
 
-    /// Whether the centre may take the quarantined units for all that is left, because it has not heard of the others.
+    /// Whether the centre may believe that only quarantined units are left, because the others have not been reported yet.
     fn may_seem_blocked(&self) -> bool {
-        self.has_news && self.quarantined > 0
+        self.has_unreported_changes && self.quarantined > 0
     }
 
     fn pick(&mut self, qty: u64) -> Result<(), String> {
@@ -64,7 +64,7 @@ impl Shelf {
     }
 }
 
-/// What a store saw.
+/// A physical event that a store reports.
 #[derive(Debug, Clone, Copy)]
 pub enum Observed {
     Sale(u64),
@@ -100,17 +100,17 @@ pub enum Step {
     Deliver(Vec<Report>),
     /// Commit this operation no earlier than [`Chain::now_ms`], and call [`Chain::committed`] if it is accepted.
     Commit(Central),
-    /// Once every delivered report is applied, commit these in the same way, atomically if there are several, and call
-    /// [`Chain::settle`] for each.
+    /// Once every delivered report is applied, commit these no earlier than [`Chain::now_ms`], atomically if there are several, and
+    /// call [`Chain::settle`] for each.
     Trade(Vec<Operation>),
 }
 
 /// The shape of a simulated day.
 #[derive(Clone, Copy)]
 pub struct Day {
-    /// The number of things that happen.
+    /// The number of random events in the day.
     pub happenings: u32,
-    /// The longest time between two of them.
+    /// The longest time between two events.
     pub max_gap_ms: i64,
     /// Whether some counts give a sequence and no time. The sync service does not accept those.
     pub undated_counts: bool,
@@ -211,12 +211,12 @@ impl Chain {
 
     fn mark_news(&mut self) {
         for (index, shelf) in self.shelves.iter_mut().enumerate() {
-            shelf.has_news =
+            shelf.has_unreported_changes =
                 shelf.shrunk || self.outboxes[index / ITEMS].iter().any(|report| report.shelf == index);
         }
     }
 
-    /// Judges the centre's verdict on an online operation and moves its goods. `seq` and `at_ms` are as for [`Chain::committed`].
+    /// Checks the centre's verdict on an online operation and moves its goods. `seq` and `at_ms` are as for [`Chain::committed`].
     pub fn settle(
         &mut self,
         operation: &Operation,

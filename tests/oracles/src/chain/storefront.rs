@@ -83,7 +83,7 @@ impl Storefront {
         Self { alerts, ..Self::default() }
     }
 
-    /// Moves the goods of an operation, or says why the centre's verdict is wrong.
+    /// Moves the goods of an operation, or returns why the centre's verdict on it is wrong.
     pub fn settle(
         &mut self,
         shelves: &mut [Shelf],
@@ -306,8 +306,8 @@ impl Storefront {
 
     fn check_promises(&mut self, shelves: &[Shelf], index: usize) -> Result<(), String> {
         let (shelf, promised) = (&shelves[index], self.promised(index, |_, _| true));
-        self.note_if(!shelf.has_news, "promise checked against the shelf");
-        if shelf.has_news || promised <= shelf.intact() {
+        self.note_if(!shelf.has_unreported_changes, "promise checked against the shelf");
+        if shelf.has_unreported_changes || promised <= shelf.intact() {
             return Ok(());
         }
         Err(format!("a unit is promised twice: {promised} are promised from {shelf:?}"))

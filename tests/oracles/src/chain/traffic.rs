@@ -1,5 +1,5 @@
-//! Draws the requests of online customers and store staff. They ask for too much, too late and for unknown ids, but never report
-//! that goods moved which are not there.
+//! Generates the requests of online customers and store staff. Some ask for too much, come too late or name unknown ids, but none
+//! reports a movement of goods that are not physically there.
 
 use fastrand::Rng;
 
@@ -11,7 +11,7 @@ use super::{ITEMS, STORES, Shelf};
 const GROUPS: usize = 2;
 /// Above the ids of the chain's other operations.
 const FIRST_ID: u64 = 1_000_000;
-/// An id that nothing has.
+/// An id that no operation ever gets.
 const UNKNOWN_ID: u64 = FIRST_ID - 1;
 /// More units than any shelf holds.
 const TOO_MANY: u64 = 100_000;
@@ -186,7 +186,7 @@ impl Traffic {
         (!lines.is_empty()).then_some(action)
     }
 
-    /// Usually a customer who fits, and sometimes any other. The id is occasionally one that the centre does not know.
+    /// Usually picks a customer who matches `fits`, and sometimes any customer. Occasionally the id is replaced with an unknown one.
     fn customer<'a>(
         &mut self,
         front: &'a Storefront,

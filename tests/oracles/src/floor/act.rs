@@ -1,6 +1,6 @@
 //! The vocabulary that the shop floor shares with its driver. Shelves are indexes, and documents are numbers.
 
-/// Something that moves goods, or says that an earlier report was a mistake.
+/// A physical movement of goods, a count, or the retraction of a mistaken report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Act {
     Sale,
@@ -133,7 +133,7 @@ pub enum Decision {
     },
 }
 
-/// What came of a [`Decision`].
+/// The centre's response to a [`Decision`].
 #[derive(Debug, Clone, Copy)]
 pub enum Verdict {
     Refused,

@@ -1,4 +1,4 @@
-//! What customers and head office ask of the centre, and what follows for the stores and the payment provider.
+//! Generates the requests of customers and head office, and applies their effects to the stores and the payment provider.
 
 use super::act::{Act, Decision, Verdict};
 use super::provider::PRICE;
@@ -21,7 +21,7 @@ impl Floor {
             }
             18..22 => {
                 let order = self.choose(|it| it.kind == Kind::Order && it.open > 0)?;
-                // Every order has a refund 1, and an amount may be a gesture of goodwill.
+                // Refund numbers restart at 1 in every order. An explicit amount need not match the units, as with a goodwill refund.
                 let refund = Some(self.document(order).cancellations + 1).filter(|_| !self.one_in(4));
                 let amount = self.rng.bool().then(|| self.rng.u64(1..=3) * PRICE);
                 Decision::Cancel { id, order, is_whole: self.one_in(4), refund, amount }
@@ -36,7 +36,7 @@ impl Floor {
         })
     }
 
-    /// Whether the centre's document is the store's: it has every report, and every mistake is undone.
+    /// Whether the centre and the store agree on a document: it is undisputed, has no mistaken report, and all its reports are booked.
     fn is_settled(&self, id: u64) -> bool {
         let has_mistake = self.reports.values().any(|it| it.is_mistake && it.document == Some(id));
         !has_mistake && !self.documents[&id].is_disputed && self.unbooked().all(|it| it.document != Some(id))

@@ -14,8 +14,8 @@ use super::requests::{self, keyless, line};
 use super::{Floor, Kind, STORES, Shelf};
 use crate::leader::{Leader, MIDNIGHT_MS};
 
-/// The number of things that happen in a day.
-const HAPPENINGS: u32 = 300;
+/// The number of random events in a day.
+const EVENTS_PER_DAY: u32 = 300;
 
 /// The acts that a run of many seeds must report twice, after a later count, and by mistake.
 const ACTS: [&str; 11] = [
@@ -32,7 +32,7 @@ const ACTS: [&str; 11] = [
     "arrival",
 ];
 
-/// The other situations that it must reach.
+/// The other situations that a run of many seeds must reach.
 const SITUATIONS: [&str; 10] = [
     "count after a later count",
     "undo twice",
@@ -100,7 +100,7 @@ impl Day {
             .enumerate()
             .map(|(index, shelf)| (line(index, 1), shelf.units.cast_unsigned()));
         self.leader.open(opening);
-        for _ in 0..HAPPENINGS {
+        for _ in 0..EVENTS_PER_DAY {
             match self.floor.next_step() {
                 Some(Step::Deliver(reports)) => self.send(reports),
                 Some(Step::Decide(decision)) => self.decide(decision)?,
@@ -145,7 +145,7 @@ impl Day {
                     Response::Booked { seq: reply.seq.0, has_conflict }
                 }
             };
-            self.floor.hear(&report, response).map_err(|why| format!("{why}, {reply:?}"))?;
+            self.floor.handle_response(&report, response).map_err(|why| format!("{why}, {reply:?}"))?;
         }
         // The leader repeats a look-up that another entry has overtaken.
         if !outdated.is_empty() {
@@ -169,7 +169,7 @@ impl Day {
             let is_idle = before == self.leader.inventory.last_seq() && !self.floor.fall_back_to_events();
             idle_rounds = if is_idle { idle_rounds + 1 } else { 0 };
         }
-        self.floor.unbooked().next().map_or(Ok(()), |report| Err(format!("{report:?} is refused for good")))
+        self.floor.unbooked().next().map_or(Ok(()), |report| Err(format!("{report:?} is never accepted")))
     }
 
     fn order(&self, id: u64) -> Option<OrderView> {
@@ -248,7 +248,7 @@ impl Day {
         Ok(())
     }
 
-    /// Compares the open units of each order, block and transfer that nobody disputes.
+    /// Compares the open units of each undisputed order, block and transfer with the store's figure.
     fn check_documents(&mut self) -> Result<(), String> {
         let (inventory, mut compared) = (&self.leader.inventory, 0);
         for (&id, document) in self.floor.documents.iter().filter(|(_, it)| !it.is_disputed) {

@@ -1,4 +1,4 @@
-//! What happens in the stores: goods move, and staff report acts that never happened.
+//! Generates the events in the stores: goods move, and staff mistakenly report acts that never happened.
 
 use super::act::Act;
 use super::{Document, Floor, Kind};
@@ -99,7 +99,7 @@ impl Floor {
         self.unnoticed.extend(is_mistake.then_some(id));
     }
 
-    /// Returns whether the goods were there.
+    /// Applies an act to a shelf. Returns false, and changes nothing, if the shelf lacks the goods.
     pub(super) fn move_goods(&mut self, index: usize, act: Act, qty: u64) -> bool {
         let (units, mut shelf) = (qty.cast_signed(), self.shelves[index]);
         match act {

@@ -1,9 +1,9 @@
 //! A simulated shop floor on which every act that moves goods is reported late, twice and out of order, and some reports are mistakes
 //! that are undone later. It also tracks money.
 //!
-//! Like `chain`, it imports nothing from Holdfast and has no rule about time or counts. `chain` judges each promise when it is made,
-//! so there the goods of orders and transfers must move when the centre commits. Here they move first, and [`driver`] compares the
-//! books with the goods at the end of the day.
+//! Like `chain`, it imports nothing from Holdfast and has no rule about time or counts. `chain` checks each promise when it is made,
+//! so there the goods of orders and transfers must move when the centre (the system under test) commits. Here they move first, and
+//! [`driver`] compares the recorded balances with the goods at the end of the day.
 
 pub mod act;
 mod decisions;
@@ -68,7 +68,7 @@ struct Document {
     has_surplus_payment: bool,
     /// Whether a report may find the document in a state that contradicts it.
     may_conflict: bool,
-    /// Whether the centre's document and the store's may differ for good, until a person reconciles them.
+    /// Whether the centre's document and the store's may differ permanently, until a person reconciles them.
     is_disputed: bool,
 }
 
@@ -112,7 +112,7 @@ impl Floor {
         }
     }
 
-    /// Lets one thing happen. Most things happen in a store, and need nothing from the driver yet.
+    /// Simulates one random event. Most events are local to a store, and return no step for the driver.
     fn next_step(&mut self) -> Option<Step> {
         self.now_ms += self.rng.i64(0..=self.max_gap_ms);
         match self.rng.u8(0..100) {
@@ -129,7 +129,7 @@ impl Floor {
         None
     }
 
-    /// Notices every mistake, and counts the shelves that have lost units.
+    /// Ends the day: reports an undo for every remaining mistake, and counts the shelves that have lost units.
     fn close(&mut self) {
         while !self.unnoticed.is_empty() {
             self.notice_mistake();
@@ -148,7 +148,7 @@ impl Floor {
         self.documents.get_mut(&id).expect("the document was chosen from the map")
     }
 
-    /// A random document that fits.
+    /// The id of a random document that matches `fits`.
     fn choose(&mut self, fits: impl Fn(&Document) -> bool) -> Option<u64> {
         let ids: Vec<u64> = self.documents.iter().filter(|(_, it)| fits(it)).map(|(id, _)| *id).collect();
         self.rng.choice(ids)

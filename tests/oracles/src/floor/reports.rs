@@ -1,4 +1,4 @@
-//! The way of a report from a store's outbox to the centre, and what the store does with the response.
+//! Delivers reports from a store's outbox to the centre, and handles the responses as the store would.
 
 use super::act::{Act, Report};
 use super::{Floor, ITEMS};
@@ -51,8 +51,8 @@ impl Floor {
         if let Act::Undo { report } = report.act { self.reports.get(&report) } else { None }
     }
 
-    /// Judges the response to a delivered copy of a report. A refused report is sent again later, unless it is a mistake.
-    pub(super) fn hear(&mut self, sent: &Report, response: Response) -> Result<(), String> {
+    /// Checks the response to one delivery of a report. A refused report is sent again later, unless it is a mistake.
+    pub(super) fn handle_response(&mut self, sent: &Report, response: Response) -> Result<(), String> {
         let known = self.reports[&sent.id];
         if known.booked.is_some() {
             self.note(format!("{} twice", known.act.name()));

@@ -1,22 +1,22 @@
-//! Fourth invariant: sequence numbers are dense, a row's movements are a chain, and the ledger alone gives the balances
-//! of every row and what every hold has open, digest and all.
+//! Fourth invariant: sequence numbers are dense, each movement links to its row's previous one, and replaying the ledger reproduces
+//! every row's balances, every hold's reserved units and the stock digest.
 
 use std::collections::BTreeMap;
 
 use holdfast_model::{Cause, HoldId, Inventory, Movement, MovementKind, Record, Replay, RowKey, Seq};
 
-use super::{Seen, row_of};
+use super::{ObservedState, row_of};
 
-/// What the ledger tells so far: to this file, and to the model's own replay.
+/// The state rebuilt from the ledger so far, both by this module and by the model's own replay.
 #[derive(Default)]
 pub struct Balances {
     last: Seq,
     rows: BTreeMap<RowKey, Row>,
-    /// What holds still have of rows: never 0.
+    /// The units that each hold still reserves on each row. No entry is 0.
     open: BTreeMap<(HoldId, RowKey), i128>,
-    /// The model's own replay of everything.
+    /// The model's own replay of the whole ledger.
     replay: Replay,
-    /// The same of what is left after a trim.
+    /// The model's own replay of the records that remain after trimming.
     kept: Replay,
 }
 
@@ -30,17 +30,17 @@ struct Row {
 }
 
 impl Balances {
-    pub fn check(&mut self, seen: &Seen<'_>, inventory: &Inventory) {
-        for record in seen.records {
+    pub fn check(&mut self, observed: &ObservedState<'_>, inventory: &Inventory) {
+        for record in observed.records {
             assert_eq!(record.seq(), self.last.next(), "fourth invariant: the sequence is dense");
             self.last = record.seq();
             record.movement().into_iter().for_each(|movement| self.take(movement));
             follow(&mut self.replay, record);
         }
-        self.follow_kept(seen, inventory.ledger_start());
+        self.follow_kept(observed, inventory.ledger_start());
         assert_eq!(self.last, inventory.last_seq(), "fourth invariant: the last movement");
-        self.check_rows(seen);
-        self.check_holds(seen);
+        self.check_rows(observed);
+        self.check_holds(observed);
         assert_eq!(
             self.replay.stock_digest(),
             inventory.digest().stock,
@@ -48,17 +48,17 @@ impl Balances {
         );
         let audit = inventory.freeze().audit_with(&self.kept);
         assert!(audit.violations.is_empty(), "the model's own audit: {:?}", audit.violations);
-        assert_eq!(audit.rows, seen.rows.len() as u64, "the model's own audit: its rows");
-        assert_eq!(audit.holds, seen.holds.len() as u64, "the model's own audit: its holds");
-        assert_eq!(audit.orders, seen.orders.len() as u64, "the model's own audit: its orders");
+        assert_eq!(audit.rows, observed.rows.len() as u64, "the model's own audit: its rows");
+        assert_eq!(audit.holds, observed.holds.len() as u64, "the model's own audit: its holds");
+        assert_eq!(audit.orders, observed.orders.len() as u64, "the model's own audit: its orders");
     }
 
-    fn follow_kept(&mut self, seen: &Seen<'_>, start: Seq) {
+    fn follow_kept(&mut self, observed: &ObservedState<'_>, start: Seq) {
         let records = if start == self.kept.first_seq() {
-            seen.records
+            observed.records
         } else {
             self.kept = Replay::starting_at(start);
-            seen.all_records
+            observed.all_records
         };
         for record in records.iter().filter(|record| record.seq() >= start) {
             follow(&mut self.kept, record);
@@ -68,18 +68,18 @@ impl Balances {
     fn take(&mut self, movement: &Movement) {
         let key = row_of(movement);
         if movement.kind == MovementKind::Created {
-            assert!(!self.rows.contains_key(&key), "fourth invariant: made twice: {movement:?}");
+            assert!(!self.rows.contains_key(&key), "fourth invariant: row created twice: {movement:?}");
             self.rows.insert(key.clone(), Row::default());
         }
-        let row = self.rows.get_mut(&key).expect("fourth invariant: the row was made before");
+        let row = self.rows.get_mut(&key).expect("fourth invariant: the row was created earlier");
         assert_eq!(movement.prev_seq, row.last, "fourth invariant: the chain of {movement:?}");
         assert_eq!(movement.version, row.version + 1, "fourth invariant: the version of {movement:?}");
         (row.last, row.version) = (movement.seq, movement.version);
         let (available, reserved) = effect(movement);
         row.available += available;
         row.reserved += reserved;
-        let told = (i128::from(movement.available), i128::from(movement.reserved));
-        assert_eq!((row.available, row.reserved), told, "fourth invariant: the balances of {movement:?}");
+        let recorded = (i128::from(movement.available), i128::from(movement.reserved));
+        assert_eq!((row.available, row.reserved), recorded, "fourth invariant: the balances of {movement:?}");
         if let Cause::Hold { hold, .. } = movement.cause {
             let line = (hold, key.clone());
             let open = self.open.remove(&line).unwrap_or_default() + reserved;
@@ -98,35 +98,40 @@ impl Balances {
         }
     }
 
-    fn check_rows(&self, seen: &Seen<'_>) {
-        assert_eq!(self.rows.len(), seen.rows.len(), "fourth invariant: how many rows there are");
-        for view in &seen.rows {
-            let row = self.rows.get(&view.row).expect("fourth invariant: the ledger tells of the row");
-            let told = (row.available, row.reserved, row.version, row.last);
-            let is = (i128::from(view.available), i128::from(view.reserved), view.version, view.last_seq);
-            assert_eq!(told, is, "fourth invariant: {view:?}");
+    fn check_rows(&self, observed: &ObservedState<'_>) {
+        assert_eq!(self.rows.len(), observed.rows.len(), "fourth invariant: the number of rows");
+        for view in &observed.rows {
+            let row = self.rows.get(&view.row).expect("fourth invariant: the row is in the ledger");
+            let recorded = (row.available, row.reserved, row.version, row.last);
+            let actual = (i128::from(view.available), i128::from(view.reserved), view.version, view.last_seq);
+            assert_eq!(recorded, actual, "fourth invariant: {view:?}");
         }
     }
 
-    fn check_holds(&self, seen: &Seen<'_>) {
+    fn check_holds(&self, observed: &ObservedState<'_>) {
         let mut lines = 0;
-        for hold in &seen.holds {
+        for hold in &observed.holds {
             for line in hold.lines.iter().filter(|line| line.reserved > 0) {
-                let told = self.open.get(&(hold.hold, line.row.clone())).copied();
+                let recorded = self.open.get(&(hold.hold, line.row.clone())).copied();
                 let reserved = i128::from(line.reserved);
-                assert_eq!(told, Some(reserved), "fourth invariant: {line:?} of {}", hold.hold);
+                assert_eq!(recorded, Some(reserved), "fourth invariant: {line:?} of {}", hold.hold);
                 lines += 1;
             }
         }
-        assert_eq!(lines, self.open.len(), "fourth invariant: open in the ledger alone: {:?}", self.open);
+        assert_eq!(
+            lines,
+            self.open.len(),
+            "fourth invariant: reserved only according to the ledger: {:?}",
+            self.open
+        );
     }
 }
 
 fn follow(replay: &mut Replay, record: &Record) {
-    replay.apply(record).expect("fourth invariant: the model's replay takes every record");
+    replay.apply(record).expect("fourth invariant: the model's replay accepts every record");
 }
 
-/// What a movement adds to available and to reserved.
+/// The change that a movement makes to its row's available and reserved quantities.
 fn effect(movement: &Movement) -> (i128, i128) {
     let qty = i128::from(movement.qty);
     match movement.kind {

@@ -1,5 +1,5 @@
-//! The six invariants of the model, each in a file of its own, looked at from outside: through readers and movements
-//! alone, sharing no code with the model's own audit, which must agree.
+//! The six invariants of the model, one per module. They use only public reads and ledger records, and share no code with the model's
+//! own audit, which must agree with them.
 
 mod ledger;
 mod one_effect;
@@ -15,7 +15,7 @@ use holdfast_model::{
     RowView, TransferId, TransferView,
 };
 
-/// Watches one state from its first entry on.
+/// Checks the invariants of one inventory after each entry, starting with its first.
 #[derive(Default)]
 pub struct Witness {
     records: Vec<Record>,
@@ -25,19 +25,19 @@ pub struct Witness {
     holds: BTreeSet<HoldId>,
     transfers: BTreeSet<TransferId>,
     orders: BTreeSet<OrderId>,
-    told_orders: orders::Orders,
+    order_events: orders::Orders,
     balances: ledger::Balances,
     ends: one_end::Ends,
     effects: one_effect::Effects,
 }
 
-/// What there is after an entry.
-struct Seen<'a> {
+/// The records and views that are visible after an entry.
+struct ObservedState<'a> {
     ledger: &'a [Movement],
-    /// The movements that the entry made.
-    made: &'a [Movement],
+    /// The movements that the entry wrote.
+    new_movements: &'a [Movement],
     all_records: &'a [Record],
-    /// The records that the entry made.
+    /// The records that the entry wrote.
     records: &'a [Record],
     rows: Vec<RowView>,
     holds: Vec<HoldView>,
@@ -51,7 +51,7 @@ impl Witness {
         &self.ledger
     }
 
-    /// Looks at the state after an entry.
+    /// Checks all invariants on the state after an entry.
     ///
     /// # Panics
     /// When an invariant does not hold.
@@ -60,8 +60,8 @@ impl Witness {
         for record in &applied.records {
             self.note(record);
         }
-        let seen = Seen {
-            made: &self.ledger[before..],
+        let observed = ObservedState {
+            new_movements: &self.ledger[before..],
             ledger: &self.ledger,
             records: &self.records[records_before..],
             all_records: &self.records,
@@ -70,11 +70,11 @@ impl Witness {
             transfers: self.transfers.iter().filter_map(|&it| inventory.transfer(it)).collect(),
             orders: self.orders.iter().filter_map(|&order| inventory.order(order)).collect(),
         };
-        sums::check(&seen);
-        reserved::check(&seen);
-        self.ends.check(&seen);
-        self.balances.check(&seen, inventory);
-        self.told_orders.check(&seen, inventory);
+        sums::check(&observed);
+        reserved::check(&observed);
+        self.ends.check(&observed);
+        self.balances.check(&observed, inventory);
+        self.order_events.check(&observed, inventory);
         self.effects.check(inventory, entry, applied);
     }
 

@@ -1,4 +1,4 @@
-//! Fifth invariant: one key, one effect. So with the ids of events, holds, transfers and orders.
+//! Fifth invariant: each idempotency key, and each id of an event, hold, transfer or order, has one effect within its dedup window.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +7,9 @@ use holdfast_model::{
     StoreId, TransferId,
 };
 
-/// What makes a repeat known.
+/// A key or id by which the model recognises a retry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Name {
+enum DedupId {
     Key(u128),
     Event(StoreId, EventId),
     Hold(HoldId),
@@ -17,11 +17,11 @@ enum Name {
     Order(OrderId),
 }
 
-/// When each name last had an effect.
+/// When each key or id last had an effect.
 #[derive(Default)]
 pub struct Effects {
-    last: BTreeMap<Name, ClusterTime>,
-    /// The shortest windows that were ever in force: for less than these, nothing is forgotten.
+    last: BTreeMap<DedupId, ClusterTime>,
+    /// The shortest dedup windows that were ever configured. No id may be forgotten sooner.
     shortest: Option<Config>,
 }
 
@@ -31,14 +31,14 @@ impl Effects {
         let now = inventory.now();
         let shortest = self.shortest.get_or_insert_with(Config::default).clone();
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
-            let made_something = reply.result.is_ok() && !reply.replayed && reply.seq.0 > 0;
-            if !made_something {
+            let had_effect = reply.result.is_ok() && !reply.replayed && reply.seq.0 > 0;
+            if !had_effect {
                 continue;
             }
-            for name in names(request) {
-                if let Some(before) = self.last.insert(name.clone(), now) {
-                    let (passed, window) = (now.since(before), window_of(&name, &shortest));
-                    assert!(passed > window, "fifth invariant: {name:?} had two effects in {passed} ms");
+            for dedup_id in dedup_ids(request) {
+                if let Some(before) = self.last.insert(dedup_id.clone(), now) {
+                    let (passed, window) = (now.since(before), window_of(&dedup_id, &shortest));
+                    assert!(passed > window, "fifth invariant: {dedup_id:?} had two effects in {passed} ms");
                 }
             }
         }
@@ -53,21 +53,21 @@ impl Effects {
     }
 }
 
-fn names(request: &Request) -> Vec<Name> {
-    let key = request.key.map(|key| Name::Key(key.id));
+fn dedup_ids(request: &Request) -> Vec<DedupId> {
+    let key = request.key.map(|key| DedupId::Key(key.id));
     let own = match &request.command {
-        Command::Reserve { hold, .. } => Some(Name::Hold(*hold)),
-        Command::Transfer { transfer, .. } => Some(Name::Transfer(*transfer)),
-        Command::Order { order, action: OrderAction::Place { .. } } => Some(Name::Order(*order)),
-        command => command.event().map(|(store, event)| Name::Event(store.clone(), event.id.clone())),
+        Command::Reserve { hold, .. } => Some(DedupId::Hold(*hold)),
+        Command::Transfer { transfer, .. } => Some(DedupId::Transfer(*transfer)),
+        Command::Order { order, action: OrderAction::Place { .. } } => Some(DedupId::Order(*order)),
+        command => command.event().map(|(store, event)| DedupId::Event(store.clone(), event.id.clone())),
     };
     key.into_iter().chain(own).collect()
 }
 
-fn window_of(name: &Name, config: &Config) -> u64 {
-    match name {
-        Name::Key(_) => config.key_window_ms,
-        Name::Event(..) => config.event_window_ms,
-        Name::Hold(_) | Name::Transfer(_) | Name::Order(_) => config.ended_window_ms,
+fn window_of(dedup_id: &DedupId, config: &Config) -> u64 {
+    match dedup_id {
+        DedupId::Key(_) => config.key_window_ms,
+        DedupId::Event(..) => config.event_window_ms,
+        DedupId::Hold(_) | DedupId::Transfer(_) | DedupId::Order(_) => config.ended_window_ms,
     }
 }

@@ -1,22 +1,22 @@
-//! Third invariant: each unit of a hold has one end, and keeps it.
+//! Third invariant: each unit of a hold is reserved, confirmed, released or expired, and a unit that has ended stays in its state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_model::{Cause, HoldId, HoldStatus, HoldView, MovementKind, OrderEventKind, Record};
 
-use super::Seen;
+use super::ObservedState;
 
-/// The holds after the entry before.
+/// The holds as they were after the previous entry.
 #[derive(Default)]
 pub struct Ends {
     before: BTreeMap<HoldId, HoldView>,
 }
 
 impl Ends {
-    pub fn check(&mut self, seen: &Seen<'_>) {
-        // Where units were taken in this entry, the hold is new, or took back what had expired.
-        let taken: BTreeSet<HoldId> = seen
-            .made
+    pub fn check(&mut self, observed: &ObservedState<'_>) {
+        // A hold that reserved units in this entry is new or has reacquired expired units, so it is not compared with its past.
+        let taken: BTreeSet<HoldId> = observed
+            .new_movements
             .iter()
             .filter(|movement| movement.kind == MovementKind::Reserved)
             .filter_map(|movement| match movement.cause {
@@ -24,14 +24,14 @@ impl Ends {
                 _ => None,
             })
             .collect();
-        for hold in &seen.holds {
+        for hold in &observed.holds {
             check_lines(hold);
             check_status(hold);
             if let Some(before) = self.before.get(&hold.hold).filter(|_| !taken.contains(&hold.hold)) {
-                check_kept(&after_cancellation(before, seen), hold);
+                check_kept(&after_cancellation(before, observed), hold);
             }
         }
-        self.before = seen.holds.iter().map(|hold| (hold.hold, hold.clone())).collect();
+        self.before = observed.holds.iter().map(|hold| (hold.hold, hold.clone())).collect();
     }
 }
 
@@ -42,7 +42,10 @@ fn check_lines(hold: &HoldView) {
         assert_eq!(units, u128::from(line.granted), "third invariant: {line:?} of {}", hold.hold);
         assert!(line.granted <= line.requested, "third invariant: {line:?} of {}", hold.hold);
     }
-    assert!(hold.lines.iter().any(|line| line.granted > 0), "third invariant: a hold of nothing: {hold:?}");
+    assert!(
+        hold.lines.iter().any(|line| line.granted > 0),
+        "third invariant: a hold without units: {hold:?}"
+    );
 }
 
 fn check_status(hold: &HoldView) {
@@ -58,16 +61,19 @@ fn check_status(hold: &HoldView) {
 }
 
 /// Cancelling an expired order turns its expired units into released ones, so that no payment can buy them.
-fn after_cancellation(before: &HoldView, seen: &Seen<'_>) -> HoldView {
-    let cancels = |record: &Record| matches!(record, Record::Order(event) if (event.kind, event.hold) == (OrderEventKind::CancelledAfterExpiry, before.hold));
+fn after_cancellation(before: &HoldView, observed: &ObservedState<'_>) -> HoldView {
+    let cancels = |record: &Record| {
+        let cancellation = (OrderEventKind::CancelledAfterExpiry, before.hold);
+        matches!(record, Record::Order(event) if (event.kind, event.hold) == cancellation)
+    };
     let mut hold = before.clone();
-    if seen.records.iter().any(cancels) {
+    if observed.records.iter().any(cancels) {
         hold.lines.iter_mut().for_each(|line| line.released += std::mem::take(&mut line.expired));
     }
     hold
 }
 
-/// Units that ended stay as they ended, and none comes back.
+/// Checks that no confirmed, released or expired unit has changed its state.
 fn check_kept(before: &HoldView, after: &HoldView) {
     for (old, new) in before.lines.iter().zip(&after.lines) {
         let is_kept = new.row == old.row

@@ -1,5 +1,5 @@
-//! Sixth invariant: an order stands where its hold stands and where its events say; money for which nothing was sold is
-//! owed until it is given back.
+//! Sixth invariant: an order's status agrees with its hold and with its events, and a payment that bought nothing stays due for a
+//! refund until it is refunded.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,62 +8,62 @@ use holdfast_model::{
     PaymentState, Record,
 };
 
-use super::Seen;
+use super::ObservedState;
 
-/// What the events told of one order.
+/// One order's state, rebuilt from its events.
 #[derive(Default)]
-struct Told {
+struct ReplayedOrder {
     status: Option<OrderStatus>,
     payments: BTreeMap<PaymentId, PaymentState>,
 }
 
-/// What the events told of every order.
+/// The state of every order, rebuilt from the ledger.
 #[derive(Default)]
 pub struct Orders {
-    told: BTreeMap<OrderId, Told>,
+    replayed: BTreeMap<OrderId, ReplayedOrder>,
 }
 
 impl Orders {
-    pub fn check(&mut self, seen: &Seen<'_>, inventory: &Inventory) {
-        for record in seen.records {
+    pub fn check(&mut self, observed: &ObservedState<'_>, inventory: &Inventory) {
+        for record in observed.records {
             if let Record::Order(event) = record {
                 self.take(event);
             }
         }
-        for order in &seen.orders {
+        for order in &observed.orders {
             check_hold(order, inventory);
-            self.check_told(order);
+            self.check_against_events(order);
         }
-        self.check_owed(&seen.orders);
-        check_movements(seen);
+        self.check_owed(&observed.orders);
+        check_movements(observed);
     }
 
     fn take(&mut self, event: &OrderEvent) {
-        let told = self.told.entry(event.order).or_default();
+        let replayed = self.replayed.entry(event.order).or_default();
         let (status, state) = match event.kind {
             OrderEventKind::Placed => {
-                // A forgotten id may be used anew.
-                *told = Told::default();
+                // An id can be reused once its earlier order has been forgotten.
+                *replayed = ReplayedOrder::default();
                 (Some(OrderStatus::Placed), None)
             }
             OrderEventKind::LinesReplaced => (Some(OrderStatus::Placed), None),
             OrderEventKind::Paid => (Some(OrderStatus::Paid), Some(PaymentState::Accepted)),
             OrderEventKind::Cancelled => (Some(OrderStatus::Cancelled), None),
             OrderEventKind::CancelledAfterExpiry => {
-                assert_eq!(told.status, Some(OrderStatus::Expired), "sixth invariant: {event:?}");
+                assert_eq!(replayed.status, Some(OrderStatus::Expired), "sixth invariant: {event:?}");
                 (Some(OrderStatus::Cancelled), None)
             }
             OrderEventKind::Expired => (Some(OrderStatus::Expired), None),
-            OrderEventKind::PaymentFailed => (told.status, Some(PaymentState::Failed)),
-            OrderEventKind::RefundDue => (told.status, Some(PaymentState::RefundDue)),
-            OrderEventKind::Refunded => (told.status, Some(PaymentState::Refunded)),
+            OrderEventKind::PaymentFailed => (replayed.status, Some(PaymentState::Failed)),
+            OrderEventKind::RefundDue => (replayed.status, Some(PaymentState::RefundDue)),
+            OrderEventKind::Refunded => (replayed.status, Some(PaymentState::Refunded)),
             other => unreachable!("the generator draws no command that emits {other:?}"),
         };
         assert_eq!(status, Some(event.status), "sixth invariant: the status of {event:?}");
         assert_eq!(state.is_some(), event.payment.is_some(), "sixth invariant: the payment of {event:?}");
-        told.status = status;
+        replayed.status = status;
         if let (Some(payment), Some(state)) = (event.payment.clone(), state) {
-            let before = told.payments.insert(payment, state);
+            let before = replayed.payments.insert(payment, state);
             let follows = match state {
                 PaymentState::Failed => before.is_none(),
                 PaymentState::Accepted | PaymentState::RefundDue => {
@@ -75,22 +75,22 @@ impl Orders {
         }
     }
 
-    fn check_told(&self, order: &OrderView) {
-        let told = self.told.get(&order.order).expect("sixth invariant: its events tell of it");
-        assert_eq!(told.status, Some(order.status), "sixth invariant: what is told of {order:?}");
+    fn check_against_events(&self, order: &OrderView) {
+        let replayed = self.replayed.get(&order.order).expect("sixth invariant: the order has events");
+        assert_eq!(replayed.status, Some(order.status), "sixth invariant: the replayed status of {order:?}");
         let payments: BTreeMap<PaymentId, PaymentState> =
             order.payments.iter().map(|payment| (payment.id.clone(), payment.state)).collect();
-        assert_eq!(told.payments, payments, "sixth invariant: the payments of {order:?}");
+        assert_eq!(replayed.payments, payments, "sixth invariant: the payments of {order:?}");
         let accepted = payments.values().filter(|state| **state == PaymentState::Accepted).count();
         assert_eq!(accepted, usize::from(order.status == OrderStatus::Paid), "sixth invariant: {order:?}");
     }
 
-    /// No order is forgotten while it may be paid, or money is owed for it.
+    /// Checks that no order is forgotten while it can still be paid or has a refund due.
     fn check_owed(&self, orders: &[OrderView]) {
         let known: BTreeSet<OrderId> = orders.iter().map(|order| order.order).collect();
-        for (id, told) in &self.told {
-            let is_owed = told.payments.values().any(|state| *state == PaymentState::RefundDue);
-            let may_be_paid = told.status == Some(OrderStatus::Placed);
+        for (id, replayed) in &self.replayed {
+            let is_owed = replayed.payments.values().any(|state| *state == PaymentState::RefundDue);
+            let may_be_paid = replayed.status == Some(OrderStatus::Placed);
             assert!(known.contains(id) || !is_owed && !may_be_paid, "sixth invariant: {id} is forgotten");
         }
     }
@@ -111,10 +111,10 @@ fn check_hold(order: &OrderView, inventory: &Inventory) {
     assert!(is_whole, "sixth invariant: an order has all of its lines: {order:?}");
 }
 
-/// An event comes right after the movements of the same change, and movements of an order's hold name the order.
-fn check_movements(seen: &Seen<'_>) {
-    for hold in seen.holds.iter().filter(|hold| hold.order.is_some()) {
-        for movement in seen.made {
+/// Checks that each new movement of an order's hold names that order.
+fn check_movements(observed: &ObservedState<'_>) {
+    for hold in observed.holds.iter().filter(|hold| hold.order.is_some()) {
+        for movement in observed.new_movements {
             if let holdfast_model::Cause::Hold { hold: id, order, .. } = movement.cause
                 && id == hold.hold
             {

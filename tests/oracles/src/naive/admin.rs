@@ -1,4 +1,4 @@
-//! Settings, the ledger's start, the version of the rules; and what a reader sees of the whole.
+//! The commands that change settings, trim the ledger and raise the model version, and the reads of global state.
 
 use holdfast_model::{
     ClusterTime, Config, ConfigChange, HoldStatus, MODEL_VERSION, OrderStatus, Outcome, Refusal, Seq,

@@ -8,7 +8,7 @@ use holdfast_model::{
     PastCount, Reason, ReceiptKind, Record, Refusal, RowHistory, RowKey, Seq, UtcMillis,
 };
 
-use super::{Decision, Naive, Who, fits, key, row_of};
+use super::{Attribution, Decision, Naive, fits, key, row_of};
 
 /// The fact in a command that reports one.
 pub fn fact_of(command: &Command) -> Option<Fact> {
@@ -55,22 +55,23 @@ fn units_moved(movement: &Movement) -> i128 {
 }
 
 impl Naive {
-    pub(super) fn timed_fact(&mut self, fact: &Fact, who: Who) -> Decision {
+    pub(super) fn timed_fact(&mut self, fact: &Fact, attribution: Attribution) -> Decision {
         let row = &key(&fact.store, &fact.item);
-        let who = &Who { reason: fact.reason.clone(), reference: fact.reference.clone(), ..who };
+        let attribution =
+            &Attribution { reason: fact.reason.clone(), reference: fact.reference.clone(), ..attribution };
         let is_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return));
         let is_known_item = self.ledger.iter().filter_map(Record::movement).any(|it| it.item == row.item);
         if self.model_version >= 7 && is_return && is_known_item && self.row(row).is_none() {
-            self.create(row, 0, who.clone())?;
+            self.create(row, 0, attribution.clone())?;
         }
         self.known(row)?;
         match fact.kind {
-            FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, who)?,
+            FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, attribution)?,
             FactKind::Receipt(qty, kind) => {
-                self.timed_change(fact, row, qty.get().into(), Some(kind), who)?;
+                self.timed_change(fact, row, qty.get().into(), Some(kind), attribution)?;
             }
             FactKind::Count { counted, as_of_seq } => {
-                self.timed_count(fact, row, counted.into(), as_of_seq, who)?;
+                self.timed_count(fact, row, counted.into(), as_of_seq, attribution)?;
             }
             other => unreachable!("{other:?}"),
         }
@@ -120,14 +121,14 @@ impl Naive {
         row: &RowKey,
         units: i128,
         receipt: Option<ReceiptKind>,
-        who: &Who,
+        attribution: &Attribution,
     ) -> Result<(), Refusal> {
         let time = stated(fact).filter(|time| *time <= self.utc_now());
         let counted_at = self.known(row)?.latest_count.map(|count| self.comparable(count));
         let kind = if units < 0 { MovementKind::Sold } else { MovementKind::Received };
         let cause = self.cause(fact, row, time, receipt);
         self.unless_too_large(|naive| {
-            naive.book(row, kind, units.abs(), cause, who);
+            naive.book(row, kind, units.abs(), cause, attribution);
             if time.is_some() && time <= counted_at {
                 let reason =
                     Reason::new("the previous movement occurred before the latest count, which includes it");
@@ -136,7 +137,7 @@ impl Naive {
                     MovementKind::Counted,
                     -units,
                     Cause::Row,
-                    &Who { reason: reason.ok(), ..who.clone() },
+                    &Attribution { reason: reason.ok(), ..attribution.clone() },
                 );
             }
         })
@@ -148,7 +149,7 @@ impl Naive {
         row: &RowKey,
         counted: i128,
         as_of_seq: Option<Seq>,
-        who: &Who,
+        attribution: &Attribution,
     ) -> Result<(), Refusal> {
         let is_dated = as_of_seq.is_some() || stated(fact).is_some();
         let lookup = if is_dated { fact.lookup.ok_or(Refusal::StaleLookup)? } else { CountLookup::OnArrival };
@@ -170,7 +171,7 @@ impl Naive {
         let cause =
             self.cause(fact, row, stated(fact).filter(|_| matches!(time, CountTime::Stated(_))), None);
         self.unless_too_large(|naive| {
-            naive.book(row, MovementKind::Counted, correction, cause, who);
+            naive.book(row, MovementKind::Counted, correction, cause, attribution);
             if moved_since.is_some() {
                 naive.row_mut(row).latest_count = Some(time);
             }

@@ -1,4 +1,4 @@
-//! Holds: made, sold, given back, made longer, over, forgotten.
+//! The life cycle of holds: reserve, confirm, release, extend, expire and forget.
 
 use holdfast_model::{
     Cause, ClusterTime, Command, HoldDetail, HoldId, HoldLineView, HoldStatus, HoldView, Line, MAX_TOTAL,
@@ -6,7 +6,7 @@ use holdfast_model::{
 };
 
 use super::rows::signed;
-use super::{Decision, Naive, Who, key};
+use super::{Attribution, Decision, Naive, key};
 
 /// What ended a hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,9 +16,9 @@ pub enum EndedBy {
     Expiry,
 }
 
-/// What a hold was asked for: the same id with the same of it is a repeat.
+/// The parameters that a hold was created with. A request with the same id and parameters is a retry.
 #[derive(Clone, PartialEq)]
-pub struct Asked {
+pub struct HoldRequest {
     pub lines: Vec<(RowKey, u64)>,
     pub ttl_ms: Option<u64>,
     pub allow_partial: bool,
@@ -28,13 +28,13 @@ pub struct Asked {
 #[derive(Clone)]
 pub struct Hold {
     pub id: HoldId,
-    pub asked: Asked,
-    /// Whose goods it holds.
+    pub hold_request: HoldRequest,
+    /// The order that owns the hold, if any.
     pub order: Option<OrderId>,
     pub lines: Vec<HoldLineView>,
     pub deadline: Option<ClusterTime>,
     pub ended: Option<(EndedBy, ClusterTime)>,
-    pub made_seq: Seq,
+    pub created_seq: Seq,
     last_seq: Seq,
 }
 
@@ -54,7 +54,7 @@ impl Hold {
     }
 }
 
-/// One sum for each row, in the order in which the rows first came.
+/// Sums the quantities of lines on the same row, keeping the rows in order of first appearance.
 pub fn merge(lines: &[Line]) -> Result<Vec<(RowKey, u64)>, Refusal> {
     if lines.is_empty() {
         return Err(Refusal::NoLines);
@@ -73,7 +73,7 @@ pub fn merge(lines: &[Line]) -> Result<Vec<(RowKey, u64)>, Refusal> {
     Ok(merged)
 }
 
-/// The lines of a part, which needs a key; none for the whole.
+/// Validates the lines of a partial confirm or release, which needs an idempotency key. `None` means the whole hold.
 fn part(lines: Option<&[Line]>, has_key: bool) -> Result<Option<Vec<(RowKey, u64)>>, Refusal> {
     match lines {
         Some(_) if !has_key => Err(Refusal::KeyRequired),
@@ -82,7 +82,7 @@ fn part(lines: Option<&[Line]>, has_key: bool) -> Result<Option<Vec<(RowKey, u64
     }
 }
 
-/// A hold of an order is left to the order.
+/// Refuses a hold that belongs to an order, because only order commands may change it.
 fn check_no_order(hold: &Hold) -> Result<(), Refusal> {
     match hold.order {
         Some(order) => Err(Refusal::HoldOfOrder { hold: hold.id, order }),
@@ -91,9 +91,9 @@ fn check_no_order(hold: &Hold) -> Result<(), Refusal> {
 }
 
 impl Naive {
-    pub(super) fn is_same_request(&self, known: &Asked, asked: &Asked) -> bool {
-        self.are_same_lines(&known.lines, &asked.lines)
-            && *known == Asked { lines: known.lines.clone(), ..asked.clone() }
+    pub(super) fn is_same_request(&self, known: &HoldRequest, hold_request: &HoldRequest) -> bool {
+        self.are_same_lines(&known.lines, &hold_request.lines)
+            && *known == HoldRequest { lines: known.lines.clone(), ..hold_request.clone() }
     }
 
     /// From model version 7 on, the order of the lines does not matter.
@@ -110,8 +110,8 @@ impl Naive {
         self.holds.iter_mut().find(|hold| hold.id == id).expect("the hold was looked up")
     }
 
-    /// A hold that something is about to happen to: it is over if it is due.
-    pub(super) fn meet(&mut self, id: HoldId) -> Result<Hold, Refusal> {
+    /// Fetches a hold for a command, first expiring it if it is overdue.
+    pub(super) fn touch_hold(&mut self, id: HoldId) -> Result<Hold, Refusal> {
         if self.find(id)?.is_due(self.now) {
             self.expire(id);
         }
@@ -127,7 +127,7 @@ impl Naive {
             expires_at: hold.deadline,
             expires_at_utc: hold.deadline.map(|at| at.to_utc(self.utc_offset_ms.unwrap_or(0))),
             expires_in_ms: hold.deadline.map(left),
-            owner: hold.asked.owner.clone(),
+            owner: hold.hold_request.owner.clone(),
             order: hold.order,
             lines: hold.lines.clone(),
             detail: HoldDetail::default(),
@@ -138,10 +138,10 @@ impl Naive {
         Outcome::Hold(self.hold_view(id).expect("the hold was looked up"))
     }
 
-    /// Open holds that are over, in the order in which they end.
+    /// The open holds that are overdue, in the order in which they expire.
     fn due(&self) -> Vec<Hold> {
         let mut due: Vec<Hold> = self.holds.iter().filter(|hold| hold.is_due(self.now)).cloned().collect();
-        due.sort_by_key(|hold| (hold.deadline, hold.made_seq));
+        due.sort_by_key(|hold| (hold.deadline, hold.created_seq));
         due
     }
 
@@ -154,14 +154,14 @@ impl Naive {
         }
     }
 
-    /// What holds that are over still reserve of a row.
+    /// The units of a row that overdue holds still reserve.
     pub(super) fn due_on(&self, row: &RowKey) -> i128 {
         let due = self.due();
         let lines = due.iter().flat_map(|hold| &hold.lines).filter(|line| line.row == *row);
         lines.map(|line| i128::from(line.reserved)).sum()
     }
 
-    /// Expires holds on a row that are over, one after another, until it fits.
+    /// Expires the overdue holds on a row, one by one, until `fits` returns true.
     pub(super) fn expire_due_on(&mut self, row: &RowKey, fits: impl Fn(&Self) -> bool) {
         for hold in self.due() {
             let is_there = hold.lines.iter().any(|line| line.reserved > 0 && line.row == *row);
@@ -171,7 +171,7 @@ impl Naive {
         }
     }
 
-    /// Ends the holds that are in the way of a claim on these rows; undone when the claim comes to nothing.
+    /// Expires the overdue holds whose stock `parts` needs, and then applies `change`. Rolls both back if a total overflows.
     pub(super) fn claim(
         &mut self,
         parts: &[(RowKey, u64)],
@@ -187,23 +187,30 @@ impl Naive {
         self.unless_too_large(change).inspect_err(|_| *self = before)
     }
 
-    /// What could be sold of a row if every hold on it that is over had ended.
-    pub(super) fn to_be_had(&self, row: &RowKey) -> i128 {
+    /// The units of a row that would be sellable if all its overdue holds had expired.
+    pub(super) fn obtainable(&self, row: &RowKey) -> i128 {
         self.sellable(row) + self.due_on(row)
     }
 
     fn expire(&mut self, id: HoldId) {
         let open = self.open_lines(id);
-        self.change(id, &open, Some(EndedBy::Expiry), MovementKind::Expired, &Who::default(), |line, qty| {
-            line.reserved -= qty;
-            line.expired += qty;
-        });
+        self.change(
+            id,
+            &open,
+            Some(EndedBy::Expiry),
+            MovementKind::Expired,
+            &Attribution::default(),
+            |line, qty| {
+                line.reserved -= qty;
+                line.expired += qty;
+            },
+        );
         if let Some(order) = self.find(id).expect("the hold was looked up").order {
             self.expire_order(order);
         }
     }
 
-    /// What is still reserved of a hold.
+    /// The units that a hold still reserves, by row.
     pub(super) fn open_lines(&self, id: HoldId) -> Vec<(RowKey, u64)> {
         let hold = self.find(id).expect("the hold was looked up");
         let open = hold.lines.iter().filter(|line| line.reserved > 0);
@@ -217,7 +224,7 @@ impl Naive {
         parts: &[(RowKey, u64)],
         end: Option<EndedBy>,
         kind: MovementKind,
-        who: &Who,
+        attribution: &Attribution,
         change: impl Fn(&mut HoldLineView, u64),
     ) {
         let now = self.now;
@@ -232,50 +239,50 @@ impl Naive {
         }
         let cause = Cause::Hold { hold: id, expires_at: hold.deadline, order: hold.order };
         for (row, qty) in parts {
-            self.book(row, kind, i128::from(*qty), cause.clone(), who);
+            self.book(row, kind, i128::from(*qty), cause.clone(), attribution);
         }
         let last_seq = self.last_seq();
         self.find_mut(id).last_seq = last_seq;
     }
 
-    pub(super) fn reserve(&mut self, command: &Command, who: Who) -> Decision {
+    pub(super) fn reserve(&mut self, command: &Command, attribution: Attribution) -> Decision {
         let Command::Reserve { hold: id, lines, ttl_ms, allow_partial, owner } = command else {
-            unreachable!("only reserves come here")
+            unreachable!("called only for `Reserve`")
         };
         let merged = merge(lines);
-        let asked = Asked {
+        let hold_request = HoldRequest {
             lines: merged.clone().unwrap_or_default(),
             ttl_ms: *ttl_ms,
             allow_partial: *allow_partial,
             owner: owner.clone(),
         };
-        if let Ok(hold) = self.meet(*id) {
-            return if self.is_same_request(&hold.asked, &asked) && hold.order.is_none() {
-                Ok((self.hold_outcome(*id), Some(hold.made_seq)))
+        if let Ok(hold) = self.touch_hold(*id) {
+            return if self.is_same_request(&hold.hold_request, &hold_request) && hold.order.is_none() {
+                Ok((self.hold_outcome(*id), Some(hold.created_seq)))
             } else {
                 Err(Refusal::HoldExists { hold: *id, state: hold.status() })
             };
         }
         merged?;
-        self.check_shape(&asked)?;
-        self.check_rows(&asked.lines)?;
-        let short = self.short(&asked.lines);
-        let granted = self.lines_of(&asked.lines);
+        self.check_shape(&hold_request)?;
+        self.check_rows(&hold_request.lines)?;
+        let short = self.short(&hold_request.lines);
+        let granted = self.lines_of(&hold_request.lines);
         if !short.is_empty() && (!allow_partial || granted.iter().all(|line| line.granted == 0)) {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
         let deadline = ttl_ms.map(|ttl_ms| self.now.plus(ttl_ms));
         let parts: Vec<_> = granted.iter().map(|line| (line.row.clone(), line.granted)).collect();
-        self.claim(&parts, |naive| naive.make(*id, asked, (None, deadline), granted, &who))?;
+        self.claim(&parts, |naive| naive.make(*id, hold_request, (None, deadline), granted, &attribution))?;
         Ok((self.hold_outcome(*id), None))
     }
 
-    pub(super) fn check_shape(&self, asked: &Asked) -> Result<(), Refusal> {
-        let (got, limit) = (asked.lines.len() as u64, self.config.max_hold_lines);
+    pub(super) fn check_shape(&self, hold_request: &HoldRequest) -> Result<(), Refusal> {
+        let (got, limit) = (hold_request.lines.len() as u64, self.config.max_hold_lines);
         if got > limit {
             return Err(Refusal::TooManyLines { got, limit });
         }
-        asked.ttl_ms.map_or(Ok(()), |ttl_ms| self.check_ttl(ttl_ms))
+        hold_request.ttl_ms.map_or(Ok(()), |ttl_ms| self.check_ttl(ttl_ms))
     }
 
     fn check_ttl(&self, ttl_ms: u64) -> Result<(), Refusal> {
@@ -296,20 +303,20 @@ impl Naive {
 
     /// The lines that ask for more than can be sold.
     fn short(&self, lines: &[(RowKey, u64)]) -> Vec<ShortLine> {
-        let short = lines.iter().filter(|(row, qty)| self.to_be_had(row) < i128::from(*qty));
+        let short = lines.iter().filter(|(row, qty)| self.obtainable(row) < i128::from(*qty));
         let named = short.map(|(row, qty)| ShortLine {
             row: row.clone(),
             requested: *qty,
-            available: signed(self.to_be_had(row).max(0)),
+            available: signed(self.obtainable(row).max(0)),
         });
         named.collect()
     }
 
-    /// Each line with as much of it as can be sold.
+    /// Builds the hold's lines, granting each as much of its quantity as is sellable.
     fn lines_of(&self, lines: &[(RowKey, u64)]) -> Vec<HoldLineView> {
         let line = |(row, requested): &(RowKey, u64)| {
-            let granted = self.to_be_had(row).clamp(0, i128::from(*requested));
-            let granted = u64::try_from(granted).expect("between 0 and what was asked for");
+            let granted = self.obtainable(row).clamp(0, i128::from(*requested));
+            let granted = u64::try_from(granted).expect("clamped to the requested quantity");
             HoldLineView {
                 row: row.clone(),
                 requested: *requested,
@@ -326,21 +333,30 @@ impl Naive {
     pub(super) fn make(
         &mut self,
         id: HoldId,
-        asked: Asked,
+        hold_request: HoldRequest,
         (order, deadline): (Option<OrderId>, Option<ClusterTime>),
         lines: Vec<HoldLineView>,
-        who: &Who,
+        attribution: &Attribution,
     ) {
         let granted: Vec<_> = lines.iter().map(|line| (line.row.clone(), line.granted)).collect();
-        let (made_seq, last_seq) = (Seq(0), Seq(0));
-        self.holds.push(Hold { id, asked, order, lines, deadline, ended: None, made_seq, last_seq });
+        let (created_seq, last_seq) = (Seq(0), Seq(0));
+        self.holds.push(Hold {
+            id,
+            hold_request,
+            order,
+            lines,
+            deadline,
+            ended: None,
+            created_seq,
+            last_seq,
+        });
         let cause = Cause::Hold { hold: id, expires_at: deadline, order };
         for (row, qty) in granted.into_iter().filter(|(_, qty)| *qty > 0) {
-            self.book(&row, MovementKind::Reserved, i128::from(qty), cause.clone(), who);
+            self.book(&row, MovementKind::Reserved, i128::from(qty), cause.clone(), attribution);
         }
         let last_seq = self.last_seq();
         let hold = self.find_mut(id);
-        (hold.made_seq, hold.last_seq) = (last_seq, last_seq);
+        (hold.created_seq, hold.last_seq) = (last_seq, last_seq);
     }
 
     pub(super) fn confirm(
@@ -349,32 +365,43 @@ impl Naive {
         lines: Option<&[Line]>,
         reacquire: bool,
         has_key: bool,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
-        let hold = self.meet(id);
+        let hold = self.touch_hold(id);
         let (lines, hold) = (part(lines, has_key)?, hold?);
         check_no_order(&hold)?;
         match hold.ended {
             None => {
                 let parts = self.parts(&hold, lines, |line| line.reserved)?;
-                self.unless_too_large(|naive| naive.sell(id, &parts, EndedBy::Confirm, &who))?;
+                self.unless_too_large(|naive| naive.sell(id, &parts, EndedBy::Confirm, &attribution))?;
                 Ok((self.hold_outcome(id), None))
             }
             Some((EndedBy::Confirm, _)) => self.repeat(&hold, lines),
             Some((EndedBy::Release, _)) => Err(Refusal::HoldReleased { hold: id }),
             Some((EndedBy::Expiry, _)) if !reacquire => Err(Refusal::HoldExpired { hold: id }),
-            Some((EndedBy::Expiry, _)) => self.reacquire(&hold, lines, who),
+            Some((EndedBy::Expiry, _)) => self.reacquire(&hold, lines, attribution),
         }
     }
 
-    pub(super) fn sell(&mut self, id: HoldId, parts: &[(RowKey, u64)], ended_by: EndedBy, who: &Who) {
-        self.change(id, parts, Some(ended_by), MovementKind::Confirmed, who, |line, qty| {
+    pub(super) fn sell(
+        &mut self,
+        id: HoldId,
+        parts: &[(RowKey, u64)],
+        ended_by: EndedBy,
+        attribution: &Attribution,
+    ) {
+        self.change(id, parts, Some(ended_by), MovementKind::Confirmed, attribution, |line, qty| {
             line.reserved -= qty;
             line.confirmed += qty;
         });
     }
 
-    pub(super) fn reacquire(&mut self, hold: &Hold, lines: Option<Vec<(RowKey, u64)>>, who: Who) -> Decision {
+    pub(super) fn reacquire(
+        &mut self,
+        hold: &Hold,
+        lines: Option<Vec<(RowKey, u64)>>,
+        attribution: Attribution,
+    ) -> Decision {
         let parts = self.parts(hold, lines, |line| line.expired)?;
         let rows: Vec<RowKey> = parts.iter().map(|(row, _)| row.clone()).collect();
         let gone: Vec<RowKey> = rows.iter().filter(|row| self.row(row).is_none()).cloned().collect();
@@ -394,11 +421,11 @@ impl Naive {
         let expired: u128 = hold.lines.iter().map(|line| u128::from(line.expired)).sum();
         let ended_by = if taken == expired { EndedBy::Confirm } else { EndedBy::Expiry };
         self.claim(&parts, |naive| {
-            naive.change(hold.id, &parts, None, MovementKind::Reserved, &who, |line, qty| {
+            naive.change(hold.id, &parts, None, MovementKind::Reserved, &attribution, |line, qty| {
                 line.expired -= qty;
                 line.reserved += qty;
             });
-            naive.sell(hold.id, &parts, ended_by, &who);
+            naive.sell(hold.id, &parts, ended_by, &attribution);
         })?;
         Ok((self.hold_outcome(hold.id), None))
     }
@@ -408,16 +435,16 @@ impl Naive {
         id: HoldId,
         lines: Option<&[Line]>,
         has_key: bool,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
-        let hold = self.meet(id);
+        let hold = self.touch_hold(id);
         let (lines, hold) = (part(lines, has_key)?, hold?);
         check_no_order(&hold)?;
         match hold.ended {
             None => {
                 let parts = self.parts(&hold, lines, |line| line.reserved)?;
                 let end = Some(EndedBy::Release);
-                self.change(id, &parts, end, MovementKind::Released, &who, |line, qty| {
+                self.change(id, &parts, end, MovementKind::Released, &attribution, |line, qty| {
                     line.reserved -= qty;
                     line.released += qty;
                 });
@@ -428,7 +455,7 @@ impl Naive {
         }
     }
 
-    /// The lines that were asked for, or all; every one of which there is too little is named.
+    /// The requested lines, or all of the hold's if none are given. Refuses with every line that exceeds the hold.
     fn parts(
         &self,
         hold: &Hold,
@@ -455,7 +482,7 @@ impl Naive {
         }
     }
 
-    /// The same end once more; of a part there is nothing left.
+    /// Replays a confirm or release of a hold that has already ended. A partial one is refused, because no units remain.
     fn repeat(&self, hold: &Hold, lines: Option<Vec<(RowKey, u64)>>) -> Decision {
         if lines.is_some() {
             self.parts(hold, lines, |line| line.reserved)?;
@@ -463,8 +490,8 @@ impl Naive {
         Ok((self.hold_outcome(hold.id), Some(hold.last_seq)))
     }
 
-    pub(super) fn extend(&mut self, id: HoldId, ttl_ms: u64, who: Who) -> Decision {
-        let hold = self.meet(id);
+    pub(super) fn extend(&mut self, id: HoldId, ttl_ms: u64, attribution: Attribution) -> Decision {
+        let hold = self.touch_hold(id);
         self.check_ttl(ttl_ms)?;
         let hold = hold?;
         match hold.ended {
@@ -477,19 +504,19 @@ impl Naive {
         if hold.deadline.is_some_and(|deadline| deadline < later) {
             self.find_mut(id).deadline = Some(later);
             let open = self.open_lines(id);
-            self.change(id, &open, None, MovementKind::Extended, &who, |_, _| {});
+            self.change(id, &open, None, MovementKind::Extended, &attribution, |_, _| {});
         }
         Ok((self.hold_outcome(id), None))
     }
 
-    /// Forgets up to `limit` ended holds whose window is over, those that ended first before others.
+    /// Forgets up to `limit` ended holds whose retention window has passed, oldest first.
     pub(super) fn forget_holds(&mut self, limit: usize) {
         for _ in 0..limit {
             let is_kept = |hold: &&Hold| self.orders.iter().any(|order| order.hold == hold.id);
             let ended = self.holds.iter().filter(|hold| !is_kept(hold));
-            let ended = ended.filter_map(|hold| Some((hold.ended?.1, hold.made_seq, hold.id)));
+            let ended = ended.filter_map(|hold| Some((hold.ended?.1, hold.created_seq, hold.id)));
             match ended.min() {
-                Some((at, _, id)) if self.is_over(at) => {
+                Some((at, _, id)) if self.is_past_retention(at) => {
                     self.holds.retain(|hold| hold.id != id);
                 }
                 _ => return,

@@ -1,4 +1,5 @@
-//! What is remembered of keys and events: whole replies, with the little that the packed ones leave out.
+//! The dedup tables for idempotency keys and event ids. They store whole replies, and on replay drop what the real model does not
+//! keep.
 
 use holdfast_model::{
     ClusterTime, Command, EventId, Fact, Outcome, Policy, Refusal, Reply, Request, RowDetail, RowView, Seq,
@@ -8,11 +9,11 @@ use holdfast_model::{
 use super::Naive;
 use super::facts::fact_of;
 
-/// What each remembered key or event counts for in its table.
+/// The size that each key or event counts towards its table's cap.
 const RECORD_BYTES: u64 = 64;
-/// Rows that a remembered refusal names.
+/// The most rows that a stored refusal lists.
 const KEPT_ROWS: usize = 13;
-/// Short lines that a remembered refusal names.
+/// The most short lines that a stored refusal lists.
 const KEPT_LINES: usize = 3;
 
 #[derive(Clone)]
@@ -26,13 +27,13 @@ pub struct KeyMemory {
 #[derive(Clone)]
 pub struct EventMemory {
     id: (StoreId, EventId),
-    told: Command,
+    reported: Command,
     at: ClusterTime,
     reply: Reply,
 }
 
 /// What the store reported, without the leader's look-up.
-fn told(command: &Command) -> Command {
+fn reported(command: &Command) -> Command {
     fact_of(command).map_or_else(|| command.clone(), Fact::into_command)
 }
 
@@ -41,13 +42,13 @@ fn refused(refusal: Refusal) -> Reply {
 }
 
 impl Naive {
-    /// The answer to a request whose key says it; none when it has no key, or a new one.
-    pub(super) fn answer_of_key(&self, request: &Request) -> Option<Reply> {
+    /// The replay or refusal that a request's idempotency key calls for. `None` if the request should be executed.
+    pub(super) fn reply_for_key(&self, request: &Request) -> Option<Reply> {
         let key = request.key?;
         if let Some(known) = self.keys.iter().find(|known| known.id == key.id) {
             let is_same = known.fingerprint == key.fingerprint;
-            let again = || self.again(&known.reply, &request.command);
-            return Some(if is_same { again() } else { refused(Refusal::KeyReused) });
+            let replay = || self.replay(&known.reply, &request.command);
+            return Some(if is_same { replay() } else { refused(Refusal::KeyReused) });
         }
         let cap_bytes = self.config.key_table_cap_bytes;
         let is_full = (self.keys.len() as u64 + 1) * RECORD_BYTES > cap_bytes;
@@ -71,7 +72,7 @@ impl Naive {
         }
     }
 
-    /// Starts the window of an ended hold, transfer or order again: a key now tells of it.
+    /// Restarts the retention window of the command's ended hold, transfer or order, because a stored key now refers to it.
     fn keep(&mut self, command: &Command) {
         let now = self.now;
         match command {
@@ -97,20 +98,20 @@ impl Naive {
         }
     }
 
-    /// Whether what ended at `at` is old enough, and no key is left that may tell of it.
-    pub(super) fn is_over(&self, at: ClusterTime) -> bool {
+    /// Whether a record that ended at `at` can be forgotten: its window has passed, and no stored key can refer to it.
+    pub(super) fn is_past_retention(&self, at: ClusterTime) -> bool {
         let key_is_left = self.keys.iter().any(|known| known.at <= at);
         self.now.since(at) > self.config.ended_window_ms && !key_is_left
     }
 
-    /// The answer to a request whose event says it; none when it has no event, or a new one.
-    pub(super) fn answer_of_event(&self, request: &Request) -> Option<Reply> {
+    /// The replay or refusal that a request's event id calls for. `None` if the request should be executed.
+    pub(super) fn reply_for_event(&self, request: &Request) -> Option<Reply> {
         let (store, event) = request.command.event()?;
         let id = (store.clone(), event.id.clone());
         if let Some(known) = self.events.iter().find(|known| known.id == id) {
-            let is_same = known.told == told(&request.command);
-            let again = || self.again(&known.reply, &request.command);
-            return Some(if is_same { again() } else { refused(Refusal::EventExists) });
+            let is_same = known.reported == reported(&request.command);
+            let replay = || self.replay(&known.reply, &request.command);
+            return Some(if is_same { replay() } else { refused(Refusal::EventExists) });
         }
         let window_ms = self.config.event_window_ms;
         if let Some(offset) = self.utc_offset_ms {
@@ -127,12 +128,12 @@ impl Naive {
     pub(super) fn remember_event(&mut self, request: &Request, reply: &Reply) {
         let Some((store, event)) = request.command.event() else { return };
         if reply.result.is_ok() {
-            let (id, told) = ((store.clone(), event.id.clone()), told(&request.command));
-            self.events.push(EventMemory { id, told, at: self.now, reply: reply.clone() });
+            let (id, reported) = ((store.clone(), event.id.clone()), reported(&request.command));
+            self.events.push(EventMemory { id, reported, at: self.now, reply: reply.clone() });
         }
     }
 
-    /// Forgets what is older than its window, at most so much of each kind for an entry with so many requests.
+    /// Forgets records whose window has passed. The limit per kind of record grows with the entry's number of `requests`.
     pub(super) fn forget(&mut self, requests: usize) {
         let limit = 64 + 2 * requests;
         let (now, window) = (self.now, self.config.key_window_ms);
@@ -146,11 +147,11 @@ impl Naive {
         self.forget_orders(limit);
     }
 
-    /// What a remembered reply says when it is given again.
-    fn again(&self, reply: &Reply, command: &Command) -> Reply {
+    /// Builds the reply to a retry from the stored reply and the current state.
+    fn replay(&self, reply: &Reply, command: &Command) -> Reply {
         let result = match &reply.result {
-            Ok(Outcome::Row(row)) => Ok(Outcome::Row(self.row_again(row))),
-            Ok(Outcome::Removed(row)) => Ok(Outcome::Removed(self.row_again(row))),
+            Ok(Outcome::Row(row)) => Ok(Outcome::Row(self.replayed_row(row))),
+            Ok(Outcome::Removed(row)) => Ok(Outcome::Removed(self.replayed_row(row))),
             Ok(Outcome::Hold(hold)) => {
                 Ok(Outcome::Hold(self.hold_view(hold.hold).expect("a key keeps its hold")))
             }
@@ -163,13 +164,13 @@ impl Naive {
             }
             Ok(Outcome::Configured(_)) => Ok(Outcome::Configured(self.config.clone())),
             Ok(outcome) => Ok(outcome.clone()),
-            Err(refusal) => Err(refusal_again(refusal, command)),
+            Err(refusal) => Err(replayed_refusal(refusal, command)),
         };
         Reply { result, seq: reply.seq, replayed: true }
     }
 
-    /// The row as it stands with the balances of then; a row that is gone has nothing else.
-    fn row_again(&self, then: &RowView) -> RowView {
+    /// The current row with the balances of the original reply. If the row has been removed, its other fields are defaults.
+    fn replayed_row(&self, then: &RowView) -> RowView {
         let gone = || RowView {
             policy: Policy::default(),
             retired: false,
@@ -193,8 +194,8 @@ impl Naive {
     }
 }
 
-/// A refusal with no more rows and lines than are kept of it.
-fn refusal_again(refusal: &Refusal, command: &Command) -> Refusal {
+/// Shortens a refusal to the rows and lines that the real model stores.
+fn replayed_refusal(refusal: &Refusal, command: &Command) -> Refusal {
     match refusal {
         Refusal::UnknownItem { rows, .. } => {
             let (rows, omitted) = kept(rows, KEPT_ROWS);
@@ -205,7 +206,7 @@ fn refusal_again(refusal: &Refusal, command: &Command) -> Refusal {
             Refusal::ItemRetired { rows, omitted }
         }
         Refusal::InsufficientStock { lines, .. } => {
-            // The confirmation of a whole hold does not say what it asked for, which leaves room for one line.
+            // Confirming a whole hold names no lines in the command, so the packed refusal has space for only one.
             let is_whole = matches!(command, Command::Confirm { lines: None, .. });
             let (lines, omitted) = kept(lines, if is_whole { 1 } else { KEPT_LINES });
             Refusal::InsufficientStock { lines, omitted }
@@ -218,7 +219,7 @@ fn refusal_again(refusal: &Refusal, command: &Command) -> Refusal {
     }
 }
 
-/// The first `most` of `things`, and how many more there were.
+/// The first `most` elements, and the number of elements omitted.
 fn kept<T: Clone>(things: &[T], most: usize) -> (Vec<T>, u32) {
     let kept: Vec<T> = things.iter().take(most).cloned().collect();
     let omitted = u32::try_from(things.len() - kept.len()).expect("few lines");

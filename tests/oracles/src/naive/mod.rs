@@ -1,9 +1,8 @@
-//! A second model of the inventory, as plain as can be, to hold the real one against.
+//! A deliberately simple reference model of the inventory, which tests compare with the real one.
 //!
-//! It keeps every movement of a row and adds them up again whenever it is asked; what a row has reserved is what the
-//! open holds say. It has no index, shares nothing, packs nothing, and finds things by looking at all of them. A change
-//! that would make a total too large is made, looked at, and taken back. It knows the model's vocabulary and nothing
-//! else of it.
+//! It stores every movement of a row and sums them on each read, and derives reserved quantities from the open holds. It has no
+//! indexes or packed encodings, and finds records by linear search. It detects overflow by making a change, checking the totals and
+//! rolling back. It shares only data types with the real model.
 //!
 //! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules that version 7
 //! changes for them. It has no archive. `mixed` tests the newer commands.
@@ -32,7 +31,7 @@ pub use orders::Order;
 use rows::Row;
 use transfers::Transfer;
 
-/// Everything, in the order in which it came.
+/// The whole state of the reference model. Every list is in creation order.
 #[derive(Clone)]
 pub struct Naive {
     now: ClusterTime,
@@ -41,7 +40,7 @@ pub struct Naive {
     /// For each movement, whether its row was in stock afterwards.
     in_stock: BTreeMap<Seq, bool>,
     ledger_start: Seq,
-    /// What the entry at hand drops of the ledger.
+    /// The new start of the ledger, if the current entry has trimmed it.
     trimmed: Option<Seq>,
     model_version: u32,
     config: Config,
@@ -56,12 +55,12 @@ pub struct Naive {
     events: Vec<EventMemory>,
 }
 
-/// What was done, and for a repeat the movement that it names.
+/// The result of a command. The sequence number is set only for a replay, and is that of the original record.
 type Decision = Result<(Outcome, Option<Seq>), Refusal>;
 
-/// Who wants a movement and why.
+/// The actor, reason and reference to record on a movement.
 #[derive(Clone, Default)]
-struct Who {
+struct Attribution {
     actor: Option<Actor>,
     reason: Option<Reason>,
     reference: Option<Reference>,
@@ -108,10 +107,10 @@ impl Naive {
             let refusal = Refusal::ModelVersion { current: self.model_version, supported: 4 };
             return Reply { result: Err(refusal), seq: Seq(0), replayed: false };
         }
-        if let Some(reply) = self.answer_of_key(request) {
+        if let Some(reply) = self.reply_for_key(request) {
             return reply;
         }
-        let reply = self.answer_of_event(request).unwrap_or_else(|| {
+        let reply = self.reply_for_event(request).unwrap_or_else(|| {
             let reply = self.perform_and_reply(request);
             self.remember_event(request, &reply);
             reply
@@ -133,49 +132,51 @@ impl Naive {
     }
 
     fn perform(&mut self, request: &Request) -> Decision {
-        let who = who(request);
+        let attribution = attribution(request);
         let has_key = request.key.is_some();
         if let Some(fact) = facts::fact_of(&request.command).filter(|_| self.model_version >= 3) {
-            return self.timed_fact(&fact, who);
+            return self.timed_fact(&fact, attribution);
         }
         match &request.command {
             Command::ReactivateSku { store, item } if self.model_version >= 3 => {
-                self.reactivate(&key(store, item), &who)
+                self.reactivate(&key(store, item), &attribution)
             }
             Command::Fact(_) | Command::ReactivateSku { .. } => {
                 Err(Refusal::ModelVersion { current: self.model_version, supported: 3 })
             }
             Command::Tick => Ok((Outcome::Ticked, None)),
             Command::CreateSku { store, item, opening } => {
-                self.create(&key(store, item), u128::from(*opening), who)
+                self.create(&key(store, item), u128::from(*opening), attribution)
             }
-            Command::Reserve { .. } => self.reserve(&request.command, who),
+            Command::Reserve { .. } => self.reserve(&request.command, attribution),
             Command::Confirm { hold, lines, reacquire } => {
-                self.confirm(*hold, lines.as_deref(), *reacquire, has_key, who)
+                self.confirm(*hold, lines.as_deref(), *reacquire, has_key, attribution)
             }
-            Command::Release { hold, lines, .. } => self.release(*hold, lines.as_deref(), has_key, who),
-            Command::Extend { hold, ttl_ms } => self.extend(*hold, *ttl_ms, who),
+            Command::Release { hold, lines, .. } => {
+                self.release(*hold, lines.as_deref(), has_key, attribution)
+            }
+            Command::Extend { hold, ttl_ms } => self.extend(*hold, *ttl_ms, attribution),
             Command::Adjust { store, item, delta, expected_version, .. } => {
-                self.adjust(&key(store, item), i128::from(*delta), *expected_version, who)
+                self.adjust(&key(store, item), i128::from(*delta), *expected_version, attribution)
             }
             Command::Count { store, item, counted, as_of, event, .. } => {
                 let cause = cause(event.as_ref());
-                self.count(&key(store, item), i128::from(*counted), *as_of, cause, who)
+                self.count(&key(store, item), i128::from(*counted), *as_of, cause, attribution)
             }
             Command::RecordSale { store, item, qty, event, .. } => {
-                self.fact(MovementKind::Sold, &key(store, item), *qty, cause(event.as_ref()), who)
+                self.fact(MovementKind::Sold, &key(store, item), *qty, cause(event.as_ref()), attribution)
             }
             Command::Receive { store, item, qty, event, .. } => {
-                self.fact(MovementKind::Received, &key(store, item), *qty, cause(event.as_ref()), who)
+                self.fact(MovementKind::Received, &key(store, item), *qty, cause(event.as_ref()), attribution)
             }
-            Command::Transfer { .. } => self.ship(&request.command, who),
-            Command::ReceiveTransfer { transfer, qty } => self.arrive(*transfer, *qty, has_key, who),
-            Command::CloseTransfer { transfer, .. } => self.close(*transfer, who),
-            Command::CancelTransfer { transfer, .. } => self.cancel(*transfer, who),
-            Command::Order { order, action } => self.act_on_order(*order, action, &who),
-            Command::SetPolicy { .. } => self.set_policy(&request.command, who),
-            Command::RetireSku { store, item, remove: false } => self.retire(&key(store, item), who),
-            Command::RetireSku { store, item, remove: true } => self.remove(&key(store, item), who),
+            Command::Transfer { .. } => self.ship(&request.command, attribution),
+            Command::ReceiveTransfer { transfer, qty } => self.arrive(*transfer, *qty, has_key, attribution),
+            Command::CloseTransfer { transfer, .. } => self.close(*transfer, attribution),
+            Command::CancelTransfer { transfer, .. } => self.cancel(*transfer, attribution),
+            Command::Order { order, action } => self.act_on_order(*order, action, &attribution),
+            Command::SetPolicy { .. } => self.set_policy(&request.command, attribution),
+            Command::RetireSku { store, item, remove: false } => self.retire(&key(store, item), attribution),
+            Command::RetireSku { store, item, remove: true } => self.remove(&key(store, item), attribution),
             Command::Subscription { subscription, action } => self.act_on_subscription(*subscription, action),
             Command::DeadLetter { letter, action } => self.act_on_letter(*letter, action),
             Command::Configure { changes } => self.configure(changes),
@@ -190,8 +191,8 @@ impl Naive {
         self.ledger.last().map_or(Seq(0), Record::seq)
     }
 
-    /// Writes a movement down. Whatever it says of holds and transfers must be so already.
-    fn book(&mut self, row: &RowKey, kind: MovementKind, qty: i128, cause: Cause, who: &Who) {
+    /// Appends a movement to the ledger. The caller must already have updated the hold that it concerns.
+    fn book(&mut self, row: &RowKey, kind: MovementKind, qty: i128, cause: Cause, attribution: &Attribution) {
         let seq = self.last_seq().next();
         let found = self.rows.iter_mut().find(|other| other.key == *row).expect("the row was looked up");
         let prev_seq = found.last_seq();
@@ -207,19 +208,20 @@ impl Naive {
             store: row.store.clone(),
             item: row.item.clone(),
             qty: i64::try_from(qty).expect("a quantity of a movement"),
-            available: i64::try_from(found.on_hand() - reserved).expect("near the largest total at most"),
-            reserved: u64::try_from(reserved).expect("near the largest total at most"),
+            available: i64::try_from(found.on_hand() - reserved)
+                .expect("a balance stays near `MAX_TOTAL` or below"),
+            reserved: u64::try_from(reserved).expect("a balance stays near `MAX_TOTAL` or below"),
             version: found.movements.len() as u64,
             prev_seq,
             cause,
-            actor: who.actor.clone(),
-            reason: who.reason.clone(),
-            reference: who.reference.clone(),
+            actor: attribution.actor.clone(),
+            reason: attribution.reason.clone(),
+            reference: attribution.reference.clone(),
             detail: None,
         }));
     }
 
-    /// Makes a change, unless a total would pass the largest: then nothing has happened.
+    /// Applies `change`, and rolls it back if any total would exceed `MAX_TOTAL`.
     fn unless_too_large(&mut self, change: impl FnOnce(&mut Self)) -> Result<(), Refusal> {
         let before = self.clone();
         change(self);
@@ -260,7 +262,7 @@ fn cause(event: Option<&holdfast_model::Event>) -> Cause {
     event.map_or(Cause::Row, |event| Cause::Event { event: event.id.clone() })
 }
 
-fn who(request: &Request) -> Who {
+fn attribution(request: &Request) -> Attribution {
     let (reason, reference) = match &request.command {
         Command::Adjust { reason, reference, .. } => (Some(reason), reference.as_ref()),
         Command::Count { reason, reference, .. }
@@ -273,5 +275,5 @@ fn who(request: &Request) -> Who {
         Command::CloseTransfer { reason, .. } => (Some(reason), None),
         _ => (None, None),
     };
-    Who { actor: request.actor.clone(), reason: reason.cloned(), reference: reference.cloned() }
+    Attribution { actor: request.actor.clone(), reason: reason.cloned(), reference: reference.cloned() }
 }

@@ -1,4 +1,4 @@
-//! Orders: placed, changed, paid, taken back, over, forgotten.
+//! The life cycle of orders: place, replace lines, pay, cancel, refund, expire and forget.
 
 use holdfast_model::{
     Amount, ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderEvent, OrderEventKind, OrderId,
@@ -6,20 +6,20 @@ use holdfast_model::{
     Reference, Refusal, RowKey, Seq, ShortLine,
 };
 
-use super::holds::{Asked, EndedBy, merge};
+use super::holds::{EndedBy, HoldRequest, merge};
 use super::rows::signed;
-use super::{Decision, Naive, Who};
+use super::{Attribution, Decision, Naive};
 
 #[derive(Clone)]
 pub struct Order {
     pub id: OrderId,
-    asked: Asked,
+    hold_request: HoldRequest,
     reference: Option<Reference>,
     pub hold: HoldId,
     pub status: OrderStatus,
     payments: Vec<(Payment, Seq)>,
     replacements: Vec<Replacement>,
-    made_seq: Seq,
+    created_seq: Seq,
     status_seq: Seq,
     pub ended_at: Option<ClusterTime>,
 }
@@ -42,8 +42,8 @@ impl Order {
     }
 }
 
-/// A payment as it is told.
-struct Told {
+/// The fields of a `Pay` action.
+struct PaymentReport {
     id: PaymentId,
     outcome: PaymentOutcome,
     amount: Option<Amount>,
@@ -51,21 +51,30 @@ struct Told {
 }
 
 impl Naive {
-    pub(super) fn act_on_order(&mut self, id: OrderId, action: &OrderAction, who: &Who) -> Decision {
+    pub(super) fn act_on_order(
+        &mut self,
+        id: OrderId,
+        action: &OrderAction,
+        attribution: &Attribution,
+    ) -> Decision {
         match action {
             OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
                 let terms = (*ttl_ms, owner.clone(), reference.clone());
-                self.place(id, *hold, lines, terms, who)
+                self.place(id, *hold, lines, terms, attribution)
             }
-            OrderAction::ReplaceLines { hold, lines } => self.replace_lines(id, *hold, lines, who),
+            OrderAction::ReplaceLines { hold, lines } => self.replace_lines(id, *hold, lines, attribution),
             OrderAction::Pay { payment, outcome, amount, reacquire } => {
                 let id_of_payment = payment.clone();
-                let told =
-                    Told { id: id_of_payment, outcome: *outcome, amount: *amount, reacquire: *reacquire };
-                self.pay(id, &told, who)
+                let report = PaymentReport {
+                    id: id_of_payment,
+                    outcome: *outcome,
+                    amount: *amount,
+                    reacquire: *reacquire,
+                };
+                self.pay(id, &report, attribution)
             }
-            OrderAction::Cancel { .. } => self.cancel_order(id, who),
-            OrderAction::Refund { payment } => self.refund(id, payment, who),
+            OrderAction::Cancel { .. } => self.cancel_order(id, attribution),
+            OrderAction::Refund { payment } => self.refund(id, payment, attribution),
             other => unreachable!("the generator does not draw {other:?}"),
         }
     }
@@ -78,10 +87,10 @@ impl Naive {
         change(self.orders.iter_mut().find(|order| order.id == id).expect("the order was looked up"));
     }
 
-    /// An order that something is about to happen to: it is over if its hold is.
-    fn meet_order(&mut self, id: OrderId) -> Result<Order, Refusal> {
+    /// Fetches an order for a command, first expiring it if its hold is overdue.
+    fn touch_order(&mut self, id: OrderId) -> Result<Order, Refusal> {
         let hold = self.find_order(id)?.hold;
-        self.meet(hold).expect("an order keeps its hold");
+        self.touch_hold(hold).expect("an order keeps its hold");
         self.find_order(id).cloned()
     }
 
@@ -97,10 +106,10 @@ impl Naive {
         })
     }
 
-    /// The orders that `wanted` names, in the order in which they were made.
+    /// The orders that match `wanted`, in creation order.
     pub fn order_views(&self, wanted: impl Fn(&Order) -> bool) -> Vec<OrderView> {
         let mut wanted: Vec<&Order> = self.orders.iter().filter(|order| wanted(order)).collect();
-        wanted.sort_by_key(|order| order.made_seq);
+        wanted.sort_by_key(|order| order.created_seq);
         wanted.iter().filter_map(|order| self.order_view(order.id)).collect()
     }
 
@@ -108,12 +117,18 @@ impl Naive {
         Ok((Outcome::Order(self.order_view(id).expect("the order was looked up")), None))
     }
 
-    fn order_again(&self, id: OrderId, seq: Seq) -> Decision {
+    fn replay_order(&self, id: OrderId, seq: Seq) -> Decision {
         Ok((Outcome::Order(self.order_view(id).expect("the order was looked up")), Some(seq)))
     }
 
-    /// Writes down what happened to an order, which is so already.
-    fn tell(&mut self, id: OrderId, kind: OrderEventKind, payment: Option<&Payment>, who: &Who) -> Seq {
+    /// Appends an order event to the ledger. The caller must already have updated the order.
+    fn record_event(
+        &mut self,
+        id: OrderId,
+        kind: OrderEventKind,
+        payment: Option<&Payment>,
+        attribution: &Attribution,
+    ) -> Seq {
         let (seq, order) = (self.last_seq().next(), self.find_order(id).expect("the order was looked up"));
         let event = OrderEvent {
             seq,
@@ -125,8 +140,8 @@ impl Naive {
             hold: order.hold,
             payment: payment.map(|payment| payment.id.clone()),
             amount: payment.and_then(|payment| payment.amount),
-            actor: who.actor.clone(),
-            reason: who.reason.clone(),
+            actor: attribution.actor.clone(),
+            reason: attribution.reason.clone(),
             reference: order.reference.clone().filter(|_| kind == OrderEventKind::Placed),
             detail: None,
         };
@@ -134,22 +149,28 @@ impl Naive {
         seq
     }
 
-    fn turn(
+    fn end_with_status(
         &mut self,
         id: OrderId,
         status: OrderStatus,
         kind: OrderEventKind,
         payment: Option<&Payment>,
-        who: &Who,
+        attribution: &Attribution,
     ) {
         let now = self.now;
         self.change_order(id, |order| (order.status, order.ended_at) = (status, Some(now)));
-        let seq = self.tell(id, kind, payment, who);
+        let seq = self.record_event(id, kind, payment, attribution);
         self.change_order(id, |order| order.status_seq = seq);
     }
 
     pub(super) fn expire_order(&mut self, id: OrderId) {
-        self.turn(id, OrderStatus::Expired, OrderEventKind::Expired, None, &Who::default());
+        self.end_with_status(
+            id,
+            OrderStatus::Expired,
+            OrderEventKind::Expired,
+            None,
+            &Attribution::default(),
+        );
     }
 
     fn place(
@@ -158,56 +179,60 @@ impl Naive {
         hold: HoldId,
         lines: &[Line],
         (ttl_ms, owner, reference): (Option<u64>, Option<Owner>, Option<Reference>),
-        who: &Who,
+        attribution: &Attribution,
     ) -> Decision {
         let merged = merge(lines);
-        let asked = Asked { lines: merged.clone().unwrap_or_default(), ttl_ms, allow_partial: false, owner };
-        if let Ok(order) = self.meet_order(id) {
-            let is_same = self.is_same_request(&order.asked, &asked) && order.reference == reference;
+        let hold_request =
+            HoldRequest { lines: merged.clone().unwrap_or_default(), ttl_ms, allow_partial: false, owner };
+        if let Ok(order) = self.touch_order(id) {
+            let is_same =
+                self.is_same_request(&order.hold_request, &hold_request) && order.reference == reference;
             return if is_same {
-                self.order_again(id, order.made_seq)
+                self.replay_order(id, order.created_seq)
             } else {
                 Err(Refusal::OrderExists { order: id, state: order.status })
             };
         }
         self.check_new_hold(hold)?;
         merged?;
-        self.check_shape(&asked)?;
-        self.check_goods(&asked.lines, &[])?;
+        self.check_shape(&hold_request)?;
+        self.check_goods(&hold_request.lines, &[])?;
         let deadline = ttl_ms.map(|ttl_ms| self.now.plus(ttl_ms));
-        self.claim(&asked.lines, |naive| naive.take_goods(hold, asked.clone(), id, deadline, who))?;
+        self.claim(&hold_request.lines, |naive| {
+            naive.take_goods(hold, hold_request.clone(), id, deadline, attribution)
+        })?;
         let (status, seq) = (OrderStatus::Placed, Seq(0));
         let order = Order {
             id,
-            asked,
+            hold_request,
             reference,
             hold,
             status,
             payments: Vec::new(),
             replacements: Vec::new(),
-            made_seq: seq,
+            created_seq: seq,
             status_seq: seq,
             ended_at: None,
         };
         self.orders.push(order);
-        let seq = self.tell(id, OrderEventKind::Placed, None, who);
-        self.change_order(id, |order| (order.made_seq, order.status_seq) = (seq, seq));
+        let seq = self.record_event(id, OrderEventKind::Placed, None, attribution);
+        self.change_order(id, |order| (order.created_seq, order.status_seq) = (seq, seq));
         self.order_done(id)
     }
 
     fn check_new_hold(&mut self, hold: HoldId) -> Result<(), Refusal> {
-        match self.meet(hold) {
+        match self.touch_hold(hold) {
             Ok(known) => Err(Refusal::HoldExists { hold, state: known.status() }),
             Err(_) => Ok(()),
         }
     }
 
-    /// How many of a row can be had by an order that has some of it already.
-    fn to_be_had_by(&self, own: &[(RowKey, u64)], row: &RowKey) -> i128 {
-        i128::from(of_row(own, row)) + self.to_be_had(row).max(0)
+    /// The units of a row that an order can get, including those in `own` that it already reserves.
+    fn obtainable_by(&self, own: &[(RowKey, u64)], row: &RowKey) -> i128 {
+        i128::from(of_row(own, row)) + self.obtainable(row).max(0)
     }
 
-    /// Whether all of the lines can be had.
+    /// Checks that every line's row exists and can supply its quantity.
     fn check_goods(&self, lines: &[(RowKey, u64)], own: &[(RowKey, u64)]) -> Result<(), Refusal> {
         let unknown: Vec<RowKey> =
             lines.iter().map(|(row, _)| row).filter(|row| self.row(row).is_none()).cloned().collect();
@@ -228,11 +253,11 @@ impl Naive {
     }
 
     fn short_of(&self, lines: &[(RowKey, u64)], own: &[(RowKey, u64)]) -> Vec<ShortLine> {
-        let short = lines.iter().filter(|(row, qty)| self.to_be_had_by(own, row) < i128::from(*qty));
+        let short = lines.iter().filter(|(row, qty)| self.obtainable_by(own, row) < i128::from(*qty));
         let named = short.map(|(row, qty)| ShortLine {
             row: row.clone(),
             requested: *qty,
-            available: signed(self.to_be_had_by(own, row)),
+            available: signed(self.obtainable_by(own, row)),
         });
         named.collect()
     }
@@ -240,12 +265,12 @@ impl Naive {
     fn take_goods(
         &mut self,
         hold: HoldId,
-        asked: Asked,
+        hold_request: HoldRequest,
         order: OrderId,
         deadline: Option<ClusterTime>,
-        who: &Who,
+        attribution: &Attribution,
     ) {
-        let lines = asked.lines.iter().map(|(row, qty)| holdfast_model::HoldLineView {
+        let lines = hold_request.lines.iter().map(|(row, qty)| holdfast_model::HoldLineView {
             row: row.clone(),
             requested: *qty,
             granted: *qty,
@@ -255,26 +280,32 @@ impl Naive {
             expired: 0,
         });
         let lines = lines.collect();
-        self.make(hold, asked, (Some(order), deadline), lines, who);
+        self.make(hold, hold_request, (Some(order), deadline), lines, attribution);
     }
 
-    fn replace_lines(&mut self, id: OrderId, hold: HoldId, lines: &[Line], who: &Who) -> Decision {
-        let order = self.meet_order(id);
+    fn replace_lines(
+        &mut self,
+        id: OrderId,
+        hold: HoldId,
+        lines: &[Line],
+        attribution: &Attribution,
+    ) -> Decision {
+        let order = self.touch_order(id);
         let merged = merge(lines);
         let (order, merged) = (order?, merged?);
         let is_request =
             |known: &&Replacement| known.hold == hold && self.are_same_lines(&known.lines, &merged);
         if let Some(known) = order.replacements.iter().find(is_request) {
-            return self.order_again(id, known.seq);
+            return self.replay_order(id, known.seq);
         }
         let known = self.find(hold).ok().filter(|known| known.order == Some(id));
-        if let Some(known) = known.filter(|known| self.are_same_lines(&known.asked.lines, &merged)) {
-            return self.order_again(id, known.made_seq.next());
+        if let Some(known) = known.filter(|known| self.are_same_lines(&known.hold_request.lines, &merged)) {
+            return self.replay_order(id, known.created_seq.next());
         }
         if order.status != OrderStatus::Placed {
             return Err(order.conflict());
         }
-        let (outcome, repeats) = self.swap_hold(&order, hold, merged.clone(), who)?;
+        let (outcome, repeats) = self.swap_hold(&order, hold, merged.clone(), attribution)?;
         if self.model_version >= 7 {
             let seq = repeats.unwrap_or(self.last_seq());
             self.change_order(id, |order| order.replacements.push(Replacement { hold, lines: merged, seq }));
@@ -282,33 +313,44 @@ impl Naive {
         Ok((outcome, repeats))
     }
 
-    fn swap_hold(&mut self, order: &Order, hold: HoldId, merged: Vec<(RowKey, u64)>, who: &Who) -> Decision {
+    fn swap_hold(
+        &mut self,
+        order: &Order,
+        hold: HoldId,
+        merged: Vec<(RowKey, u64)>,
+        attribution: &Attribution,
+    ) -> Decision {
         let (id, old) = (order.id, self.find(order.hold).expect("an order keeps its hold").clone());
-        if self.are_same_lines(&old.asked.lines, &merged) {
-            return self.order_again(id, old.made_seq.next());
+        if self.are_same_lines(&old.hold_request.lines, &merged) {
+            return self.replay_order(id, old.created_seq.next());
         }
         self.check_new_hold(hold)?;
-        let asked =
-            Asked { lines: merged, ttl_ms: None, allow_partial: false, owner: old.asked.owner.clone() };
-        self.check_shape(&asked)?;
+        let hold_request = HoldRequest {
+            lines: merged,
+            ttl_ms: None,
+            allow_partial: false,
+            owner: old.hold_request.owner.clone(),
+        };
+        self.check_shape(&hold_request)?;
         let own = self.open_lines(order.hold);
-        self.check_goods(&asked.lines, &own)?;
-        let more = asked.lines.iter().map(|(row, qty)| (row.clone(), qty.saturating_sub(of_row(&own, row))));
+        self.check_goods(&hold_request.lines, &own)?;
+        let more =
+            hold_request.lines.iter().map(|(row, qty)| (row.clone(), qty.saturating_sub(of_row(&own, row))));
         let more: Vec<(RowKey, u64)> = more.collect();
         let reason = Reason::new("the order's lines were replaced").expect("a reason");
-        let giving_back = Who { reason: Some(reason), ..who.clone() };
+        let giving_back = Attribution { reason: Some(reason), ..attribution.clone() };
         self.claim(&more, |naive| {
             naive.give_back(order.hold, &own, &giving_back);
-            naive.take_goods(hold, asked, id, old.deadline, who);
+            naive.take_goods(hold, hold_request, id, old.deadline, attribution);
         })?;
         self.change_order(id, |order| order.hold = hold);
-        self.tell(id, OrderEventKind::LinesReplaced, None, who);
+        self.record_event(id, OrderEventKind::LinesReplaced, None, attribution);
         self.order_done(id)
     }
 
-    fn pay(&mut self, id: OrderId, told: &Told, who: &Who) -> Decision {
-        let order = self.meet_order(id)?;
-        let known = order.payments.iter().find(|(payment, _)| payment.id == told.id);
+    fn pay(&mut self, id: OrderId, report: &PaymentReport, attribution: &Attribution) -> Decision {
+        let order = self.touch_order(id)?;
+        let known = order.payments.iter().find(|(payment, _)| payment.id == report.id);
         if let Some((payment, seq)) = known {
             let before = match payment.state {
                 PaymentState::Failed => PaymentOutcome::Failed,
@@ -316,48 +358,53 @@ impl Naive {
                     PaymentOutcome::Succeeded
                 }
             };
-            let goes_through = (before, told.outcome) == (PaymentOutcome::Failed, PaymentOutcome::Succeeded);
-            if before == told.outcome && payment.amount == told.amount {
-                return self.order_again(id, *seq);
+            let goes_through =
+                (before, report.outcome) == (PaymentOutcome::Failed, PaymentOutcome::Succeeded);
+            if before == report.outcome && payment.amount == report.amount {
+                return self.replay_order(id, *seq);
             }
             if !goes_through {
-                return Err(Refusal::PaymentExists { payment: told.id.clone(), state: payment.state });
+                return Err(Refusal::PaymentExists { payment: report.id.clone(), state: payment.state });
             }
         }
         let limit = self.config.max_order_payments;
-        if told.outcome == PaymentOutcome::Failed && order.payments.len() as u64 >= limit {
+        if report.outcome == PaymentOutcome::Failed && order.payments.len() as u64 >= limit {
             return Err(Refusal::TooManyPayments { limit });
         }
-        let is_sold = told.outcome == PaymentOutcome::Succeeded && self.sell_order(&order, told, who);
-        let (state, kind) = match (told.outcome, is_sold) {
+        let is_sold =
+            report.outcome == PaymentOutcome::Succeeded && self.sell_order(&order, report, attribution);
+        let (state, kind) = match (report.outcome, is_sold) {
             (PaymentOutcome::Failed, _) => (PaymentState::Failed, OrderEventKind::PaymentFailed),
             (PaymentOutcome::Succeeded, true) => (PaymentState::Accepted, OrderEventKind::Paid),
             (PaymentOutcome::Succeeded, false) => (PaymentState::RefundDue, OrderEventKind::RefundDue),
         };
-        let payment = Payment { id: told.id.clone(), state, amount: told.amount };
+        let payment = Payment { id: report.id.clone(), state, amount: report.amount };
         if is_sold {
-            self.turn(id, OrderStatus::Paid, kind, Some(&payment), who);
+            self.end_with_status(id, OrderStatus::Paid, kind, Some(&payment), attribution);
         } else {
-            self.tell(id, kind, Some(&payment), who);
+            self.record_event(id, kind, Some(&payment), attribution);
         }
         self.keep_payment(id, payment);
         self.order_done(id)
     }
 
-    /// Whether the goods could be sold.
-    fn sell_order(&mut self, order: &Order, told: &Told, who: &Who) -> bool {
+    /// Confirms the order's hold for a successful payment. Returns false if the goods cannot be sold.
+    fn sell_order(&mut self, order: &Order, report: &PaymentReport, attribution: &Attribution) -> bool {
         let hold = self.find(order.hold).expect("an order keeps its hold").clone();
         match order.status {
             OrderStatus::Placed => {
                 let open = self.open_lines(hold.id);
-                self.unless_too_large(|naive| naive.sell(hold.id, &open, EndedBy::Confirm, who)).is_ok()
+                self.unless_too_large(|naive| naive.sell(hold.id, &open, EndedBy::Confirm, attribution))
+                    .is_ok()
             }
-            OrderStatus::Expired => told.reacquire && self.reacquire(&hold, None, who.clone()).is_ok(),
+            OrderStatus::Expired => {
+                report.reacquire && self.reacquire(&hold, None, attribution.clone()).is_ok()
+            }
             OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => false,
         }
     }
 
-    /// Keeps a payment with the event that was told last.
+    /// Stores a payment together with the sequence number of the latest record, which is its event.
     fn keep_payment(&mut self, id: OrderId, payment: Payment) {
         let seq = self.last_seq();
         self.change_order(id, |order| {
@@ -368,62 +415,74 @@ impl Naive {
         });
     }
 
-    fn cancel_order(&mut self, id: OrderId, who: &Who) -> Decision {
-        let order = self.meet_order(id)?;
+    fn cancel_order(&mut self, id: OrderId, attribution: &Attribution) -> Decision {
+        let order = self.touch_order(id)?;
         match order.status {
             OrderStatus::Expired if self.model_version >= 7 => {
                 let hold = self.find_mut(order.hold);
                 hold.ended = hold.ended.map(|(_, at)| (EndedBy::Release, at));
                 hold.lines.iter_mut().for_each(|line| line.released += std::mem::take(&mut line.expired));
-                self.turn(id, OrderStatus::Cancelled, OrderEventKind::CancelledAfterExpiry, None, who);
+                self.end_with_status(
+                    id,
+                    OrderStatus::Cancelled,
+                    OrderEventKind::CancelledAfterExpiry,
+                    None,
+                    attribution,
+                );
                 self.order_done(id)
             }
-            OrderStatus::Cancelled | OrderStatus::Expired => self.order_again(id, order.status_seq),
+            OrderStatus::Cancelled | OrderStatus::Expired => self.replay_order(id, order.status_seq),
             OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
             OrderStatus::Placed => {
                 let open = self.open_lines(order.hold);
-                self.give_back(order.hold, &open, who);
-                self.turn(id, OrderStatus::Cancelled, OrderEventKind::Cancelled, None, who);
+                self.give_back(order.hold, &open, attribution);
+                self.end_with_status(
+                    id,
+                    OrderStatus::Cancelled,
+                    OrderEventKind::Cancelled,
+                    None,
+                    attribution,
+                );
                 self.order_done(id)
             }
         }
     }
 
-    fn give_back(&mut self, hold: HoldId, parts: &[(RowKey, u64)], who: &Who) {
-        self.change(hold, parts, Some(EndedBy::Release), MovementKind::Released, who, |line, qty| {
+    fn give_back(&mut self, hold: HoldId, parts: &[(RowKey, u64)], attribution: &Attribution) {
+        self.change(hold, parts, Some(EndedBy::Release), MovementKind::Released, attribution, |line, qty| {
             line.reserved -= qty;
             line.released += qty;
         });
     }
 
-    fn refund(&mut self, id: OrderId, payment: &PaymentId, who: &Who) -> Decision {
-        let order = self.meet_order(id)?;
+    fn refund(&mut self, id: OrderId, payment: &PaymentId, attribution: &Attribution) -> Decision {
+        let order = self.touch_order(id)?;
         let known = order.payments.iter().find(|(known, _)| known.id == *payment);
         let unknown = || Refusal::UnknownPayment { order: id, payment: payment.clone() };
         let (known, seq) = known.ok_or_else(unknown)?;
         match known.state {
-            PaymentState::Refunded => return self.order_again(id, *seq),
+            PaymentState::Refunded => return self.replay_order(id, *seq),
             PaymentState::RefundDue => {}
             PaymentState::Failed | PaymentState::Accepted => {
                 return Err(Refusal::RefundNotDue { payment: payment.clone(), state: known.state });
             }
         }
         let refunded = Payment { state: PaymentState::Refunded, ..known.clone() };
-        self.tell(id, OrderEventKind::Refunded, Some(&refunded), who);
+        self.record_event(id, OrderEventKind::Refunded, Some(&refunded), attribution);
         self.keep_payment(id, refunded);
         let now = self.now;
         self.change_order(id, |order| order.ended_at = order.ended_at.map(|_| now));
         self.order_done(id)
     }
 
-    /// Forgets up to `limit` orders whose window is over, those that ended first before others; but none for which
-    /// money is owed.
+    /// Forgets up to `limit` ended orders whose retention window has passed, oldest first. It keeps those with a refund due.
     pub(super) fn forget_orders(&mut self, limit: usize) {
         for _ in 0..limit {
             let over = self.orders.iter().filter(|order| !order.is_refund_due());
-            let over = over.filter_map(|order| Some((order.ended_at?, order.made_seq, order.id, order.hold)));
+            let over =
+                over.filter_map(|order| Some((order.ended_at?, order.created_seq, order.id, order.hold)));
             match over.min() {
-                Some((at, _, id, hold)) if self.is_over(at) => {
+                Some((at, _, id, hold)) if self.is_past_retention(at) => {
                     self.orders.retain(|order| order.id != id);
                     self.holds.retain(|known| known.id != hold);
                 }

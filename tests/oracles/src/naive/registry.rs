@@ -1,4 +1,4 @@
-//! What is kept for stores: subscriptions and dead letters, in the order in which they came.
+//! Webhook subscriptions, dead letters and API keys, each kept in creation order.
 
 use holdfast_model::{
     Actor, ApiKeyAction, DeadLetterId, DeadLetterView, LetterAction, LetterStatus, MAX_API_KEYS,
@@ -8,7 +8,7 @@ use holdfast_model::{
 
 use super::{Decision, Naive};
 
-/// What a letter counts for beside its body.
+/// The overhead that each dead letter counts towards the cap, in addition to its body.
 const LETTER_BYTES: u64 = 512;
 
 impl Naive {

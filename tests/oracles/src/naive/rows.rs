@@ -1,13 +1,13 @@
-//! Rows as lists of what happened to them, and the commands on one row.
+//! Rows, stored as lists of movements, and the commands that act on a single row.
 
 use holdfast_model::{
     Cause, Command, CountBasis, CountTime, MAX_TOTAL, MovementKind, Outcome, Policy, Quantity, Record,
     Refusal, RowDetail, RowKey, RowView, Seq,
 };
 
-use super::{Decision, Naive, Who, fits, key};
+use super::{Attribution, Decision, Naive, fits, key};
 
-/// A row: its name, what is set on it, and every movement since it was made.
+/// A row's key, its settings, and every movement since its creation.
 #[derive(Clone)]
 pub struct Row {
     pub key: RowKey,
@@ -32,19 +32,19 @@ impl Row {
     }
 
     pub fn on_hand(&self) -> i128 {
-        let came = [
+        let inflow = [
             MovementKind::Created,
             MovementKind::Received,
             MovementKind::Adjusted,
             MovementKind::Counted,
             MovementKind::TransferIn,
         ];
-        let came: i128 = came.map(|kind| self.sum(kind)).iter().sum();
-        came - self.sold() - self.sum(MovementKind::TransferOut)
+        let inflow: i128 = inflow.map(|kind| self.sum(kind)).iter().sum();
+        inflow - self.sold() - self.sum(MovementKind::TransferOut)
     }
 }
 
-/// Units as a view tells them.
+/// Narrows a total to the type that views use.
 pub fn unsigned(units: i128) -> u64 {
     u64::try_from(units).expect("a total")
 }
@@ -66,7 +66,7 @@ impl Naive {
         self.row(row).ok_or_else(|| Refusal::UnknownItem { rows: vec![row.clone()], omitted: 0 })
     }
 
-    /// What open holds have of a row.
+    /// The units of a row that open holds reserve.
     pub fn reserved(&self, row: &RowKey) -> i128 {
         let lines = self.holds.iter().flat_map(|hold| &hold.lines);
         lines.filter(|line| line.row == *row).map(|line| i128::from(line.reserved)).sum()
@@ -76,12 +76,12 @@ impl Naive {
         self.row(row).map_or(0, Row::on_hand) - self.reserved(row)
     }
 
-    /// What a transfer may take.
+    /// The units that a transfer may take: available stock less safety stock.
     pub(super) fn sendable(&self, row: &RowKey) -> i128 {
         self.available(row) - self.row(row).map_or(0, |row| i128::from(row.policy.safety_stock))
     }
 
-    /// What a hold may take.
+    /// The units that a hold may take, including backorders.
     pub(super) fn sellable(&self, row: &RowKey) -> i128 {
         self.sendable(row) + self.row(row).map_or(0, |row| i128::from(row.policy.backorder_limit))
     }
@@ -109,13 +109,13 @@ impl Naive {
         })
     }
 
-    /// All rows that `wanted` names, in the order in which they came to be.
+    /// The rows that match `wanted`, in creation order.
     pub fn row_views(&self, wanted: impl Fn(&RowKey) -> bool) -> Vec<RowView> {
         let keys = self.rows.iter().map(|row| &row.key).filter(|key| wanted(key));
         keys.filter_map(|key| self.row_view(key)).collect()
     }
 
-    /// No total of a row, and not what its item lost on the way in all, passes the largest.
+    /// Whether all totals of a row, and its item's total transfer shortfall, are within `MAX_TOTAL`.
     pub(super) fn totals_fit(&self, row: &RowKey) -> bool {
         let Some(found) = self.row(row) else { return true };
         let (available, reserved) = (self.available(row), self.reserved(row));
@@ -139,7 +139,7 @@ impl Naive {
         Outcome::Row(self.row_view(row).expect("the row was looked up"))
     }
 
-    pub(super) fn create(&mut self, row: &RowKey, opening: u128, who: Who) -> Decision {
+    pub(super) fn create(&mut self, row: &RowKey, opening: u128, attribution: Attribution) -> Decision {
         if let Some(found) = self.row(row) {
             let current_version = found.movements.len() as u64;
             return Err(Refusal::SkuExists { row: row.clone(), current_version });
@@ -149,7 +149,7 @@ impl Naive {
         }
         let (policy, movements) = (Policy::default(), Vec::new());
         self.rows.push(Row { key: row.clone(), policy, retired: false, latest_count: None, movements });
-        self.book(row, MovementKind::Created, opening.cast_signed(), Cause::Row, &who);
+        self.book(row, MovementKind::Created, opening.cast_signed(), Cause::Row, &attribution);
         Ok((self.row_outcome(row), None))
     }
 
@@ -158,7 +158,7 @@ impl Naive {
         row: &RowKey,
         delta: i128,
         expected_version: Option<u64>,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
         if delta == 0 {
             return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
@@ -175,7 +175,9 @@ impl Naive {
         if delta < 0 {
             self.expire_due_on(row, |naive| naive.available(row) + delta >= 0);
         }
-        self.unless_too_large(|naive| naive.book(row, MovementKind::Adjusted, delta, Cause::Row, &who))?;
+        self.unless_too_large(|naive| {
+            naive.book(row, MovementKind::Adjusted, delta, Cause::Row, &attribution)
+        })?;
         Ok((self.row_outcome(row), None))
     }
 
@@ -193,7 +195,7 @@ impl Naive {
         counted: i128,
         as_of: Option<CountBasis>,
         cause: Cause,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
         let mut then = self.known(row)?.on_hand();
         if let Some(CountBasis { seq, on_hand }) = as_of {
@@ -209,7 +211,9 @@ impl Naive {
         if !fits(counted) || !fits(then) {
             return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
         }
-        self.unless_too_large(|naive| naive.book(row, MovementKind::Counted, counted - then, cause, &who))?;
+        self.unless_too_large(|naive| {
+            naive.book(row, MovementKind::Counted, counted - then, cause, &attribution)
+        })?;
         Ok((self.row_outcome(row), None))
     }
 
@@ -219,17 +223,17 @@ impl Naive {
         row: &RowKey,
         qty: Quantity,
         cause: Cause,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
         self.known(row)?;
-        self.unless_too_large(|naive| naive.book(row, kind, i128::from(qty.get()), cause, &who))?;
+        self.unless_too_large(|naive| naive.book(row, kind, i128::from(qty.get()), cause, &attribution))?;
         Ok((self.row_outcome(row), None))
     }
 
-    pub(super) fn set_policy(&mut self, command: &Command, who: Who) -> Decision {
+    pub(super) fn set_policy(&mut self, command: &Command, attribution: Attribution) -> Decision {
         let Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version } = command
         else {
-            unreachable!("only policies come here")
+            unreachable!("called only for `SetPolicy`")
         };
         let row = &key(store, item);
         let old = self.known(row)?.policy;
@@ -243,32 +247,32 @@ impl Naive {
         }
         if policy != old {
             self.row_mut(row).policy = policy;
-            self.book(row, MovementKind::Policy, 0, Cause::Policy(policy), &who);
+            self.book(row, MovementKind::Policy, 0, Cause::Policy(policy), &attribution);
         }
         Ok((self.row_outcome(row), None))
     }
 
-    pub(super) fn retire(&mut self, row: &RowKey, who: Who) -> Decision {
+    pub(super) fn retire(&mut self, row: &RowKey, attribution: Attribution) -> Decision {
         let found = self.known(row)?;
         if found.retired {
             return Ok((self.row_outcome(row), Some(found.last_seq())));
         }
         self.row_mut(row).retired = true;
-        self.book(row, MovementKind::Retired, 0, Cause::Row, &who);
+        self.book(row, MovementKind::Retired, 0, Cause::Row, &attribution);
         Ok((self.row_outcome(row), None))
     }
 
-    pub(super) fn reactivate(&mut self, row: &RowKey, who: &Who) -> Decision {
+    pub(super) fn reactivate(&mut self, row: &RowKey, attribution: &Attribution) -> Decision {
         let found = self.known(row)?;
         if !found.retired {
             return Ok((self.row_outcome(row), Some(found.last_seq())));
         }
         self.row_mut(row).retired = false;
-        self.book(row, MovementKind::Reactivated, 0, Cause::Row, who);
+        self.book(row, MovementKind::Reactivated, 0, Cause::Row, attribution);
         Ok((self.row_outcome(row), None))
     }
 
-    pub(super) fn remove(&mut self, row: &RowKey, who: Who) -> Decision {
+    pub(super) fn remove(&mut self, row: &RowKey, attribution: Attribution) -> Decision {
         self.known(row)?;
         let on_hand = self.known(row)?.on_hand();
         let (reserved, in_transit) = (self.reserved(row) - self.due_on(row), self.in_transit(row));
@@ -282,9 +286,9 @@ impl Naive {
         }
         self.expire_due_on(row, |_| false);
         if !self.known(row)?.retired {
-            self.retire(row, who.clone())?;
+            self.retire(row, attribution.clone())?;
         }
-        self.book(row, MovementKind::Retired, 0, Cause::Row, &who);
+        self.book(row, MovementKind::Retired, 0, Cause::Row, &attribution);
         let view = self.row_view(row).expect("the row was looked up");
         self.rows.retain(|other| other.key != *row);
         Ok((Outcome::Removed(view), None))

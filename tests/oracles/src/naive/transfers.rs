@@ -1,4 +1,4 @@
-//! Transfers: sent, arrived, fallen short, taken back, forgotten.
+//! The life cycle of transfers: ship, receive, close with a shortfall, cancel and forget.
 
 use holdfast_model::{
     Cause, ClusterTime, Command, MovementKind, Outcome, Quantity, Refusal, RowKey, Seq, ShortLine,
@@ -6,23 +6,23 @@ use holdfast_model::{
 };
 
 use super::rows::signed;
-use super::{Decision, Naive, Who, key};
+use super::{Attribution, Decision, Naive, key};
 
 #[derive(Clone)]
 pub struct Transfer {
     pub view: TransferView,
     pub at_once: bool,
-    made_seq: Seq,
+    created_seq: Seq,
     last_seq: Seq,
     pub ended_at: Option<ClusterTime>,
 }
 
 impl Transfer {
-    fn giver(&self) -> RowKey {
+    fn source_row(&self) -> RowKey {
         key(&self.view.from, &self.view.item)
     }
 
-    fn taker(&self) -> RowKey {
+    fn destination_row(&self) -> RowKey {
         key(&self.view.to, &self.view.item)
     }
 
@@ -46,22 +46,24 @@ impl Naive {
         Outcome::Transfer(self.transfer_view(id).expect("the transfer was looked up"))
     }
 
-    /// What is on its way to or from a row.
+    /// The quantity in transit to or from a row.
     pub(super) fn in_transit(&self, row: &RowKey) -> i128 {
-        let touching =
-            self.transfers.iter().filter(|transfer| transfer.giver() == *row || transfer.taker() == *row);
+        let touching = self
+            .transfers
+            .iter()
+            .filter(|transfer| transfer.source_row() == *row || transfer.destination_row() == *row);
         touching.map(|transfer| i128::from(transfer.view.in_transit())).sum()
     }
 
     /// The quantity in transit to a row.
     pub(super) fn incoming(&self, row: &RowKey) -> i128 {
-        let arriving = self.transfers.iter().filter(|transfer| transfer.taker() == *row);
+        let arriving = self.transfers.iter().filter(|transfer| transfer.destination_row() == *row);
         arriving.map(|transfer| i128::from(transfer.view.in_transit())).sum()
     }
 
-    pub(super) fn ship(&mut self, command: &Command, who: Who) -> Decision {
+    pub(super) fn ship(&mut self, command: &Command, attribution: Attribution) -> Decision {
         let Command::Transfer { transfer: id, item, from, to, qty, at_once, .. } = command else {
-            unreachable!("only transfers come here")
+            unreachable!("called only for `Transfer`")
         };
         let view = TransferView {
             transfer: *id,
@@ -75,25 +77,25 @@ impl Naive {
             returned: 0,
             detail: TransferDetail::default(),
         };
-        let (made_seq, last_seq) = (Seq(0), Seq(0));
-        let new = Transfer { view, at_once: *at_once, made_seq, last_seq, ended_at: None };
+        let (created_seq, last_seq) = (Seq(0), Seq(0));
+        let new = Transfer { view, at_once: *at_once, created_seq, last_seq, ended_at: None };
         if let Ok(known) = self.find_transfer(*id) {
             let content = |transfer: &Transfer| {
-                (transfer.giver(), transfer.taker(), transfer.view.qty, transfer.at_once)
+                (transfer.source_row(), transfer.destination_row(), transfer.view.qty, transfer.at_once)
             };
             return if content(&known) == content(&new) {
-                Ok((self.transfer_outcome(*id), Some(known.made_seq)))
+                Ok((self.transfer_outcome(*id), Some(known.created_seq)))
             } else {
                 Err(Refusal::TransferExists { transfer: *id, state: known.view.status })
             };
         }
         self.check_route(&new)?;
-        self.unless_too_large(|naive| naive.send(new, &who))?;
+        self.unless_too_large(|naive| naive.send(new, &attribution))?;
         Ok((self.transfer_outcome(*id), None))
     }
 
     fn check_route(&mut self, new: &Transfer) -> Result<(), Refusal> {
-        let (from, to) = (new.giver(), new.taker());
+        let (from, to) = (new.source_row(), new.destination_row());
         if from == to {
             return Err(Refusal::SameStore);
         }
@@ -116,18 +118,31 @@ impl Naive {
         Ok(())
     }
 
-    fn send(&mut self, new: Transfer, who: &Who) {
+    fn send(&mut self, new: Transfer, attribution: &Attribution) {
         let (id, qty) = (new.view.transfer, new.view.qty);
-        let from = new.giver();
+        let from = new.source_row();
         self.transfers.push(new.clone());
-        self.book(&from, MovementKind::TransferOut, i128::from(qty), Cause::Transfer { transfer: id }, who);
+        self.book(
+            &from,
+            MovementKind::TransferOut,
+            i128::from(qty),
+            Cause::Transfer { transfer: id },
+            attribution,
+        );
         if new.at_once {
-            self.move_goods(&new, MovementKind::TransferIn, &new.taker(), qty, who, |view| {
-                view.received = qty;
-            });
+            self.move_goods(
+                &new,
+                MovementKind::TransferIn,
+                &new.destination_row(),
+                qty,
+                attribution,
+                |view| {
+                    view.received = qty;
+                },
+            );
         }
         let last_seq = self.last_seq();
-        self.change_transfer(id, |transfer| (transfer.made_seq, transfer.last_seq) = (last_seq, last_seq));
+        self.change_transfer(id, |transfer| (transfer.created_seq, transfer.last_seq) = (last_seq, last_seq));
     }
 
     fn change_transfer(&mut self, id: TransferId, change: impl FnOnce(&mut Transfer)) {
@@ -135,18 +150,18 @@ impl Naive {
         change(found.expect("the transfer was looked up"));
     }
 
-    /// Books what happened to goods that were under way. When none are left, the transfer has ended.
+    /// Records the arrival, loss or return of units in transit, and ends the transfer once none remain.
     fn move_goods(
         &mut self,
         transfer: &Transfer,
         kind: MovementKind,
         row: &RowKey,
         qty: u64,
-        who: &Who,
+        attribution: &Attribution,
         change: impl FnOnce(&mut TransferView),
     ) {
         let id = transfer.view.transfer;
-        self.book(row, kind, i128::from(qty), Cause::Transfer { transfer: id }, who);
+        self.book(row, kind, i128::from(qty), Cause::Transfer { transfer: id }, attribution);
         let (now, last_seq) = (self.now, self.last_seq());
         self.change_transfer(id, |transfer| {
             change(&mut transfer.view);
@@ -165,7 +180,7 @@ impl Naive {
         id: TransferId,
         qty: Option<Quantity>,
         has_key: bool,
-        who: Who,
+        attribution: Attribution,
     ) -> Decision {
         if qty.is_some() && !has_key {
             return Err(Refusal::KeyRequired);
@@ -186,15 +201,16 @@ impl Naive {
         if qty > remaining {
             return Err(Refusal::OverReceipt { transfer: id, remaining });
         }
-        let to = transfer.taker();
+        let to = transfer.destination_row();
         self.unless_too_large(|naive| {
-            naive
-                .move_goods(&transfer, MovementKind::TransferIn, &to, qty, &who, |view| view.received += qty);
+            naive.move_goods(&transfer, MovementKind::TransferIn, &to, qty, &attribution, |view| {
+                view.received += qty
+            });
         })?;
         Ok((self.transfer_outcome(id), None))
     }
 
-    pub(super) fn close(&mut self, id: TransferId, who: Who) -> Decision {
+    pub(super) fn close(&mut self, id: TransferId, attribution: Attribution) -> Decision {
         let transfer = self.find_transfer(id)?;
         if transfer.view.status == TransferStatus::Received && transfer.view.shortfall > 0 {
             return Ok((self.transfer_outcome(id), Some(transfer.last_seq)));
@@ -202,16 +218,16 @@ impl Naive {
         if transfer.view.status != TransferStatus::Shipped {
             return Err(transfer.conflict());
         }
-        let (to, rest) = (transfer.taker(), transfer.view.in_transit());
+        let (to, rest) = (transfer.destination_row(), transfer.view.in_transit());
         self.unless_too_large(|naive| {
-            naive.move_goods(&transfer, MovementKind::Shortfall, &to, rest, &who, |view| {
+            naive.move_goods(&transfer, MovementKind::Shortfall, &to, rest, &attribution, |view| {
                 view.shortfall = rest;
             });
         })?;
         Ok((self.transfer_outcome(id), None))
     }
 
-    pub(super) fn cancel(&mut self, id: TransferId, who: Who) -> Decision {
+    pub(super) fn cancel(&mut self, id: TransferId, attribution: Attribution) -> Decision {
         let transfer = self.find_transfer(id)?;
         if transfer.view.status == TransferStatus::Cancelled {
             return Ok((self.transfer_outcome(id), Some(transfer.last_seq)));
@@ -219,24 +235,23 @@ impl Naive {
         if transfer.view.status == TransferStatus::Received || transfer.view.received > 0 {
             return Err(transfer.conflict());
         }
-        let (from, qty) = (transfer.giver(), transfer.view.qty);
+        let (from, qty) = (transfer.source_row(), transfer.view.qty);
         self.unless_too_large(|naive| {
-            naive.move_goods(&transfer, MovementKind::TransferIn, &from, qty, &who, |view| {
+            naive.move_goods(&transfer, MovementKind::TransferIn, &from, qty, &attribution, |view| {
                 view.returned = qty;
             });
         })?;
         Ok((self.transfer_outcome(id), None))
     }
 
-    /// Forgets up to `limit` ended transfers whose window is over, those that ended first before others.
+    /// Forgets up to `limit` ended transfers whose retention window has passed, oldest first.
     pub(super) fn forget_transfers(&mut self, limit: usize) {
         for _ in 0..limit {
-            let ended = self
-                .transfers
-                .iter()
-                .filter_map(|transfer| Some((transfer.ended_at?, transfer.made_seq, transfer.view.transfer)));
+            let ended = self.transfers.iter().filter_map(|transfer| {
+                Some((transfer.ended_at?, transfer.created_seq, transfer.view.transfer))
+            });
             match ended.min() {
-                Some((at, _, id)) if self.is_over(at) => {
+                Some((at, _, id)) if self.is_past_retention(at) => {
                     self.transfers.retain(|transfer| transfer.view.transfer != id);
                 }
                 _ => return,

@@ -1,4 +1,4 @@
-//! Strategies for commands, one for each kind of thing.
+//! Proptest strategies for each family of commands.
 
 use holdfast_model::{
     Actor, Amount, ApiKeyAction, Command, ConfigChange, CountBasis, DeadLetterId, Description, Direction,
@@ -14,7 +14,7 @@ use proptest::sample::select;
 
 use super::{AHEAD, ITEMS, STORES, Scale, hold, order, transfer};
 
-/// Any command of the model. Its parts are boxed: drawn commands of every kind at once would not fit a test's stack.
+/// Any command that the naive model implements. The strategies are boxed, because together they would overflow a test's stack.
 pub fn command(scale: Scale) -> BoxedStrategy<Command> {
     prop_oneof![
         9 => reserve(scale),
@@ -23,7 +23,7 @@ pub fn command(scale: Scale) -> BoxedStrategy<Command> {
         8 => order_action(scale),
         15 => row_command(scale),
         6 => transfer_command(scale),
-        5 => life(scale),
+        5 => row_lifecycle(scale),
         2 => subscription(),
         3 => dead_letter(),
         3 => api_key(),
@@ -32,7 +32,7 @@ pub fn command(scale: Scale) -> BoxedStrategy<Command> {
     .boxed()
 }
 
-/// The first store more often than the last, so that much happens to the same rows.
+/// A store, biased towards the first so that many commands hit the same rows.
 fn store() -> impl Strategy<Value = StoreId> {
     let place = prop_oneof![3 => Just(0_usize), 2 => Just(1), 1 => Just(2)];
     place.prop_map(|place| StoreId::new(STORES[place]).expect("a store"))
@@ -51,7 +51,7 @@ fn reference() -> impl Strategy<Value = Option<Reference>> {
     option::weighted(0.2, Just(Reference::new("note 7").expect("a reference")))
 }
 
-/// Small numbers mostly; at the other scale also those around the largest total, and any other.
+/// A quantity in `least..=most`. At the extreme scale it may also be near `MAX_TOTAL`, or any `u64`.
 fn units(scale: Scale, least: u64, most: u64) -> BoxedStrategy<u64> {
     match scale {
         Scale::Small => (least..=most).boxed(),
@@ -129,7 +129,7 @@ fn place(scale: Scale) -> BoxedStrategy<Command> {
         .boxed()
 }
 
-/// A new hold mostly, or one that is there already.
+/// Usually the placeholder for a new hold id, and sometimes a reference to an existing hold.
 fn new_hold() -> impl Strategy<Value = holdfast_model::HoldId> {
     prop_oneof![9 => Just(0_u128), 1 => 1..=4_u128].prop_map(hold)
 }
@@ -234,7 +234,7 @@ fn basis(scale: Scale) -> impl Strategy<Value = Option<CountBasis>> {
     option::weighted(0.5, (seq, on_hand).prop_map(|(seq, on_hand)| CountBasis { seq, on_hand }))
 }
 
-/// Corrections and facts.
+/// Adjustments, counts, sales and receipts.
 fn row_command(scale: Scale) -> BoxedStrategy<Command> {
     let adjust = (store(), item(), delta(scale), reason(), reference(), version(scale)).prop_map(
         |(store, item, delta, reason, reference, expected_version)| Command::Adjust {
@@ -279,7 +279,7 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
             as_of_seq: basis.map(|basis| basis.seq)
         }),
     ];
-    // Whole seconds, like the steps of time, so that facts and counts often tie.
+    // Times are whole seconds, like the steps between entries, so that facts and counts often have equal times.
     let timed = (store(), item(), kind, -40..=2_i64).prop_map(|(store, item, kind, seconds)| {
         Fact::new(store, item, kind, Occurred::At(UtcMillis(seconds * 1000))).into_command()
     });
@@ -288,7 +288,7 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
 
 fn transfer_command(scale: Scale) -> BoxedStrategy<Command> {
     let new = prop_oneof![8 => Just(0_u128), 1 => 1..=4_u128].prop_map(transfer);
-    // From one store to the next or the one after, seldom to itself.
+    // The destination is usually another store, and occasionally the source itself.
     let stores = (0..STORES.len(), prop_oneof![8 => 1..=2_usize, 1 => Just(0)]);
     let stores = stores.prop_map(|(from, on)| {
         [from, (from + on) % STORES.len()].map(|place| StoreId::new(STORES[place]).expect("a store"))
@@ -316,8 +316,8 @@ fn transfer_command(scale: Scale) -> BoxedStrategy<Command> {
     .boxed()
 }
 
-/// How a row comes, what is set on it, and how it goes.
-fn life(scale: Scale) -> BoxedStrategy<Command> {
+/// The commands that create, configure, retire, remove and reactivate a row.
+fn row_lifecycle(scale: Scale) -> BoxedStrategy<Command> {
     let limit = move || option::of(prop_oneof![1 => Just(0), 1 => units(scale, 0, 3)]);
     let policy = (store(), item(), limit(), limit(), version(scale)).prop_map(
         |(store, item, safety_stock, backorder_limit, expected_version)| Command::SetPolicy {

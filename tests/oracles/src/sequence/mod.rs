@@ -1,8 +1,8 @@
-//! Long random sequences of commands that hit each other: few rows, few ids, small limits, time that jumps.
+//! Generates long random command sequences with many conflicts: they use few rows, few ids, small limits and jumps in time.
 //!
-//! A strategy draws drafts, which shrink well since they say "the latest hold" or "the version that the row has now";
-//! [`Writer`] turns them into entries with the state at hand, as a caller and a leader would. The model version stays at most 5,
-//! which is the last that the naive model implements. `archive::twin` runs the same sequences at version 6.
+//! The strategies generate drafts with relative references, such as "the latest hold" or "the row's current version", which shrink
+//! well. [`Writer`] resolves them against the current state, as a client and a leader would. The model version stays at most 5, which
+//! is the last that the naive model implements. `archive::twin` runs the same sequences at version 6.
 
 mod commands;
 mod steps;
@@ -14,42 +14,42 @@ use uuid::Uuid;
 pub use steps::{Scale, steps};
 pub use writer::Writer;
 
-/// One entry to be.
+/// The draft of one log entry.
 #[derive(Debug, Clone)]
 pub struct Step {
-    /// How much later than the last entry it is stamped; may be earlier.
+    /// The time since the previous entry. It may be negative.
     pub passes_ms: i64,
     pub utc_offset_ms: Option<i64>,
     pub drafts: Vec<Draft>,
 }
 
-/// One request to be.
+/// A request whose ids, versions and times are still relative to the state.
 #[derive(Debug, Clone)]
 pub enum Draft {
-    /// A new one. In its command a hold, transfer or order `n` is the nth latest that was made, and 0 the one that was
-    /// named last, or where the command makes one a new one. A version is counted from the row's present one, a sequence
-    /// backwards from the last one, and the time of an event from now.
+    /// A new request. In its command, the hold, transfer or order id `n` means the nth most recently created one. Id 0 means a new id
+    /// if the command creates the record, and otherwise the last id assigned. Versions are relative to the row's current version,
+    /// sequence numbers count back from the last record, and event times are relative to now.
     New { command: Command, key: Option<KeyDraft>, is_generated: bool, actor: Option<Actor> },
-    /// The same as the one so many requests ago. Where its id was generated, another one is generated now.
-    Again { back: usize },
-    /// One small thing other than the one so many requests ago, under the same id.
-    Almost { back: usize, twist: Twist },
+    /// A retry of the request `back` requests ago. If the server generated its id, the retry gets a new one.
+    Retry { back: usize },
+    /// A copy of the request `back` requests ago, with the same id but one field changed.
+    Altered { back: usize, field: ChangedField },
 }
 
-/// The small thing that is other.
+/// The field in which a [`Draft::Altered`] differs from the original request.
 #[derive(Debug, Clone, Copy)]
-pub enum Twist {
+pub enum ChangedField {
     Owner,
     Time,
     Flag,
 }
 
-/// Which idempotency key.
+/// The choice of an idempotency key.
 #[derive(Debug, Clone, Copy)]
 pub enum KeyDraft {
-    /// One that was not used before.
+    /// A key that has not been used before.
     New,
-    /// One of a few, which most probably was.
+    /// A key from a small pool, which has probably been used before.
     Number(u8),
 }
 
@@ -58,7 +58,7 @@ pub const STORES: [&str; 3] = ["S1", "S2", "Köln Süd/3"];
 /// The names of the items that sequences use.
 pub const ITEMS: [&str; 2] = ["A", "B"];
 
-/// Says "one after the last" where a sequence is counted backwards.
+/// Stands for the sequence number after the last record, where drafts otherwise count backwards.
 pub const AHEAD: u64 = u64::MAX;
 
 /// Every row that a sequence can name.

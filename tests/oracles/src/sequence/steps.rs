@@ -1,4 +1,4 @@
-//! Strategies for steps: how many commands travel together, how time goes, what is sent again.
+//! Proptest strategies for steps: the number of requests per entry, the passage of time, and retries.
 
 use holdfast_model::{Actor, Command, ConfigChange, FULFILLMENT_VERSION, ItemId, Setting, StoreId};
 use proptest::collection::vec;
@@ -7,27 +7,27 @@ use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::commands::command;
-use super::{Draft, ITEMS, KeyDraft, STORES, Step, Twist};
+use super::{ChangedField, Draft, ITEMS, KeyDraft, STORES, Step};
 
-/// How large the numbers of a sequence are.
+/// The magnitude of the numbers in a sequence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scale {
-    /// A few units: rows run empty, holds run out, totals stay small.
+    /// A few units, so that rows sell out and totals stay small.
     Small,
-    /// Up to the largest that each type can say.
+    /// Values up to the maximum of each type.
     Extreme,
 }
 
-/// Up to `most` steps after a beginning that sets small limits and makes all rows but one.
+/// Up to `most` steps, after a first step that sets small limits and creates all rows but one.
 pub fn steps(scale: Scale, most: usize) -> impl Strategy<Value = Vec<Step>> {
-    (beginning(), vec(step(scale), 1..=most)).prop_map(|(first, rest)| {
+    (setup_step(), vec(step(scale), 1..=most)).prop_map(|(first, rest)| {
         let mut steps = vec![first];
         steps.extend(rest);
         steps
     })
 }
 
-fn beginning() -> impl Strategy<Value = Step> {
+fn setup_step() -> impl Strategy<Value = Step> {
     let expiries = prop_oneof![3 => Just(1_u64), 1 => 2..=3_u64];
     let limits = (expiries, 2..=6_u64, 4..=40_u64, 60..=75_u64);
     let openings = vec(0..=12_u64, STORES.len() * ITEMS.len() - 1);
@@ -75,7 +75,7 @@ fn step(scale: Scale) -> impl Strategy<Value = Step> {
     })
 }
 
-/// Whole seconds at the small scale, so that deadlines and windows are met exactly.
+/// The time between two entries. It is whole seconds at the small scale, so that entries land exactly on deadlines.
 fn passes(scale: Scale) -> BoxedStrategy<i64> {
     let usual = prop_oneof![
         9 => Just(0),
@@ -105,12 +105,12 @@ fn draft(scale: Scale) -> BoxedStrategy<Draft> {
         },
     );
     let back = prop_oneof![2 => 0..3_usize, 1 => 0..12_usize];
-    let twist = select(&[Twist::Owner, Twist::Time, Twist::Flag][..]);
-    let almost = (0..4_usize, twist).prop_map(|(back, twist)| Draft::Almost { back, twist });
-    prop_oneof![15 => new, 3 => back.prop_map(|back| Draft::Again { back }), 1 => almost].boxed()
+    let field = select(&[ChangedField::Owner, ChangedField::Time, ChangedField::Flag][..]);
+    let almost = (0..4_usize, field).prop_map(|(back, field)| Draft::Altered { back, field });
+    prop_oneof![15 => new, 3 => back.prop_map(|back| Draft::Retry { back }), 1 => almost].boxed()
 }
 
-/// A part of a hold or transfer, which needs a key.
+/// Whether a command acts on only part of a hold or transfer, and so needs an idempotency key.
 fn is_part(command: &Command) -> bool {
     match command {
         Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_some(),

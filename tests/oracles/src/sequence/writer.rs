@@ -1,4 +1,4 @@
-//! Entries from drafts, with what the state and its ledger say now.
+//! Turns drafts into log entries by resolving their relative references against the current state and ledger.
 
 use holdfast_model::{
     Cause, ClusterTime, Command, CountBasis, Entry, FactKind, HoldId, Inventory, Key, Line, Movement,
@@ -6,42 +6,42 @@ use holdfast_model::{
     TransferId, UtcMillis, fingerprint,
 };
 
-use super::{AHEAD, Draft, KeyDraft, STORES, Step, Twist, hold, order, transfer};
+use super::{AHEAD, ChangedField, Draft, KeyDraft, STORES, Step, hold, order, transfer};
 
-/// Fresh keys are numbered from here, beyond those that are drawn.
+/// The first number for fresh keys. It is above the pool of [`KeyDraft::Number`].
 const FIRST_NEW_KEY: u64 = 1000;
 
-/// Writes entries from steps, one after the other.
+/// Converts the steps of one sequence to entries, in order.
 #[derive(Default)]
 pub struct Writer {
     stamp: u64,
     sent: Vec<(Request, bool)>,
-    /// How many ids were given to holds, to transfers and to orders: 1 to this number.
+    /// The number of ids assigned so far to holds, transfers and orders. Each kind counts from 1.
     holds: u128,
     transfers: u128,
     orders: u128,
     new_keys: u64,
 }
 
-/// What there is when an entry is written.
-struct AtHand<'a> {
+/// The state against which drafts are resolved.
+struct CurrentState<'a> {
     inventory: &'a Inventory,
     ledger: &'a [Movement],
-    holds: Made<HoldId>,
-    transfers: Made<TransferId>,
-    orders: Made<OrderId>,
+    holds: CreatedIds<HoldId>,
+    transfers: CreatedIds<TransferId>,
+    orders: CreatedIds<OrderId>,
 }
 
-/// What was made, the latest first.
-struct Made<T> {
+/// The ids of created records, newest first: all of them, and those that the model has not forgotten.
+struct CreatedIds<T> {
     all: Vec<T>,
     remembered: Vec<T>,
 }
 
-/// The nth latest up to this are counted round among those that are remembered; others among all.
+/// References to the nth latest record, up to this n, cycle through the remembered records. Larger ones index all records.
 const NEAR: usize = 4;
 
-impl<T: Copy> Made<T> {
+impl<T: Copy> CreatedIds<T> {
     fn new(all: Vec<T>, is_remembered: impl Fn(T) -> bool) -> Self {
         let remembered = all.iter().copied().filter(|&one| is_remembered(one)).collect();
         Self { all, remembered }
@@ -57,61 +57,61 @@ impl<T: Copy> Made<T> {
 }
 
 impl Writer {
-    /// Every hold that was named so far, and a few that were not.
+    /// Every hold id assigned so far, and a few unassigned ones.
     pub fn holds(&self) -> impl Iterator<Item = HoldId> + use<> {
         (0..=self.holds + 2).map(hold)
     }
 
-    /// Every transfer that was named so far, and a few that were not.
+    /// Every transfer id assigned so far, and a few unassigned ones.
     pub fn transfers(&self) -> impl Iterator<Item = TransferId> + use<> {
         (0..=self.transfers + 2).map(transfer)
     }
 
-    /// Every order that was named so far, and a few that were not.
+    /// Every order id assigned so far, and a few unassigned ones.
     pub fn orders(&self) -> impl Iterator<Item = OrderId> + use<> {
         (0..=self.orders + 2).map(order)
     }
 
-    /// The entry of a step, with what `inventory` and its `ledger` say now.
+    /// Builds the entry for a step from the current `inventory` and its `ledger`.
     pub fn entry(&mut self, step: &Step, inventory: &Inventory, ledger: &[Movement]) -> Entry {
-        let at_hand = AtHand {
+        let state = CurrentState {
             inventory,
             ledger,
-            holds: Made::new(made_holds(ledger), |id| inventory.hold(id).is_some()),
-            transfers: Made::new(made_transfers(ledger), |id| inventory.transfer(id).is_some()),
-            orders: Made::new(made_orders(inventory), |_| true),
+            holds: CreatedIds::new(created_holds(ledger), |id| inventory.hold(id).is_some()),
+            transfers: CreatedIds::new(created_transfers(ledger), |id| inventory.transfer(id).is_some()),
+            orders: CreatedIds::new(created_orders(inventory), |_| true),
         };
         self.stamp = self.stamp.saturating_add_signed(step.passes_ms);
         let mut requests = Vec::new();
         for draft in &step.drafts {
-            requests.extend(self.request(draft, &at_hand));
+            requests.extend(self.request(draft, &state));
         }
         Entry { stamp: ClusterTime(self.stamp), utc_offset_ms: step.utc_offset_ms, requests }
     }
 
-    fn request(&mut self, draft: &Draft, at_hand: &AtHand<'_>) -> Option<Request> {
+    fn request(&mut self, draft: &Draft, state: &CurrentState<'_>) -> Option<Request> {
         match draft {
             Draft::New { command, key, is_generated, actor } => {
                 let mut command = command.clone();
-                self.name_ids(&mut command, at_hand);
-                look_up(&mut command, at_hand);
-                let seen = fingerprint(&as_asked(&command, *is_generated));
+                self.name_ids(&mut command, state);
+                look_up(&mut command, state);
+                let seen = fingerprint(&as_sent(&command, *is_generated));
                 let key = key.map(|key| self.key(key, seen));
                 let request = Request { command, key, actor: actor.clone() };
                 self.sent.push((request.clone(), *is_generated));
                 Some(request)
             }
-            Draft::Again { back } => {
+            Draft::Retry { back } => {
                 let (mut request, is_generated) = self.sent.iter().rev().nth(*back)?.clone();
                 if is_generated {
                     self.generate(&mut request.command);
                 }
                 Some(request)
             }
-            Draft::Almost { back, twist } => {
+            Draft::Altered { back, field } => {
                 let (mut request, _) = self.sent.iter().rev().nth(*back)?.clone();
-                change(&mut request.command, *twist);
-                let seen = fingerprint(&as_asked(&request.command, false));
+                change(&mut request.command, *field);
+                let seen = fingerprint(&as_sent(&request.command, false));
                 request.key = Some(self.key(KeyDraft::New, seen));
                 self.sent.push((request.clone(), false));
                 Some(request)
@@ -119,7 +119,7 @@ impl Writer {
         }
     }
 
-    /// Gives a command the ids that are generated for it.
+    /// Assigns new ids to a command, as the server does when the client supplies none.
     fn generate(&mut self, command: &mut Command) {
         match command {
             Command::Reserve { hold: id, .. } => *id = self.new_hold(),
@@ -148,11 +148,11 @@ impl Writer {
         Key::new("sequence", None, &number.to_string(), seen)
     }
 
-    /// Turns "the nth latest" into an id; what was never made gets one that nothing has.
-    fn name_ids(&mut self, command: &mut Command, at_hand: &AtHand<'_>) {
+    /// Resolves a command's "nth latest" references to ids. A reference to a record that does not exist gets an unused id.
+    fn name_ids(&mut self, command: &mut Command, state: &CurrentState<'_>) {
         match command {
             Command::Reserve { hold: id, .. } if *id == hold(0) => *id = self.new_hold(),
-            Command::Order { order: id, action } => self.name_order(id, action, at_hand),
+            Command::Order { order: id, action } => self.name_order(id, action, state),
             Command::Transfer { transfer: id, .. } if *id == transfer(0) => {
                 self.transfers += 1;
                 *id = transfer(self.transfers);
@@ -162,14 +162,14 @@ impl Writer {
             | Command::Release { hold: id, .. }
             | Command::Extend { hold: id, .. } => {
                 let nth = id.uuid().as_u128();
-                *id = at_hand.holds.nth_latest(nth).unwrap_or_else(|| hold(named_last(nth, self.holds)));
+                *id = state.holds.nth_latest(nth).unwrap_or_else(|| hold(named_last(nth, self.holds)));
             }
             Command::Transfer { transfer: id, .. }
             | Command::ReceiveTransfer { transfer: id, .. }
             | Command::CloseTransfer { transfer: id, .. }
             | Command::CancelTransfer { transfer: id, .. } => {
                 let nth = id.uuid().as_u128();
-                *id = at_hand
+                *id = state
                     .transfers
                     .nth_latest(nth)
                     .unwrap_or_else(|| transfer(named_last(nth, self.transfers)));
@@ -180,37 +180,37 @@ impl Writer {
 }
 
 impl Writer {
-    /// Turns "the nth latest" into the id of an order, and of the hold that comes with it.
-    fn name_order(&mut self, id: &mut OrderId, action: &mut OrderAction, at_hand: &AtHand<'_>) {
+    /// Resolves the "nth latest" references of an order command: the order, and the hold that it creates.
+    fn name_order(&mut self, id: &mut OrderId, action: &mut OrderAction, state: &CurrentState<'_>) {
         let nth = id.uuid().as_u128();
         *id = if matches!(action, OrderAction::Place { .. }) && nth == 0 {
             self.orders += 1;
             order(self.orders)
         } else {
-            at_hand.orders.nth_latest(nth).unwrap_or_else(|| order(named_last(nth, self.orders)))
+            state.orders.nth_latest(nth).unwrap_or_else(|| order(named_last(nth, self.orders)))
         };
         if let OrderAction::Place { hold: id, .. } | OrderAction::ReplaceLines { hold: id, .. } = action {
             let nth = id.uuid().as_u128();
-            *id = at_hand.holds.nth_latest(nth).unwrap_or_else(|| self.new_hold());
+            *id = state.holds.nth_latest(nth).unwrap_or_else(|| self.new_hold());
         }
     }
 }
 
-/// The id that was named last for 0, else one that was never given.
+/// The last assigned id if `nth` is 0, and otherwise 0, which is never assigned.
 fn named_last(nth: u128, last: u128) -> u128 {
     if nth == 0 { last } else { 0 }
 }
 
-/// Changes one small thing of a command that names its own id.
-fn change(command: &mut Command, twist: Twist) {
-    match (command, twist) {
+/// Changes one field of a command, keeping its id.
+fn change(command: &mut Command, field: ChangedField) {
+    match (command, field) {
         (
             Command::Reserve { owner, .. } | Command::Order { action: OrderAction::Place { owner, .. }, .. },
-            Twist::Owner,
+            ChangedField::Owner,
         ) => {
             *owner = if owner.is_some() { None } else { Some(Owner::new("other").expect("an owner")) };
         }
-        (Command::Order { action: OrderAction::Pay { outcome, .. }, .. }, Twist::Flag) => {
+        (Command::Order { action: OrderAction::Pay { outcome, .. }, .. }, ChangedField::Flag) => {
             *outcome = match outcome {
                 PaymentOutcome::Succeeded => PaymentOutcome::Failed,
                 PaymentOutcome::Failed => PaymentOutcome::Succeeded,
@@ -219,13 +219,13 @@ fn change(command: &mut Command, twist: Twist) {
         (
             Command::Reserve { ttl_ms, .. }
             | Command::Order { action: OrderAction::Place { ttl_ms, .. }, .. },
-            Twist::Time,
+            ChangedField::Time,
         ) => {
             *ttl_ms = if ttl_ms.is_some() { None } else { Some(0) };
         }
         (
             Command::Reserve { allow_partial: flag, .. } | Command::Transfer { at_once: flag, .. },
-            Twist::Flag,
+            ChangedField::Flag,
         ) => {
             *flag = !*flag;
         }
@@ -233,13 +233,13 @@ fn change(command: &mut Command, twist: Twist) {
             Command::Count { event: Some(event), .. }
             | Command::RecordSale { event: Some(event), .. }
             | Command::Receive { event: Some(event), .. },
-            Twist::Time,
+            ChangedField::Time,
         ) => event.occurred_at.0 = event.occurred_at.0.saturating_add(1),
         _ => {}
     }
 }
 
-fn made_holds(ledger: &[Movement]) -> Vec<HoldId> {
+fn created_holds(ledger: &[Movement]) -> Vec<HoldId> {
     let made = ledger.iter().rev().filter(|movement| movement.kind == MovementKind::Reserved);
     distinct(made.filter_map(|movement| match movement.cause {
         Cause::Hold { hold, .. } => Some(hold),
@@ -247,7 +247,7 @@ fn made_holds(ledger: &[Movement]) -> Vec<HoldId> {
     }))
 }
 
-fn made_transfers(ledger: &[Movement]) -> Vec<TransferId> {
+fn created_transfers(ledger: &[Movement]) -> Vec<TransferId> {
     let made = ledger.iter().rev().filter(|movement| movement.kind == MovementKind::TransferOut);
     distinct(made.filter_map(|movement| match movement.cause {
         Cause::Transfer { transfer } => Some(transfer),
@@ -255,7 +255,7 @@ fn made_transfers(ledger: &[Movement]) -> Vec<TransferId> {
     }))
 }
 
-fn made_orders(inventory: &Inventory) -> Vec<OrderId> {
+fn created_orders(inventory: &Inventory) -> Vec<OrderId> {
     let made = inventory.orders(None, None, usize::MAX).items;
     made.iter().rev().map(|order| order.order).collect()
 }
@@ -270,9 +270,9 @@ fn distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
     seen
 }
 
-/// Fills in what a caller has read, or a leader looks up.
-fn look_up(command: &mut Command, at_hand: &AtHand<'_>) {
-    let inventory = at_hand.inventory;
+/// Fills in the values that a client would have read, and those that the leader looks up.
+fn look_up(command: &mut Command, state: &CurrentState<'_>) {
+    let inventory = state.inventory;
     let last = inventory.last_seq();
     match command {
         Command::Confirm { hold, lines: Some(lines), .. }
@@ -288,7 +288,7 @@ fn look_up(command: &mut Command, at_hand: &AtHand<'_>) {
             *seq = counted_back(*seq, last);
             let is_of_row = |movement: &&Movement| movement.store == *store && movement.item == *item;
             let then =
-                at_hand.ledger.iter().filter(is_of_row).take_while(|movement| movement.seq <= *seq).last();
+                state.ledger.iter().filter(is_of_row).take_while(|movement| movement.seq <= *seq).last();
             *on_hand = on_hand.or(then.map(Movement::on_hand));
         }
         Command::Fact(fact) => {
@@ -309,17 +309,17 @@ fn look_up(command: &mut Command, at_hand: &AtHand<'_>) {
         event.occurred_at.0 = event.occurred_at.0.saturating_add(utc_now(inventory).0);
     }
     if let Some(query) = inventory.count_query(command, utc_now(inventory)) {
-        // Only movements are at hand. A look-up uses just the time of an order event, so the movement before it stands in.
+        // This ledger has only movements. A look-up uses just the time of an order event, so the preceding movement stands in.
         let read = |seq: Seq| {
-            let position = at_hand.ledger.partition_point(|movement| movement.seq <= seq);
-            at_hand.ledger[..position].last().cloned().map(Record::Movement).ok_or(seq)
+            let position = state.ledger.partition_point(|movement| movement.seq <= seq);
+            state.ledger[..position].last().cloned().map(Record::Movement).ok_or(seq)
         };
         command.attach_lookup(query.run(read).expect("only committed records are read"));
     }
 }
 
-/// Most lines of a part are lines of the hold: all but those that were drawn for the last store. Those for the first
-/// ask for no more than there is.
+/// Rewrites the lines of a partial confirm or release so that most are valid. Lines drawn for the last store stay unchanged, the
+/// others get a row of the hold, and those drawn for the first store are also capped at the hold's quantity.
 fn take_rows_of(id: HoldId, lines: &mut [Line], inventory: &Inventory) {
     let Some(view) = inventory.hold(id) else { return };
     for (place, line) in lines.iter_mut().enumerate().filter(|(_, line)| line.store.as_str() != STORES[2]) {
@@ -340,10 +340,10 @@ fn counted_back(back: Seq, last: Seq) -> Seq {
     if back.0 == AHEAD { last.next() } else { Seq(last.0.saturating_sub(back.0)) }
 }
 
-/// A command as its caller gave it: before the leader made an id or looked anything up.
-fn as_asked(command: &Command, is_generated: bool) -> Command {
-    let mut asked = command.clone();
-    match &mut asked {
+/// The command as the client sent it, before the leader generated ids or attached look-ups.
+fn as_sent(command: &Command, is_generated: bool) -> Command {
+    let mut original = command.clone();
+    match &mut original {
         Command::Reserve { hold: id, .. }
         | Command::Order { action: OrderAction::ReplaceLines { hold: id, .. }, .. }
             if is_generated =>
@@ -357,5 +357,5 @@ fn as_asked(command: &Command, is_generated: bool) -> Command {
         Command::Fact(fact) => return fact.clone().into_command(),
         _ => {}
     }
-    asked
+    original
 }

@@ -1,30 +1,30 @@
-//! Files that are not as they were written any more, on machines that are down: so much that the cluster must survive it,
-//! and what the member is held to then.
+//! Faults that corrupt a member's stored data. Each stays within what the cluster must survive, and records what the member is then
+//! required to do.
 
 use std::collections::BTreeSet;
 
 use holdfast_replica::types::LogIdRecord;
 
 use super::Nemesis;
-use crate::block_store::{BlockDisk, Holds};
+use crate::block_store::{BlockDisk, StoreKind};
 use crate::coverage::Fault;
-use crate::log_file::{LOG, whole_bytes};
+use crate::log_file::{LOG, intact_bytes};
 use crate::memory_disk::Crash;
 
-/// The last records of a file are about so many bytes.
+/// The approximate size of the last records of a log segment.
 const TAIL_BYTES: usize = 40;
 
-/// A piece of a file that reads as zeros has up to so many bytes.
+/// The maximum length of a zeroed range.
 const MAX_ZEROED_BYTES: usize = 600;
 
-/// Snapshots begin so.
+/// The prefix of the names of snapshot files.
 const SNAPSHOT: &str = "snapshot-";
 
 impl Nemesis {
-    /// Takes the power of a machine, so that all in its files is durable, when it may lose something.
-    fn take_down_to_hurt(&mut self) -> Option<usize> {
-        let place = self.any();
-        if self.lost.contains(&place) || !self.may_hurt(place) {
+    /// Picks a machine and cuts its power, so that its files hold only durable data. Returns `None` if it may not lose data now.
+    fn power_off_victim(&mut self) -> Option<usize> {
+        let place = self.pick_machine();
+        if self.lost.contains(&place) || !self.may_lose_data(place) {
             return None;
         }
         self.cluster.power_loss(place, Crash { kept: 0, zeros: false });
@@ -32,16 +32,16 @@ impl Nemesis {
         Some(place)
     }
 
-    /// The files that begin so.
+    /// The names of a machine's complete, durable files that start with `prefix`.
     fn files(&self, place: usize, prefix: &str) -> Vec<String> {
         let (machine, _) = self.cluster.disks(place);
         let durable = machine.files.durable(prefix).into_iter();
         durable.map(|(name, _)| name).filter(|name| !name.ends_with(".partial")).collect()
     }
 
-    /// Damages the log so that it must be noticed.
+    /// Corrupts a member's log in a way that the member must detect.
     pub(super) fn damage_log(&mut self) {
-        let Some(place) = self.take_down_to_hurt() else { return };
+        let Some(place) = self.power_off_victim() else { return };
         let segments = self.files(place, LOG);
         let Some(last) = segments.last() else { return };
         let before = self.cluster.log(place);
@@ -50,7 +50,7 @@ impl Nemesis {
                 let name = self.world.pick(&segments[..segments.len() - 1]).unwrap_or_default();
                 self.world.fault(Fault::LogTruncated);
                 self.cut(place, &name);
-                // The file after it tells with which entry it ended, not with what other record.
+                // The next segment's header names only the last entry, so the loss of other records is undetectable.
                 self.cluster.log(place) != before
             }
             1 => self.zero(place, &self.world.pick(&segments).unwrap_or_default()),
@@ -65,21 +65,21 @@ impl Nemesis {
         }
         self.oracle.damaged(self.cluster.id(place));
         self.note_loss(place);
-        self.hurt(place, true);
-        // Whoever comes back with damage is wanted for a vote.
+        self.mark_degraded(place, true);
+        // Force an election while the corrupt member restarts, to check that it does not vote.
         if let Some(leader) = self.cluster.leader().filter(|_| self.world.chance(50)) {
             self.cluster.start(place);
             self.cluster.kill(leader);
         }
     }
 
-    /// Cuts the last file of the log anywhere. That looks as if it had never been written, so nobody can notice it, and
-    /// must do no harm: enough others have durably what was in it.
+    /// Truncates the last log segment at a random offset. A member cannot tell this from writes that never happened, so the fault is
+    /// injected only if a quorum of the other members has the lost entries durably.
     pub(super) fn cut_log_end(&mut self) {
-        if !self.hurt.is_empty() || !self.lost.is_empty() {
+        if !self.degraded.is_empty() || !self.lost.is_empty() {
             return;
         }
-        let Some(place) = self.take_down_to_hurt() else { return };
+        let Some(place) = self.power_off_victim() else { return };
         let Some(last) = self.files(place, LOG).pop() else { return };
         let (machine, _) = self.cluster.disks(place);
         let (before, whole) = (self.cluster.log(place), machine.files.get(&last));
@@ -87,21 +87,21 @@ impl Nemesis {
         let after = self.cluster.log(place);
         let gone: Vec<LogIdRecord> =
             before.entries.into_iter().filter(|entry| !after.entries.contains(entry)).collect();
-        if !self.have_others(place, &gone) {
+        if !self.others_have_quorum(place, &gone) {
             machine.files.put(&last, &whole);
             return;
         }
         self.world.fault(Fault::LogEndLost);
         self.note_loss(place);
-        self.hurt(place, true);
-        if let (Some(gone), Some(loss)) = (gone.last(), self.hurt.get_mut(&place)) {
-            // It may be acknowledged and not be applied anywhere yet.
+        self.mark_degraded(place, true);
+        if let (Some(gone), Some(loss)) = (gone.last(), self.degraded.get_mut(&place)) {
+            // The last lost entry may have been acknowledged without having been applied anywhere yet.
             loss.floor = loss.floor.max(gone.index);
         }
     }
 
-    /// Whether a majority without this machine has all of some entries durably, in the log or in a snapshot.
-    fn have_others(&self, place: usize, entries: &[LogIdRecord]) -> bool {
+    /// Whether a quorum that excludes this machine has all of `entries` durably, in its logs or snapshots.
+    fn others_have_quorum(&self, place: usize, entries: &[LogIdRecord]) -> bool {
         let has = |other: &usize| {
             let log: BTreeSet<LogIdRecord> = self.cluster.log(*other).entries.into_iter().collect();
             let applied = self.files(*other, SNAPSHOT).last().and_then(|name| index_of(name)).unwrap_or(0);
@@ -111,8 +111,8 @@ impl Nemesis {
         having * 2 > self.cluster.len()
     }
 
-    /// A log has lost entries: where it has not even those up to the newest snapshot any more, it begins after that one from
-    /// the next start on, and what is between is in no older one.
+    /// Records that a log has lost entries. If it now ends before the newest snapshot, it will start after that snapshot at the next
+    /// restart, and an older snapshot can no longer replace that one.
     fn note_loss(&mut self, place: usize) {
         self.must_start.insert(place);
         let newest = self.files(place, SNAPSHOT).last().and_then(|name| index_of(name)).unwrap_or(0);
@@ -121,7 +121,7 @@ impl Nemesis {
         }
     }
 
-    /// Cuts a file anywhere.
+    /// Truncates a file at a random offset.
     fn cut(&self, place: usize, name: &str) {
         let (machine, _) = self.cluster.disks(place);
         let mut bytes = machine.files.get(name);
@@ -131,15 +131,15 @@ impl Nemesis {
         let length = self.world.draw(|rng| rng.usize(0..bytes.len()));
         bytes.truncate(length);
         machine.files.put(name, &bytes);
-        self.world.trace(&[length as u64], || format!("{name} is cut to {length}"));
+        self.world.trace(&[length as u64], || format!("{name} is truncated to {length}"));
     }
 
-    /// Zeroes a piece of a file of the log, after which something stands; false when that changed nothing.
+    /// Zeroes a range of a log segment that is followed by data. Returns false if that changed nothing.
     fn zero(&self, place: usize, name: &str) -> bool {
         let (machine, _) = self.cluster.disks(place);
         let mut bytes = machine.files.get(name);
-        // What is no whole record was never acknowledged.
-        let most = whole_bytes(&bytes).saturating_sub(1);
+        // A torn record at the end was never acknowledged, so leave it out.
+        let most = intact_bytes(&bytes).saturating_sub(1);
         if most == 0 {
             return false;
         }
@@ -155,10 +155,10 @@ impl Nemesis {
         true
     }
 
-    /// Flips a bit of what was written whole to a file of the log, near its end or anywhere; false when there is nothing.
+    /// Flips a bit in the intact records of a log segment, near the end if `is_tail`. Returns false if there are none.
     fn flip(&self, place: usize, name: &str, is_tail: bool, fault: Fault) -> bool {
         let (machine, _) = self.cluster.disks(place);
-        let whole = whole_bytes(&machine.files.get(name));
+        let whole = intact_bytes(&machine.files.get(name));
         if whole == 0 {
             return false;
         }
@@ -177,8 +177,8 @@ impl Nemesis {
         self.world.trace(&[at as u64], || format!("bit {bit} of byte {at} of {name} is flipped"));
     }
 
-    /// Flips a bit of a file, or cuts it.
-    fn spoil(&self, place: usize, name: &str, flipped: Fault, cut: Fault) {
+    /// Flips a bit of a file, or truncates it.
+    fn corrupt(&self, place: usize, name: &str, flipped: Fault, cut: Fault) {
         let (machine, _) = self.cluster.disks(place);
         let length = machine.files.get(name).len();
         if length == 0 {
@@ -192,46 +192,46 @@ impl Nemesis {
         self.flip_within(place, name, 0, length);
     }
 
-    /// Damages the vote: one of its two files costs nothing.
+    /// Corrupts one or both copies of a member's vote. The member must recover from the loss of one.
     pub(super) fn damage_vote(&mut self) {
-        let Some(place) = self.take_down_to_hurt() else { return };
+        let Some(place) = self.power_off_victim() else { return };
         let votes = self.files(place, "vote-");
         let is_both = self.world.chance(30);
         let Some(one) = self.world.pick(&votes) else { return };
         for name in votes.iter().filter(|name| is_both || **name == one) {
-            self.spoil(place, name, Fault::VoteDamaged, Fault::VoteTruncated);
+            self.corrupt(place, name, Fault::VoteDamaged, Fault::VoteTruncated);
         }
         if votes.len() == 2 && !is_both {
             self.must_start.insert(place);
         } else {
-            // It cannot know whom it has voted for.
+            // The member no longer knows which candidate it voted for.
             self.world.fault(Fault::VoteLost);
             self.oracle.must_not_vote(self.cluster.id(place));
         }
-        self.hurt(place, true);
+        self.mark_degraded(place, true);
     }
 
-    /// Damages a snapshot: it costs nothing when another one and the log hold all that it held.
+    /// Corrupts a snapshot. The member must recover if another snapshot and the log together cover the same entries.
     pub(super) fn damage_snapshot(&mut self) {
-        let Some(place) = self.take_down_to_hurt() else { return };
+        let Some(place) = self.power_off_victim() else { return };
         let snapshots = self.files(place, SNAPSHOT);
         let Some(name) = self.world.pick(&snapshots) else { return };
         let floor = self.promised_floor(place, &snapshots);
-        self.spoil(place, &name, Fault::SnapshotDamaged, Fault::SnapshotTruncated);
+        self.corrupt(place, &name, Fault::SnapshotDamaged, Fault::SnapshotTruncated);
         let left = snapshots.iter().rev().find(|other| **other != name);
         let base = left.and_then(|name| index_of(name)).unwrap_or(0);
         let begins_after = self.cluster.log(place).purged.map_or(0, |purged| purged.index);
-        // By what must be true of every log, or by what this one is: a log that begins too late is no excuse.
+        // Use the earlier of where the log must start and where it does, so that compacting too far does not excuse the member.
         if base >= floor.min(begins_after) {
             self.must_start.insert(place);
         }
-        // One that is alone from now on says no more how far the log was cut.
+        // Remember this bound, because it cannot be derived again once only one snapshot remains.
         self.begins_after.insert(place, floor);
-        self.hurt(place, true);
+        self.mark_degraded(place, true);
     }
 
-    /// The log of a machine must not begin later than after this entry: the last in the older of two snapshots, or in the one
-    /// that was received from the leader; or where earlier damage has left it.
+    /// The highest index up to which a machine may have compacted its log: that of the older of its two snapshots, of a snapshot from
+    /// the leader, or of a gap left by earlier corruption.
     fn promised_floor(&self, place: usize, snapshots: &[String]) -> u64 {
         let id = self.cluster.id(place);
         let older = snapshots.iter().rev().nth(1).and_then(|name| index_of(name)).unwrap_or(0);
@@ -240,47 +240,48 @@ impl Nemesis {
         older.max(received).max(self.begins_after.get(&place).copied().unwrap_or(0))
     }
 
-    /// Damages the ledger or the archive, which the other members then repair.
-    pub(super) fn damage_store(&mut self, holds: Holds) {
+    /// Corrupts the ledger or the archive, which the member then repairs from its peers.
+    pub(super) fn damage_store(&mut self, store_kind: StoreKind) {
         if self.world.chance(50) {
-            return self.spoil_block(holds);
+            return self.corrupt_block(store_kind);
         }
-        let Some(place) = self.take_down_to_hurt() else { return };
-        let store = self.store(place, holds);
+        let Some(place) = self.power_off_victim() else { return };
+        let store = self.store(place, store_kind);
         if self.world.chance(50) {
             store.break_it();
-            self.world.fault(holds.fault(Fault::LedgerBroken, Fault::ArchiveBroken));
+            self.world.fault(store_kind.fault(Fault::LedgerBroken, Fault::ArchiveBroken));
         } else {
             store.shorten(self.world.draw(|rng| rng.u8(..)));
-            self.world.fault(holds.fault(Fault::LedgerShortened, Fault::ArchiveShortened));
+            self.world.fault(store_kind.fault(Fault::LedgerShortened, Fault::ArchiveShortened));
         }
         self.must_start.insert(place);
-        self.hurt(place, true);
+        self.mark_degraded(place, true);
     }
 
     /// Corrupts one of the newest blocks while it is in use. Only a ledger can be in sled, which cannot repair a single block.
-    fn spoil_block(&mut self, holds: Holds) {
-        let place = self.any();
-        if self.lost.contains(&place) || !self.may_hurt(place) {
+    fn corrupt_block(&mut self, store_kind: StoreKind) {
+        let place = self.pick_machine();
+        if self.lost.contains(&place) || !self.may_lose_data(place) {
             return;
         }
-        let is_repairable = holds == Holds::Archive || self.world.chance(50);
-        if self.store(place, holds).spoil(self.world.draw(|rng| rng.usize(0..8)), is_repairable) {
-            self.hurt(place, true);
+        let is_repairable = store_kind == StoreKind::Archive || self.world.chance(50);
+        if self.store(place, store_kind).corrupt(self.world.draw(|rng| rng.usize(0..8)), is_repairable) {
+            self.mark_degraded(place, true);
         }
     }
 
-    fn store(&self, place: usize, holds: Holds) -> BlockDisk {
-        match holds {
-            Holds::Ledger => self.cluster.disks(place).1,
-            Holds::Archive => self.cluster.archive(place).0,
+    fn store(&self, place: usize, store_kind: StoreKind) -> BlockDisk {
+        match store_kind {
+            StoreKind::Ledger => self.cluster.disks(place).1,
+            StoreKind::Archive => self.cluster.archive(place).0,
         }
     }
 
     /// Corrupts the leader's index and delays its rebuild. Sometimes it hits every member, so that none can take over. An index is
     /// derived from the blocks, so this loses no data.
     pub(super) fn damage_index(&self) {
-        let (leader, hits_all) = (self.cluster.leader().unwrap_or_else(|| self.any()), self.world.chance(25));
+        let (leader, hits_all) =
+            (self.cluster.leader().unwrap_or_else(|| self.pick_machine()), self.world.chance(25));
         for place in (0..self.cluster.len()).filter(|place| hits_all || *place == leader) {
             let (_, index) = self.cluster.archive(place);
             index.corrupt();
@@ -290,7 +291,7 @@ impl Nemesis {
     }
 }
 
-/// The last entry in a snapshot, which its name tells.
+/// The index of the last entry in a snapshot, parsed from its file name.
 fn index_of(snapshot: &str) -> Option<u64> {
     snapshot.strip_prefix(SNAPSHOT)?.split('-').next()?.parse().ok()
 }

@@ -1,4 +1,4 @@
-//! A leader is cut off at the moment when another one can be elected soonest, and asked what it cannot know any more.
+//! Partitions the leader, forces the earliest possible election, and checks that the old leader serves no stale read.
 
 use std::time::Duration;
 
@@ -9,11 +9,11 @@ use crate::coverage::Fault;
 use crate::process::sim_nanos;
 use crate::world::World;
 
-/// Between two reads of the leader that was cut off.
+/// The interval between reads from the partitioned leader.
 const STEP: Duration = Duration::from_millis(5);
 
 impl Nemesis {
-    /// The others start again, and know no more what they have promised to the leader.
+    /// Restarts the followers, so that they lose their in-memory record of the leader's lease, and cuts them off from the leader.
     pub(super) async fn depose(&self) {
         let Some(last) = self.cluster.leader() else { return };
         for place in (0..self.cluster.len()).filter(|place| *place != last) {
@@ -23,7 +23,7 @@ impl Nemesis {
             self.net.cut(one, other);
             self.net.cut(other, one);
         }
-        self.mend_later();
+        self.restore_links_later();
 
         let until = sim_nanos() + 2 * u64::try_from(TIMING.lease().as_nanos()).unwrap_or(u64::MAX);
         let mut has_written = false;
@@ -33,7 +33,7 @@ impl Nemesis {
                 has_written = tick(&self.cluster, &self.oracle, next, &format!("next-{until}")).await;
             }
             if has_written && self.cluster.leads(last) {
-                self.world.fault(Fault::DeposedLeaderAsked);
+                self.world.fault(Fault::DeposedLeaderRead);
                 read_at(&self.world, &self.cluster, &self.oracle, last, true, STEP).await;
             }
             World::sleep(STEP).await;

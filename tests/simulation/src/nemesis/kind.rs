@@ -1,9 +1,9 @@
-//! Kinds of trouble.
+//! The kinds of faults that the nemesis chooses from.
 
-/// A kind of trouble.
+/// One action of the nemesis. [`crate::Fault`] counts the effects that such actions had.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// Messages are lost, late, repeated.
+    /// Messages are dropped, delayed and duplicated.
     Storm,
     /// Members are cut off from each other.
     Partition,
@@ -15,49 +15,49 @@ pub enum Kind {
     Kill,
     /// A machine loses its power.
     PowerLoss,
-    /// A machine loses its power at a step of its disk.
+    /// A machine loses power during a later disk operation.
     PowerLossAtStep,
     /// All machines go down.
     AllDown,
-    /// A process stands still.
+    /// A process is paused.
     Pause,
-    /// The log is damaged.
+    /// The Raft log is corrupted.
     DamageLog,
-    /// The log loses its end, of which enough others have all.
+    /// The end of the log is truncated while a quorum of other members has the lost entries.
     CutLogEnd,
-    /// The vote is damaged.
+    /// A vote file is corrupted.
     DamageVote,
-    /// A snapshot is damaged.
+    /// A snapshot is corrupted.
     DamageSnapshot,
-    /// The ledger is damaged.
+    /// The ledger is corrupted.
     DamageLedger,
-    /// The archive is damaged.
+    /// The archive is corrupted.
     DamageArchive,
     /// The archive's index is corrupt, and cannot be rebuilt for a while.
     DamageIndex,
     /// A disk is full.
     FullDisk,
-    /// A disk gives errors.
+    /// A read or write fails with an I/O error.
     Errors,
-    /// A sync fails.
+    /// An fsync fails.
     FailedSync,
-    /// A sync takes long.
+    /// Fsyncs stall.
     StalledSync,
     /// Clocks jump and drift.
     Clocks,
-    /// Another leader is elected as soon as can be, while the one before is cut off and asked.
+    /// The leader is partitioned, and receives reads while a new one is elected.
     Depose,
     /// Leadership is handed over.
     Transfer,
     /// A member is replaced by another.
     Replace,
-    /// A member comes back wiped, under its old number.
+    /// A member restarts with an empty disk under its old node id, and is then replaced.
     WipeOld,
     /// A member falls behind so far that it needs a snapshot.
     Lag,
 }
 
-/// All of them.
+/// Every kind of fault.
 pub const KINDS: [Kind; 26] = [
     Kind::Storm,
     Kind::Partition,
@@ -88,7 +88,7 @@ pub const KINDS: [Kind; 26] = [
 ];
 
 impl Kind {
-    /// Whether it damages files.
+    /// Whether it corrupts stored data.
     pub fn is_damage(self) -> bool {
         matches!(
             self,

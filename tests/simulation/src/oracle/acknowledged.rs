@@ -1,4 +1,4 @@
-//! What was acknowledged is in the committed order, once, and does there what the caller was told.
+//! Checks that each acknowledged write is in the committed order exactly once, with the replies that the client received.
 
 use std::collections::BTreeMap;
 
@@ -7,75 +7,78 @@ use holdfast_model::{Applied, Entry, Reply, Seq};
 use super::committed::Committed;
 use crate::process::sim_nanos;
 
-/// An attempt of a caller.
+/// One attempt of a client to write.
 struct Attempt {
-    /// When it began, by the simulation's own clock, in nanoseconds.
+    /// When the client invoked it, in nanoseconds of virtual time.
     began: u64,
-    /// The last entry that was known to be complete when it began.
+    /// The last entry that a client had observed when the attempt began.
     floor: u64,
-    /// The entry that it is in, and what was answered there.
+    /// The index of the entry that contains it, and the replies that applying it produced.
     place: Option<(u64, Vec<Reply>)>,
-    /// The caller was told that nothing was applied.
+    /// Whether the client was told that the write was not applied.
     is_refused: bool,
 }
 
-/// All attempts, by the name that their requests carry.
+/// All attempts, keyed by the unique actor name that their requests carry.
 #[derive(Default)]
 pub struct Attempts {
     all: BTreeMap<String, Attempt>,
-    /// The last entry that anybody has seen the effect of.
+    /// The last entry whose effect any client has observed.
     pub floor: u64,
 }
 
 impl Attempts {
-    /// An attempt begins.
+    /// Records the start of an attempt.
     pub fn invoked(&mut self, actor: &str) {
         let attempt = Attempt { began: sim_nanos(), floor: self.floor, place: None, is_refused: false };
         self.all.insert(actor.to_owned(), attempt);
     }
 
-    /// When the last of those who ask in an entry began to; none when nobody does.
-    pub fn asked_at(&self, entry: &Entry) -> Option<u64> {
+    /// The latest invocation time of the attempts in an entry. `None` if the entry has no client request.
+    pub fn invoked_at(&self, entry: &Entry) -> Option<u64> {
         let actors = entry.requests.iter().filter_map(|request| request.actor.as_ref());
         actors.filter_map(|actor| self.all.get(actor.as_str())).map(|attempt| attempt.began).max()
     }
 
-    /// An entry was committed: each attempt in it must have begun, and been answered for nothing later.
+    /// Checks a committed entry. Each attempt in it must have been sent, not rejected, and ordered after all that preceded it in real
+    /// time.
     pub fn committed(&mut self, index: u64, entry: &Entry, applied: &Applied) -> Result<(), String> {
         let mut replies = applied.replies.iter();
         for request in &entry.requests {
             let reply = replies.next().ok_or("a request has no reply")?.clone();
             let Some(actor) = &request.actor else { continue };
             let Some(attempt) = self.all.get_mut(actor.as_str()) else {
-                return Err(format!("{actor} is committed and was never sent"));
+                return Err(format!("{actor} was committed but never sent"));
             };
             if attempt.is_refused {
-                return Err(format!("{actor} is at {index}, and was told that nothing was applied"));
+                return Err(format!("{actor} was committed at {index}, but reported as not applied"));
             }
             if index <= attempt.floor {
                 let floor = attempt.floor;
-                return Err(format!("{actor} is at {index}, and {floor} was complete before it began"));
+                return Err(format!(
+                    "{actor} was committed at {index}, but began after {floor} had completed"
+                ));
             }
-            let (at, told) = attempt.place.get_or_insert((index, Vec::new()));
+            let (at, committed_replies) = attempt.place.get_or_insert((index, Vec::new()));
             if *at != index {
-                return Err(format!("{actor} was sent once, and is at {at} and at {index}"));
+                return Err(format!("{actor} was sent once, but committed at both {at} and {index}"));
             }
-            told.push(reply);
+            committed_replies.push(reply);
         }
         Ok(())
     }
 
-    /// An attempt was told that nothing was applied.
+    /// Checks that an attempt which was reported as not applied is not in the committed order.
     pub fn not_applied(&mut self, actor: &str) -> Result<(), String> {
         let attempt = self.all.get_mut(actor).ok_or_else(|| format!("{actor} was never sent"))?;
         attempt.is_refused = true;
         match &attempt.place {
-            Some((index, _)) => Err(format!("{actor} is at {index}, and was told that nothing was applied")),
+            Some((index, _)) => Err(format!("{actor} was committed at {index}, but reported as not applied")),
             None => Ok(()),
         }
     }
 
-    /// An attempt was answered.
+    /// Checks the replies that a client received against those of the committed order.
     pub fn acknowledged(
         &mut self,
         committed: &Committed,
@@ -85,14 +88,14 @@ impl Attempts {
     ) -> Result<(), String> {
         let place = self.all.get(actor).and_then(|attempt| attempt.place.as_ref());
         let Some((index, expected)) = place else {
-            return Err(format!("{actor} was acknowledged, and nobody applied it"));
+            return Err(format!("{actor} was acknowledged, but no member applied it"));
         };
         if expected != replies {
-            return Err(format!("{actor} was told {replies:?} instead of {expected:?}"));
+            return Err(format!("{actor} received {replies:?} instead of {expected:?}"));
         }
         let made = committed.steps.get(index).and_then(|step| step.applied.records.last());
         if made.is_some_and(|last| last.seq() > applied_seq) {
-            return Err(format!("{actor} was told that {applied_seq} is applied, and made more than that"));
+            return Err(format!("{actor} was acknowledged at {applied_seq}, but wrote later records"));
         }
         self.floor = self.floor.max(*index);
         Ok(())

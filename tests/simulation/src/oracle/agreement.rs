@@ -1,4 +1,4 @@
-//! Equal index, equal entry, equal outcome, equal digest: on every member, in every life of it.
+//! Checks that each log index has the same entry, outcome and state digest on every member, across restarts.
 
 use holdfast_model::{Applied, Digest, Entry, Inventory};
 use holdfast_replica::NodeId;
@@ -6,7 +6,7 @@ use holdfast_replica::types::LogIdRecord;
 
 use super::committed::Committed;
 
-/// The member that applied an entry first.
+/// Checks the first member to apply an entry against the oracle's own replay.
 pub fn first(
     committed: &Committed,
     member: NodeId,
@@ -16,12 +16,14 @@ pub fn first(
 ) -> Result<(), String> {
     let (index, digest) = committed.last();
     if own != applied {
-        return Err(format!("member {member} at {index} did {applied:?}, a replay does {own:?}"));
+        return Err(format!(
+            "member {member} at {index} produced {applied:?}, but the replay produced {own:?}"
+        ));
     }
     same_digest(member, index, digest, state)
 }
 
-/// A member that applied what another had applied before.
+/// Checks a member that applies an entry against the first member that applied it.
 pub fn again(
     committed: &Committed,
     member: NodeId,
@@ -42,21 +44,28 @@ pub fn again(
         ));
     }
     if step.applied != *applied {
-        return Err(format!("member {member} at {} did {applied:?}, another {:?}", at.index, step.applied));
+        return Err(format!(
+            "member {member} at {} produced {applied:?}, but another produced {:?}",
+            at.index, step.applied
+        ));
     }
     same_digest(member, at.index, step.digest, state)
 }
 
-/// A state that was put in place as a whole.
+/// Checks a state that a member loaded from a snapshot.
 pub fn replaced(committed: &Committed, member: NodeId, index: u64, state: &Inventory) -> Result<(), String> {
     let (last, digest) = committed.upto(index);
     same_digest(member, last, digest, state)
 }
 
-/// A member after everything was healed.
+/// Checks that a member has the final digest after healing.
 pub fn at_end(committed: &Committed, member: NodeId, digest: Digest) -> Result<(), String> {
     let (index, expected) = committed.last();
-    if digest == expected { Ok(()) } else { Err(format!("member {member} is not as all others at {index}")) }
+    if digest == expected {
+        Ok(())
+    } else {
+        Err(format!("member {member} does not have the committed digest at {index}"))
+    }
 }
 
 fn same_digest(member: NodeId, index: u64, expected: Digest, state: &Inventory) -> Result<(), String> {
@@ -64,5 +73,5 @@ fn same_digest(member: NodeId, index: u64, expected: Digest, state: &Inventory) 
         return Ok(());
     }
     let digest = state.digest();
-    Err(format!("the digest of member {member} at {index} is {digest:?}, and should be {expected:?}"))
+    Err(format!("the digest of member {member} at {index} is {digest:?}, expected {expected:?}"))
 }

@@ -1,4 +1,4 @@
-//! The committed order: what was applied first anywhere, replayed by a single-threaded model. It judges nothing.
+//! The committed order: each entry as it was first applied on any member, replayed on a separate model. The checks compare with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use holdfast_model::{
 };
 use holdfast_replica::types::LogIdRecord;
 
-/// An entry, and what came of it here.
+/// A committed entry, with its outcome and the digest after it.
 pub struct Step {
     pub at: LogIdRecord,
     pub entry: Entry,
@@ -26,19 +26,19 @@ pub struct Committed {
     /// The newest version of each evicted record.
     newest: Fetched,
     pub steps: BTreeMap<u64, Step>,
-    /// The first and the last entry after which the state had a digest.
+    /// For each digest, the first and the last index at which the state had it.
     pub by_digest: BTreeMap<Vec<u8>, (u64, u64)>,
-    /// How rows were from an entry on.
+    /// The versions of each row, with the index from which each was current.
     rows: BTreeMap<RowKey, Vec<(u64, Option<RowView>)>>,
 }
 
-/// A digest as a key.
+/// Encodes a digest for use as a map key.
 pub fn key_of(digest: Digest) -> Vec<u8> {
     holdfast_model::codec::encode(&digest)
 }
 
 impl Committed {
-    /// Whether an entry is known.
+    /// Whether the committed order has reached `index`.
     pub fn has(&self, index: u64) -> bool {
         self.steps.keys().next_back().is_some_and(|last| index <= *last)
     }
@@ -54,7 +54,7 @@ impl Committed {
         last.map_or_else(|| (0, Inventory::new().digest()), |(index, step)| (*index, step.digest))
     }
 
-    /// The next entry; returns what it does here.
+    /// Appends and replays the next entry, and returns its outcome.
     pub fn take(&mut self, at: LogIdRecord, entry: &Entry) -> Applied {
         let last_archived = self.inventory.archive_bounds().last;
         let applied = self.inventory.apply(entry);
@@ -87,7 +87,7 @@ impl Committed {
         self.inventory.history(&self.newest)
     }
 
-    /// A row after an entry.
+    /// The state of a row after the entry at `index`.
     pub fn row_at(&self, row: &RowKey, index: u64) -> Option<&RowView> {
         let views = self.rows.get(row)?;
         let upto = views.partition_point(|(from, _)| *from <= index);

@@ -1,4 +1,4 @@
-//! The feed is the committed records, in order, with none left out, none changed, and none that is not committed.
+//! Checks that the feed delivers exactly the committed records, in order and unchanged.
 
 use std::fmt::Debug;
 
@@ -7,40 +7,40 @@ use holdfast_replica::NodeId;
 
 use super::committed::Committed;
 
-/// What a consumer was given that wants some of the records after the first sequence and up to the second, in the form that
-/// `formed` gives them.
+/// Checks that `records` are the committed records in `(after, upto]` that match `wants`. `convert` converts a committed record to the
+/// type that the consumer received.
 pub fn check<T: PartialEq + Debug>(
     committed: &Committed,
     (after, upto): (Seq, Seq),
     records: &[T],
     wants: impl Fn(&Record) -> bool,
-    formed: impl Fn(&Record) -> T,
+    convert: impl Fn(&Record) -> T,
 ) -> Result<(), String> {
     let place = |seq: Seq| usize::try_from(seq.0).map_err(|error| error.to_string());
     let last = committed.records.len() as u64;
     if upto.0 > last || after > upto {
         return Err(format!(
-            "a consumer was given records after {after} and up to {upto}, and {last} is the last"
+            "a consumer received records after {after} up to {upto}, but the ledger ends at {last}"
         ));
     }
     let expected = committed.records[place(after)?..place(upto)?].iter().filter(|record| wants(record));
     let mut given = records.iter();
     for expected in expected {
         match given.next() {
-            None => return Err(format!("record {} was left out", expected.seq())),
-            Some(record) if *record != formed(expected) => {
-                return Err(format!("{record:?} was given out instead of {expected:?}"));
+            None => return Err(format!("record {} was skipped", expected.seq())),
+            Some(record) if *record != convert(expected) => {
+                return Err(format!("{record:?} was delivered instead of {expected:?}"));
             }
             Some(_) => {}
         }
     }
     match given.next() {
         None => Ok(()),
-        Some(record) => Err(format!("{record:?} was given out twice, or to whom does not want it")),
+        Some(record) => Err(format!("{record:?} was delivered twice, or does not match the filter")),
     }
 }
 
-/// All that a member has at the end.
+/// Checks a member's whole retained ledger at the end of a simulation.
 pub fn whole(committed: &Committed, member: NodeId, records: &[Record]) -> Result<(), String> {
     let Some(first) = records.first() else { return Ok(()) };
     let last = records.last().map_or(Seq(0), Record::seq);

@@ -1,13 +1,13 @@
-//! The invariants of the model after every entry: those of its own tests, each of which is a file of its own there.
+//! Checks the model's invariants, from `holdfast_oracles::invariants`, after every entry.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_model::{Applied, Entry, Inventory};
 use holdfast_oracles::invariants::Witness;
 
-use crate::process::said;
+use crate::process::panic_message;
 
-/// They are looked at from outside, one entry after the other.
+/// Turns the first panic of the invariant checker into an error, and skips all later entries.
 #[derive(Default)]
 pub struct Invariants {
     witness: Witness,
@@ -15,7 +15,7 @@ pub struct Invariants {
 }
 
 impl Invariants {
-    /// The state after the next entry.
+    /// Checks the state after the next entry.
     pub fn check(&mut self, inventory: &Inventory, entry: &Entry, applied: &Applied) -> Result<(), String> {
         if self.is_over {
             return Ok(());
@@ -23,7 +23,7 @@ impl Invariants {
         let look = AssertUnwindSafe(|| self.witness.look(inventory, entry, applied));
         catch_unwind(look).map_err(|panic| {
             self.is_over = true;
-            said(panic.as_ref())
+            panic_message(panic.as_ref())
         })
     }
 }

@@ -23,7 +23,7 @@ pub fn check(entry: &Entry, applied: &Applied, is_stale: bool) -> Result<(), Str
     if is_right && applied.replies.len() == entry.requests.len() {
         return Ok(());
     }
-    Err(format!("{entry:?} (stale: {is_stale}) was answered with {:?}", applied.replies))
+    Err(format!("{entry:?} (stale: {is_stale}) got the response {:?}", applied.replies))
 }
 
 /// The entry and its outcome without look-ups and trims of the archive. A stale entry only advances time, and the leader proposes

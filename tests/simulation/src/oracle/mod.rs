@@ -1,7 +1,7 @@
-//! What must be true, watched from outside of the workload: one file for each thing.
+//! The simulation's correctness checks, one per module.
 //!
-//! Every member's every step is seen through [`Eyes`]. The first member that applies an entry makes it part of the
-//! committed order, which is replayed here by a single-threaded model; what all others do is held against that.
+//! An [`Observer`] reports every entry that a member applies. The first member to apply an entry adds it to the committed order, which
+//! the oracle replays on its own model. All other members, and all client responses, are compared with that replay.
 
 mod acknowledged;
 mod agreement;
@@ -52,7 +52,7 @@ use votes::Votes;
 /// A leadership transfer this soon after a check of the target's archive counts as a handover.
 const HANDOVER_NANOS: u64 = 200_000_000;
 
-/// The checks of one simulation. Cheap to clone: a handle.
+/// A cheaply cloneable handle to the checks of one simulation.
 #[derive(Clone)]
 pub struct Oracle(Arc<Inner>);
 
@@ -71,18 +71,18 @@ struct Inner {
     ready_successor: Mutex<Option<(NodeId, u64)>>,
 }
 
-/// What a read saw.
-pub struct Sight {
-    /// The state that it was read from.
+/// The result of reading one row.
+pub struct RowRead {
+    /// The digest of the state that served the read.
     pub digest: Digest,
-    /// Its last record.
+    /// The sequence number of that state's last record.
     pub seq: Seq,
-    /// The row that was looked at, and what was seen of it.
+    /// The key of the row, and the value that was read.
     pub row: (RowKey, Option<RowView>),
 }
 
 impl Oracle {
-    /// The checks of a simulation that has not begun. Only a seed with a storefront has `shelves`.
+    /// Creates the checks for a new simulation. Only a seed with a storefront has `shelves`.
     pub fn new(world: World, shelves: Option<Vec<Shelf>>) -> Self {
         Self(Arc::new(Inner {
             world,
@@ -99,12 +99,12 @@ impl Oracle {
         }))
     }
 
-    /// Watches one member.
-    pub fn eyes(&self, member: NodeId) -> Arc<Eyes> {
-        Arc::new(Eyes { oracle: self.clone(), member })
+    /// Creates the observer that reports one member's applied entries to this oracle.
+    pub fn observer(&self, member: NodeId) -> Arc<Observer> {
+        Arc::new(Observer { oracle: self.clone(), member })
     }
 
-    /// Looks at the committed state and its movements.
+    /// Passes the committed state and its movements to `look`.
     pub fn look<T>(&self, look: impl FnOnce(&Inventory, &[Movement]) -> T) -> T {
         let committed = self.0.committed.lock();
         look(&committed.inventory, &committed.movements)
@@ -121,26 +121,26 @@ impl Oracle {
         self.0.committed.lock().last()
     }
 
-    /// Every record that was applied anywhere.
+    /// The sequence number of the last record that any member has applied.
     pub fn last_seq(&self) -> Seq {
         self.0.committed.lock().inventory.last_seq()
     }
 
-    /// A caller is about to send requests that all say that `actor` asked.
+    /// Records that a client is about to send requests with this unique `actor`.
     pub fn invoked(&self, actor: &str) {
         self.0.attempts.lock().invoked(actor);
     }
 
-    /// A caller was told what became of its requests.
+    /// Checks the replies that a client received for its write.
     pub fn acknowledged(&self, actor: &str, replies: &[Reply], applied_seq: Seq) {
         let committed = self.0.committed.lock();
         let checked = self.0.attempts.lock().acknowledged(&committed, actor, replies, applied_seq);
-        self.judge("acknowledged", checked);
+        self.report_if_failed("acknowledged", checked);
     }
 
-    /// A caller was told that none of its requests was applied.
+    /// Checks a write that the client was told was not applied.
     pub fn not_applied(&self, actor: &str) {
-        self.judge("acknowledged", self.0.attempts.lock().not_applied(actor));
+        self.report_if_failed("acknowledged", self.0.attempts.lock().not_applied(actor));
     }
 
     /// A member could not look up an id. The nemesis always leaves a copy of each record, so that must be temporary.
@@ -164,32 +164,32 @@ impl Oracle {
         Some(RecordRead { id, digest: self.last().1 })
     }
 
-    /// That read saw `view` in a state with `digest`.
+    /// Checks a read from [`Self::begin_record_read`], which saw `view` in a state with `digest`.
     pub fn record_read(&self, read: &RecordRead, digest: Digest, view: Option<&RecordView>) {
         self.0.world.cover(|coverage| coverage.count(RECORD_READS, 1));
-        self.judge("archive", archive::read(&self.0.committed.lock(), read, digest, view));
+        self.report_if_failed("archive", archive::read(&self.0.committed.lock(), read, digest, view));
     }
 
     /// Checks each member's retained archive blocks after healing.
     pub fn archives_at_end(&self, members: &[(NodeId, Vec<Bytes>)]) {
-        self.judge("archive", archive::at_end(&self.0.committed.lock(), members));
+        self.report_if_failed("archive", archive::at_end(&self.0.committed.lock(), members));
     }
 
-    /// A read begins: what it must see at least.
+    /// The lowest log index that a linearizable read may reflect if it begins now.
     pub fn read_began(&self) -> u64 {
         self.0.attempts.lock().floor
     }
 
-    /// A read that had to be up to date with all that was acknowledged before it began, when `floor` was known.
-    pub fn read(&self, floor: Option<u64>, sight: &Sight) {
+    /// Checks a read. For a linearizable read, `floor` is the result of [`Self::read_began`]. Without it the read may be stale.
+    pub fn read(&self, floor: Option<u64>, row_read: &RowRead) {
         self.0.world.cover(|coverage| coverage.count("reads checked", 1));
         let committed = self.0.committed.lock();
-        let checked = real_time::read(&committed, &mut self.0.attempts.lock(), floor, sight);
-        self.judge("real_time", checked);
+        let checked = real_time::read(&committed, &mut self.0.attempts.lock(), floor, row_read);
+        self.report_if_failed("real_time", checked);
     }
 
-    /// A consumer of the feed that had all up to `after` was given what it `wants` of all up to `upto`.
-    pub fn fed(
+    /// Checks the records that a feed consumer with the filter `wants` received for the range `(after, upto]`.
+    pub fn feed_delivered(
         &self,
         after: Seq,
         upto: Seq,
@@ -198,22 +198,22 @@ impl Oracle {
     ) {
         self.0.world.cover(|coverage| coverage.count("feed records checked", records.len() as u64));
         let committed = self.0.committed.lock();
-        let formed = |record: &Record| holdfast_api::Record::from(record);
-        let checked = feed::check(&committed, (after, upto), records, wants, formed);
-        self.judge("feed", checked);
+        let convert = |record: &Record| holdfast_api::Record::from(record);
+        let checked = feed::check(&committed, (after, upto), records, wants, convert);
+        self.report_if_failed("feed", checked);
     }
 
-    /// A member sends a message to another.
-    pub fn asks(&self, from: NodeId, request: &[u8]) {
+    /// Checks an outgoing request: a member that has lost data must not campaign.
+    pub fn request_sent(&self, from: NodeId, request: &[u8]) {
         let votes = self.0.votes.lock();
         if !votes.is_anybody_damaged() {
             return;
         }
         let checked = holdfast_model::codec::decode(request)
             .map_err(|error| error.to_string())
-            .and_then(|envelope| votes.asks(from, &envelope));
+            .and_then(|envelope| votes.request_sent(from, &envelope));
         drop(votes);
-        self.judge("votes", checked);
+        self.report_if_failed("votes", checked);
     }
 
     /// The highest term in which a member has voted or followed.
@@ -221,16 +221,16 @@ impl Oracle {
         self.0.votes.lock().promised(member)
     }
 
-    /// A member has responded to a request, which it began to handle after it had promised the term `before`.
-    pub fn heard(&self, to: NodeId, before: u64, envelope: &Envelope, answer: &PeerResponse) {
-        let checked = self.0.votes.lock().heard(to, before, envelope, answer);
-        self.judge("votes", checked);
-        self.count_handover(to, answer);
+    /// Checks a member's response to a peer. `before` is the highest term that it had promised when the request arrived.
+    pub fn response_sent(&self, to: NodeId, before: u64, envelope: &Envelope, response: &PeerResponse) {
+        let checked = self.0.votes.lock().response_sent(to, before, envelope, response);
+        self.report_if_failed("votes", checked);
+        self.count_handover(to, response);
     }
 
-    fn count_handover(&self, member: NodeId, answer: &PeerResponse) {
+    fn count_handover(&self, member: NodeId, response: &PeerResponse) {
         let mut ready = self.0.ready_successor.lock();
-        match answer {
+        match response {
             PeerResponse::ArchiveHealth(health) if health.is_ready => *ready = Some((member, sim_nanos())),
             PeerResponse::TransferTaken
                 if ready.take().is_some_and(|(to, at)| to == member && sim_nanos() - at < HANDOVER_NANOS) =>
@@ -241,27 +241,27 @@ impl Oracle {
         }
     }
 
-    /// A member has lost a part of its log that may have been acknowledged: it must not vote before it has caught up with
-    /// all that is committed now.
+    /// Records that a member has lost log entries that it may have acknowledged. It must not vote until it has applied everything that
+    /// is committed now.
     pub fn damaged(&self, member: NodeId) {
         let floor = self.last().0;
         self.0.votes.lock().damaged(member, floor);
     }
 
-    /// A member has lost its directory, or all that it knew of its votes, and must never vote again under its number.
+    /// Records that a member has lost its data directory or its vote files. It must never vote again under its node id.
     pub fn must_not_vote(&self, member: NodeId) {
         self.0.votes.lock().damaged(member, u64::MAX);
     }
 
-    /// A member that came up again: how it stands at the end.
+    /// Checks a member's digest and ledger after healing.
     pub fn at_end(&self, member: NodeId, digest: Digest, records: &[Record]) {
         let committed = self.0.committed.lock();
         let checked = agreement::at_end(&committed, member, digest)
             .and_then(|()| feed::whole(&committed, member, records));
-        self.judge("agreement", checked);
+        self.report_if_failed("agreement", checked);
     }
 
-    fn judge(&self, check: &'static str, checked: Result<(), String>) {
+    fn report_if_failed(&self, check: &'static str, checked: Result<(), String>) {
         if let Err(what) = checked {
             self.0.world.report(check, what);
         }
@@ -272,13 +272,13 @@ impl Oracle {
         self.0.votes.lock().caught_up(member, at.index);
         if committed.has(at.index) {
             let checked = agreement::again(&committed, member, at, entry, applied, state);
-            return self.judge("agreement", checked);
+            return self.report_if_failed("agreement", checked);
         }
         let bounds = committed.inventory.archive_bounds();
         let own = committed.take(at, entry);
-        self.judge("agreement", agreement::first(&committed, member, &own, applied, state));
+        self.report_if_failed("agreement", agreement::first(&committed, member, &own, applied, state));
         let is_stale = lookup::is_stale(entry, bounds.covered);
-        self.judge("archive", lookup::check(entry, applied, is_stale));
+        self.report_if_failed("archive", lookup::check(entry, applied, is_stale));
         let attached = lookup::of(entry).map_or(0, |lookup| lookup.found.len());
         let (entry, applied) = &lookup::strip(entry, applied, is_stale);
         let retried = self.0.one_effect.lock().check((at.index, committed.inventory.now()), entry, applied);
@@ -291,30 +291,30 @@ impl Oracle {
                 coverage.count(ARCHIVE_TRIMS, 1);
             }
         });
-        self.judge("one_effect", retried.map(drop));
+        self.report_if_failed("one_effect", retried.map(drop));
         if let Some(shelves) = &self.0.shelves {
-            // The naive model has no storefront commands, so the goods judge the replies.
+            // The naive model has no storefront commands, so the shelf oracle checks the replies instead.
             let mut shelves = shelves.lock();
-            self.judge("shelf", shelves.check(&committed.inventory, entry, applied));
+            self.report_if_failed("shelf", shelves.check(&committed.inventory, entry, applied));
             let situations = std::mem::take(&mut shelves.front.situations);
             self.0.world.cover(|coverage| {
                 situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
             });
         } else {
-            self.judge("replies", self.0.replies.lock().check(entry, applied));
+            self.report_if_failed("replies", self.0.replies.lock().check(entry, applied));
         }
-        self.judge("sequence", sequence::check(&committed, &own));
+        self.report_if_failed("sequence", sequence::check(&committed, &own));
         let invariants = match self.0.shelves {
             Some(_) => self.0.storefront_ledger.lock().check(&committed.history(), applied),
             None => self.0.invariants.lock().check(&committed.inventory, entry, applied),
         };
-        self.judge("invariants", invariants);
+        self.report_if_failed("invariants", invariants);
         let mut attempts = self.0.attempts.lock();
-        self.judge("real_time", attempts.committed(at.index, entry, applied));
-        let asked_at = attempts.asked_at(entry);
+        self.report_if_failed("real_time", attempts.committed(at.index, entry, applied));
+        let invoked_at = attempts.invoked_at(entry);
         drop(attempts);
         let now = committed.inventory.now();
-        self.judge("time", self.0.time.lock().check(now, asked_at, sim_nanos()));
+        self.report_if_failed("time", self.0.time.lock().check(now, invoked_at, sim_nanos()));
         self.count(entry, applied);
     }
 
@@ -348,7 +348,7 @@ fn verdict_on(command: &Command, reply: &Reply) -> Option<&'static str> {
     }
 }
 
-/// The first word that a value is written with.
+/// The variant name from a value's `Debug` output, followed by the name of its action if it has one.
 fn name_of(value: &impl std::fmt::Debug) -> String {
     let text = format!("{value:?}");
     let name = text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
@@ -362,13 +362,13 @@ fn name_of(value: &impl std::fmt::Debug) -> String {
     }
 }
 
-/// Sees what one member does.
-pub struct Eyes {
+/// Reports the entries and snapshots that one member applies to the oracle.
+pub struct Observer {
     oracle: Oracle,
     member: NodeId,
 }
 
-impl ApplyObserver for Eyes {
+impl ApplyObserver for Observer {
     fn applied(&self, at: LogIdRecord, entry: &Entry, applied: &Applied, state: &Inventory) {
         let numbers = [self.member, at.index, at.term, state.last_seq().0];
         self.oracle.0.world.trace(&numbers, || {
@@ -383,7 +383,7 @@ impl ApplyObserver for Eyes {
             format!("n{} has the state at {index}, up to {}", self.member, state.last_seq())
         });
         let checked = agreement::replaced(&self.oracle.0.committed.lock(), self.member, index, state);
-        self.oracle.judge("agreement", checked);
+        self.oracle.report_if_failed("agreement", checked);
         self.oracle.0.votes.lock().caught_up(self.member, index);
     }
 }

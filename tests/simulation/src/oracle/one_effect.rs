@@ -85,7 +85,7 @@ impl OneEffect {
                 }
                 if (&first.command, first.key) == (&request.command, request.key) {
                     if !is_valid_for_retry(id, reply) {
-                        return Err(format!("the retry {request:?} was answered with {reply:?}"));
+                        return Err(format!("the retry {request:?} got the response {reply:?}"));
                     }
                     retried.push(id.kind());
                 }

@@ -1,19 +1,18 @@
-//! Reads and writes take effect between their beginning and their end: a read sees all that was complete when it began,
-//! nothing that was never committed, and nothing older than what another read saw before it began. (Of writes, the file
-//! `acknowledged` looks at the same.)
+//! Checks that reads are linearizable. A read reflects every write that completed before it began, sees only committed states, and is
+//! no older than any read that completed before it began. `acknowledged` checks the real-time order of writes.
 
-use super::Sight;
+use super::RowRead;
 use super::acknowledged::Attempts;
 use super::committed::{Committed, key_of};
 
-/// A read; one without a floor may be stale, but not wrong.
+/// Checks one read. A read without a `floor` may be stale, but must still show a committed state.
 pub fn read(
     committed: &Committed,
     attempts: &mut Attempts,
     floor: Option<u64>,
-    sight: &Sight,
+    row_read: &RowRead,
 ) -> Result<(), String> {
-    let Sight { digest, seq, row: (row, view) } = sight;
+    let RowRead { digest, seq, row: (row, view) } = row_read;
     let at = if seq.0 == 0 && committed.upto(0).1 == *digest {
         (0, committed.steps.keys().next().map_or(0, |first| first - 1))
     } else {
@@ -22,7 +21,7 @@ pub fn read(
     };
     if floor.is_some_and(|floor| at.1 < floor) {
         let floor = floor.unwrap_or_default();
-        return Err(format!("a read saw entry {} when {floor} was complete before it began", at.1));
+        return Err(format!("a read saw entry {} although {floor} had completed before it began", at.1));
     }
     let expected = committed.row_at(row, at.0);
     if expected != view.as_ref() {

@@ -1,4 +1,5 @@
-//! Replies and records are those of the naive model, which shares no code with the real one, replaying the committed order.
+//! Checks replies and records against the naive reference model, which replays the committed order and shares no logic with the real
+//! one.
 //!
 //! The naive model has no archive. With unbounded dedup tables it remembers every id for at least a
 //! minute, which is longer than clients run, so the archive must make no difference to any reply.
@@ -26,7 +27,7 @@ impl Replies {
         for ((reply, expected), request) in replies {
             from_naive(expected, reply);
             if reply != expected {
-                return Err(format!("{request:?} was answered with {reply:?} instead of {expected:?}"));
+                return Err(format!("{request:?} got the response {reply:?} instead of {expected:?}"));
             }
         }
         if applied.records != expected.records || applied.trim_before != expected.trim_before {

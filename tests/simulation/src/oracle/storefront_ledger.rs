@@ -1,5 +1,5 @@
-//! The invariants of a storefront seed. The ledger alone gives every row's balances, with its committed, blocked and incoming
-//! stock, and every order's status. The model's own replay and audit must agree.
+//! The invariants of a storefront seed. It rebuilds every row's balances (including committed, blocked and incoming stock) and every
+//! order's status from the ledger, and compares them with the state. The model's own replay and audit must agree.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use holdfast_model::{
     Record, Replay, RowKey, Seq, TransferId,
 };
 
-/// The ledger so far.
+/// The state rebuilt from the ledger so far.
 #[derive(Default)]
 pub struct StorefrontLedger {
     rows: BTreeMap<RowKey, Balances>,
@@ -108,7 +108,7 @@ impl StorefrontLedger {
     }
 }
 
-/// The change in available and in reserved.
+/// The change that a movement makes to its row's available and reserved quantities.
 fn effect(movement: &Movement) -> (i64, i64) {
     use MovementKind as Kind;
     let qty = movement.qty;

@@ -1,45 +1,49 @@
-//! Cluster time goes on no faster than time does, whoever leads, however often that changes, and whatever wall clocks say. So
-//! no hold is over before it was kept for as long as was asked: it ends when cluster time has come to its deadline, as
-//! the file `replies` sees to.
+//! Checks that cluster time never advances faster than real time, despite leader changes and wall-clock jumps. `replies` checks that a
+//! hold expires at its deadline in cluster time, so together they show that no hold expires before its TTL.
 
 use holdfast_model::ClusterTime;
 
-/// Steady clocks go too fast, or too slow, by up to so many parts of a million.
+/// The maximum drift of a monotonic clock in either direction, in parts per million.
 pub const MAX_DRIFT_PPM: i64 = 40_000;
 
 const MILLION: i128 = 1_000_000;
 
-/// Stamps are whole milliseconds, of which a clock may be at the end when it gives one and at the beginning when it gives the
-/// next; and its own nanoseconds are whole as well.
+/// The tolerance for rounding: up to a millisecond because entry timestamps are whole milliseconds, and a little more because drifting
+/// clocks round to whole nanoseconds.
 const ROUNDING_NANOS: i128 = 1_001_000;
 
-/// How far cluster time may be.
+/// The upper bound on cluster time.
 #[derive(Default)]
 pub struct Time {
-    /// How far cluster time was ahead of the fastest clock, in nanoseconds, when it was so least: both began at once.
+    /// The smallest lead of cluster time over the fastest possible clock so far, in nanoseconds. Both start at zero.
     least_ahead: i128,
 }
 
-/// What the fastest clock shows.
+/// The reading of a clock with maximum drift after `nanos` of virtual time.
 fn fastest(nanos: u64) -> i128 {
     i128::from(nanos) * (MILLION + i128::from(MAX_DRIFT_PPM)) / MILLION
 }
 
 impl Time {
-    /// An entry was applied first at `applied_at`, and it was `now` in the cluster then. What is in it was asked at `asked_at`
-    /// at the latest; none when nobody asked for it. Times are the simulation's own, in nanoseconds.
-    pub fn check(&mut self, now: ClusterTime, asked_at: Option<u64>, applied_at: u64) -> Result<(), String> {
+    /// Checks the cluster time `now` of an entry that was first applied at `applied_at`. `invoked_at` is when its latest client request
+    /// was invoked, if it has any. Both are nanoseconds of virtual time.
+    pub fn check(
+        &mut self,
+        now: ClusterTime,
+        invoked_at: Option<u64>,
+        applied_at: u64,
+    ) -> Result<(), String> {
         let now_nanos = i128::from(now.0) * MILLION;
         let too_far = now_nanos - fastest(applied_at) - self.least_ahead - ROUNDING_NANOS;
         if too_far > 0 {
             return Err(format!(
-                "cluster time is {} ms, and that is {} ms too far",
+                "cluster time is {} ms, which is {} ms ahead of its upper bound",
                 now.0,
                 too_far / MILLION + 1
             ));
         }
-        if let Some(asked_at) = asked_at {
-            self.least_ahead = self.least_ahead.min(now_nanos - fastest(asked_at));
+        if let Some(invoked_at) = invoked_at {
+            self.least_ahead = self.least_ahead.min(now_nanos - fastest(invoked_at));
         }
         Ok(())
     }

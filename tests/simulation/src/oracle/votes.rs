@@ -1,44 +1,45 @@
-//! One vote a term, kept over every crash; and none from a member that has lost what it may have acknowledged.
+//! Checks Raft's election safety: one vote per member and term, across crashes, and none from a member that has lost acknowledged
+//! data.
 
 use std::collections::BTreeMap;
 
 use holdfast_replica::NodeId;
 use holdfast_replica::transport::message::{AppendResponse, Envelope, PeerRequest, PeerResponse};
 
-/// What members have promised.
+/// The votes and terms observed in peer messages.
 #[derive(Default)]
 pub struct Votes {
-    /// Whom a member voted for in a term.
+    /// The candidate that each member voted for in each term.
     given: BTreeMap<(NodeId, u64), NodeId>,
     /// The highest term in which a member voted or followed.
     promised: BTreeMap<NodeId, u64>,
-    /// Who has lost something, and the entry that must be applied before it may vote.
+    /// The members that have lost data, each with the index that it must apply before it may vote.
     damaged: BTreeMap<NodeId, u64>,
-    /// Who led in a term, as followers were told.
+    /// The leader of each term, according to the appends that followers accepted.
     leaders: BTreeMap<u64, NodeId>,
 }
 
 impl Votes {
-    /// A member has lost a part of its log.
+    /// Records that a member has lost log entries, and must not vote until it has applied `floor`.
     pub fn damaged(&mut self, member: NodeId, floor: u64) {
         let known = self.damaged.entry(member).or_default();
         *known = (*known).max(floor);
     }
 
-    /// A member has applied an entry.
+    /// Lets a member that lost data vote again once `index` has reached its floor.
     pub fn caught_up(&mut self, member: NodeId, index: u64) {
         if self.damaged.get(&member).is_some_and(|floor| index >= *floor) {
             self.damaged.remove(&member);
         }
     }
 
-    /// Whether anybody has lost something that is not made good.
+    /// Whether any member has lost data and not caught up yet.
     pub fn is_anybody_damaged(&self) -> bool {
         !self.damaged.is_empty()
     }
 
-    /// A member sends a message.
-    pub fn asks(&self, from: NodeId, envelope: &Envelope) -> Result<(), String> {
+    /// Checks that a member which requests a vote is allowed to take part in elections.
+    pub fn request_sent(&self, from: NodeId, envelope: &Envelope) -> Result<(), String> {
         match &envelope.ask {
             PeerRequest::Vote(_) => self.may_vote(from),
             _ => Ok(()),
@@ -50,16 +51,16 @@ impl Votes {
         self.promised.get(&member).copied().unwrap_or_default()
     }
 
-    /// A member has responded to a request, which it began to handle after it had promised the term `before`. Responses to
-    /// concurrent requests may leave in any order, as a heartbeat's does before that of an append that waits for the disk.
-    pub fn heard(
+    /// Checks a member's response. `before` is the highest term that it had promised when the request arrived. The current term would
+    /// be too strict, because responses can be reordered: a heartbeat's overtakes that of an append that waits for the disk.
+    pub fn response_sent(
         &mut self,
         to: NodeId,
         before: u64,
         envelope: &Envelope,
-        answer: &PeerResponse,
+        response: &PeerResponse,
     ) -> Result<(), String> {
-        match (&envelope.ask, answer) {
+        match (&envelope.ask, response) {
             (PeerRequest::Vote(ask), PeerResponse::Vote { granted: true, .. }) => {
                 self.voted(to, ask.vote.term, ask.vote.node)?;
                 self.promise(to, before, ask.vote.term)
@@ -92,7 +93,7 @@ impl Votes {
         match self.damaged.get(&member) {
             None => Ok(()),
             Some(floor) => Err(format!(
-                "member {member} takes part in a vote, and has not made good its loss up to {floor}"
+                "member {member} takes part in an election before recovering its log up to {floor}"
             )),
         }
     }

@@ -11,7 +11,7 @@ use holdfast_oracles::sequence::{hold, order, transfer};
 use proptest::prelude::*;
 
 use super::shop::{
-    Shop, confirmed, keyed, lines, one, pay, place, reserve, sale, take_back, transfer_at_once,
+    Shop, confirmed, keyed, lines, one, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
 use crate::mixed::generator::parsed;
 use crate::mixed::{check_encodings, copy, keyless};
@@ -62,7 +62,7 @@ fn samples() -> Vec<(&'static str, Vec<Request>)> {
         ("hold", all(&confirmed(hold(1)))),
         ("block", all(&block)),
         ("order", all(&[place(3), pay(order(3), false)])),
-        ("deferred-order", [all(&deferred), all(&[take_back(order(4), "r1")])].concat()),
+        ("deferred-order", [all(&deferred), all(&[return_goods(order(4), "r1")])].concat()),
         ("transfer", all(&[transfer_at_once(5)])),
         ("delivery", all(&delivery)),
         ("key", vec![keyed("k1", sale(None))]),
@@ -90,7 +90,7 @@ fn late_requests() -> Vec<Request> {
         vec![Command::Confirm { hold: hold(1), lines: None, reacquire: true }, reserve(hold(3))];
     for order in [order(3), order(4)] {
         let cancel = Command::Order { order, action: OrderAction::Cancel { reason: None } };
-        commands.extend([pay(order, true), take_back(order, "r2"), cancel]);
+        commands.extend([pay(order, true), return_goods(order, "r2"), cancel]);
     }
     commands
         .extend([5, 6].map(|number| Command::CancelTransfer { transfer: transfer(number), reason: None }));
@@ -198,7 +198,7 @@ proptest! {
     }
 
     #[test]
-    fn a_corrupt_snapshot_with_an_archive_tail_is_never_taken_for_another_state(
+    fn a_corrupt_snapshot_never_restores_a_different_archive_tail(
         edits in edits(),
         from_end in 1..=2_usize,
     ) {

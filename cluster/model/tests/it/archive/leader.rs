@@ -1,4 +1,4 @@
-//! The replica's part of the archive, with maps instead of files.
+//! An in-memory stand-in for the archive storage that the replica provides.
 
 use std::collections::BTreeMap;
 

@@ -8,7 +8,7 @@ use holdfast_oracles::sequence::{hold, order, transfer};
 use uuid::Builder;
 
 use super::shop::{
-    Shop, configure, confirmed, keyed, pay, place, reserve, sale, take_back, transfer_at_once,
+    Shop, configure, confirmed, keyed, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
 use crate::mixed::generator::parsed;
 use crate::mixed::{copy, keyless};
@@ -153,7 +153,7 @@ fn an_archived_order_can_be_paid_late_and_returned_once() {
     let mut shop = Shop::without_memory();
     shop.run([place(1)]);
     shop.now_ms = 1000;
-    for command in [pay(order(1), true), take_back(order(1), "r1")] {
+    for command in [pay(order(1), true), return_goods(order(1), "r1")] {
         for is_retry in [false, true] {
             shop.settle();
             assert_eq!(shop.inventory.order(order(1)), None);
@@ -162,7 +162,10 @@ fn an_archived_order_can_be_paid_late_and_returned_once() {
         }
     }
     shop.settle();
-    assert!(matches!(shop.send(keyless(take_back(order(1), "r2"))).result, Err(Refusal::OverReturn { .. })));
+    assert!(matches!(
+        shop.send(keyless(return_goods(order(1), "r2"))).result,
+        Err(Refusal::OverReturn { .. })
+    ));
     assert_eq!(shop.units_gone(), 0);
 }
 
@@ -187,10 +190,10 @@ fn a_version_in_the_tail_overrides_an_older_attached_one() {
     let mut shop = Shop::without_memory();
     shop.run([place(1), pay(order(1), false)]);
     shop.settle();
-    let second = vec![keyless(take_back(order(1), "r2"))];
+    let second = vec![keyless(return_goods(order(1), "r2"))];
     let in_flight = shop.entry(second.clone(), Some(shop.look_up(&second)));
 
-    shop.run([take_back(order(1), "r1")]);
+    shop.run([return_goods(order(1), "r1")]);
     let replies = shop.inventory.apply(&in_flight).replies;
     assert!(matches!(replies[0].result, Err(Refusal::OverReturn { .. })), "{replies:?}");
 }

@@ -1,4 +1,4 @@
-//! One row and a leader whose archive is always up to date, for tests of single rules.
+//! A fixture for tests of single archive rules: one item in two stores, and a leader whose archive is always up to date.
 
 use holdfast_model::{
     ARCHIVE_VERSION, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, ConfigChange, Entry,
@@ -69,7 +69,7 @@ impl Shop {
         }
     }
 
-    /// One entry evicts what is due, and a second drops it from the archive tail.
+    /// Applies two ticks. The first evicts the records that are due, and the second drops them from the archive tail.
     pub fn settle(&mut self) {
         self.run([Command::Tick]);
         self.run([Command::Tick]);
@@ -124,7 +124,7 @@ pub fn pay(order: OrderId, reacquire: bool) -> Command {
     Command::Order { order, action: OrderAction::Pay { payment, outcome, amount: None, reacquire } }
 }
 
-pub fn take_back(order: OrderId, id: &str) -> Command {
+pub fn return_goods(order: OrderId, id: &str) -> Command {
     Command::Order { order, action: OrderAction::Return(Box::new(ReturnRequest::new(parsed(id), lines()))) }
 }
 

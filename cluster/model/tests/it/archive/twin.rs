@@ -28,7 +28,7 @@ const MAX_EVICTED_PER_ENTRY: u64 = 30;
 /// The most memory that the hold of an order accounts for, with a line on each of the 12 rows.
 const MAX_HOLD_BYTES: u64 = 160 + 16 * 12;
 
-/// How often the runs reached the cases that they exist for.
+/// Counts how often the runs reached each case that the tests must cover.
 #[derive(Debug, Default)]
 struct Coverage {
     retries: u64,

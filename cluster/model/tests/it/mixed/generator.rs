@@ -74,7 +74,7 @@ impl Generator {
         Command::SetGroup { group, stores: (0..self.rng.u8(..6)).map(|_| self.store()).collect() }
     }
 
-    /// True once in `times`.
+    /// Returns true with a probability of one in `times`.
     pub fn chance(&mut self, times: u32) -> bool {
         self.rng.u32(..times) == 0
     }

@@ -1,5 +1,5 @@
 //! Random sequences that mix the commands of all model versions, alone and in atomic batches. Half of them are raised from
-//! version 5 to version 7 on the way.
+//! version 5 to version 7 partway through.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
 //! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands with
@@ -63,7 +63,7 @@ impl Run {
         Entry { stamp: self.now, utc_offset_ms: Some(0), requests }
     }
 
-    /// An entry that only expires and evicts what `entry` does before its commands run.
+    /// An entry of ticks that expires and evicts the same records as `entry` does before its commands run.
     fn ticks_for(&self, entry: &Entry) -> Entry {
         self.entry(vec![keyless(Command::Tick); entry.requests.len()])
     }
@@ -312,7 +312,7 @@ fn play(seed: u64) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_state_agrees_after_every_entry_of_a_random_sequence() {
+fn leader_follower_and_restored_states_agree_after_every_entry() {
     let reached: BTreeSet<String> = (0..SEEDS).flat_map(play).collect();
 
     let movements = MovementKind::all().map(|kind| format!("{kind:?}"));

@@ -1,4 +1,4 @@
-//! Everything that a reader can see of a state, and a feed consumer that must arrive at the same from the ledger alone.
+//! The results of every read of a state, and a feed consumer that must derive the same stock levels from the ledger alone.
 
 use std::collections::BTreeMap;
 

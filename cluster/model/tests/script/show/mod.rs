@@ -1,4 +1,4 @@
-//! What the model says, in the words of a script.
+//! Formats the model's replies, records and views as script output.
 
 mod detail;
 mod refusal;
@@ -10,31 +10,31 @@ use holdfast_model::{
     Stats, SubscriptionId, SubscriptionView, TransferId, TransferStatus, TransferView,
 };
 
-/// A text that a script can be read by.
+/// Formats a value for the expected output of a golden script.
 pub trait Show {
     fn show(&self) -> String;
 }
 
-/// Milliseconds in the largest unit that they are a whole number of.
+/// Formats milliseconds in the largest unit that divides them evenly.
 pub fn time(millis: u64) -> String {
     let units = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "m"), (1000, "s")];
     let unit = units.into_iter().find(|(unit, _)| millis > 0 && millis.is_multiple_of(*unit));
     unit.map_or_else(|| format!("{millis}ms"), |(unit, name)| format!("{}{name}", millis / unit))
 }
 
-/// The texts that are not empty, with `between`.
+/// Joins the non-empty texts with the separator `between`.
 fn joined<T: AsRef<str>>(texts: impl IntoIterator<Item = T>, between: &str) -> String {
     let texts: Vec<T> = texts.into_iter().filter(|text| !text.as_ref().is_empty()).collect();
     texts.iter().map(AsRef::as_ref).collect::<Vec<&str>>().join(between)
 }
 
-/// `name value`, or nothing for 0.
+/// Formats `name value`, or an empty string if the value is 0.
 fn unless_zero(name: &str, value: impl Into<i128>) -> String {
     let value = value.into();
     if value == 0 { String::new() } else { format!("{name} {value}") }
 }
 
-/// `name value`, or nothing when there is none.
+/// Formats `name value`, or an empty string for `None`.
 fn if_some(name: &str, value: Option<impl std::fmt::Display>) -> String {
     value.map_or_else(String::new, |value| format!("{name} {value}"))
 }
@@ -77,7 +77,7 @@ impl Show for DeadLetterId {
 
 impl Show for SubscriptionView {
     fn show(&self) -> String {
-        // A secret of a script consists of the letter that it is called by.
+        // A script's secret is one letter repeated, so that letter identifies it.
         let secrets = self.secrets.iter().map(|secret| secret.reveal()["whsec_".len()..][..1].to_owned());
         let head = format!("{} of {} to {}", self.subscription.show(), self.store, self.url);
         let description = if_some("called", self.description.as_ref());
@@ -175,7 +175,7 @@ impl Show for RowView {
     }
 }
 
-/// A row with what it came from.
+/// Formats a row together with the totals that make up its balance.
 pub fn full_row(row: &RowView) -> String {
     let sums = [
         unless_zero("opening", row.opening),
@@ -217,7 +217,7 @@ impl Show for HoldView {
     }
 }
 
-/// The deadline as UTC while no offset is known.
+/// The UTC value that the hold's deadline would have with a UTC offset of zero.
 fn at_epoch(hold: &HoldView) -> Option<i64> {
     hold.expires_at.and_then(|at| i64::try_from(at.0).ok())
 }

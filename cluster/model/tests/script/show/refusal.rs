@@ -27,7 +27,7 @@ impl Show for ShortLine {
     }
 }
 
-/// Rows or lines that a refusal names, and how many it does not.
+/// Formats the rows or lines of a refusal, followed by the number that it omits.
 fn named<T: Show>(things: &[T], omitted: u32) -> String {
     let more = if omitted == 0 { String::new() } else { format!("{omitted} more") };
     joined(things.iter().map(Show::show).chain([more]), "; ")
